@@ -3,11 +3,12 @@ import type { Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import type { DockerApi } from './docker-api.ts';
 import { inspectNode } from './docker-list.ts';
+import type { Pauses } from './docker-pauses.ts';
 import { markName, type NodeSessions, type Session, type SessionOptions } from './node-sessions.ts';
 
 /** Starts commands as execs of containers. */
-export const dockerSessions = (api: DockerApi): NodeSessions => ({
-  start: (id, command, options) => startSession(api, id, command, options),
+export const dockerSessions = (api: DockerApi, pauses: Pauses): NodeSessions => ({
+  start: (id, command, options) => pauses.start(id, () => startSession(api, id, command, options)),
   look: (id) => inspectNode(api, id),
 });
 

@@ -11,6 +11,7 @@ import { buildImage, hasImage, importImage, listImages, pullImage, removeImage }
 import { inspectNode, list } from './docker-list.ts';
 import { connect, createNetwork, disconnect, removeNetwork, subnets } from './docker-networks.ts';
 import { createNode, kill, pause, removeNode, start, stop, unpause } from './docker-nodes.ts';
+import { Pauses } from './docker-pauses.ts';
 import { dockerSessions } from './docker-sessions.ts';
 import { NodeAgents } from './node-agents.ts';
 import { attach } from './node-attach.ts';
@@ -37,7 +38,8 @@ export interface DockerEngineOptions {
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
   const api = new DockerApi(options.address, options.service);
-  const sessions = dockerSessions(api);
+  const pauses = new Pauses(api);
+  const sessions = dockerSessions(api, pauses);
   const agents = new NodeAgents(sessions);
   const events = new DockerEvents(api);
   const stats = new Stats(api);
@@ -61,7 +63,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     start: (id) => start(api, id),
     stop: (id, graceSeconds) => stop(api, id, graceSeconds),
     kill: (id) => kill(api, id),
-    pause: (id) => pause(api, id),
+    pause: (id) => pauses.pause(id, () => pause(api, id)),
     unpause: (id) => unpause(api, id),
     removeNode: (id, options) => removeNode(api, id, options),
     connect: (id, network, address) => connect(api, id, network, address),
