@@ -26,6 +26,7 @@ async function printed(labs: readonly LabSummary[], viewStates: Readonly<Record<
   };
   const cli = {
     json: false,
+    signal: new AbortController().signal,
     write: (text: string) => (out += text),
     client: { call: () => Promise.resolve({ state: 'ready' }), subscribe },
   } as unknown as Cli;
@@ -56,4 +57,15 @@ it('gets the state of each lab from its nodes, and asks them only if it has to',
     asked: ['well', 'half', 'silent'],
     open: 0,
   });
+});
+
+it('ends at Ctrl-C or at its time limit if the engine never lists its labs', async () => {
+  vi.useFakeTimers();
+  const client = { call: () => Promise.resolve({ state: 'ready' }), subscribe: () => () => {} };
+  const [pressed, patient] = [new AbortController(), new AbortController()];
+  const ends = Promise.allSettled([pressed, patient].map(({ signal }) => list({ client, signal } as unknown as Cli)));
+  await vi.advanceTimersByTimeAsync(1000);
+  pressed.abort();
+  await vi.advanceTimersByTimeAsync(45_000);
+  expect(await ends).toMatchObject([{ reason: { code: 'cancelled' } }, { reason: { code: 'engine/unreachable' } }]);
 });

@@ -1,7 +1,7 @@
-import { fromWireError } from '../../shared/errors.ts';
 import { foreignOwner } from '../../shared/foreign-owner.ts';
 import type { LabState, LabSummary } from '../../shared/lab.ts';
 import { needEngine, print, table, type Cli } from './cli.ts';
+import { firstValue } from './first-value.ts';
 
 /**
  * The labs of the engine.
@@ -9,17 +9,7 @@ import { needEngine, print, table, type Cli } from './cli.ts';
  */
 export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
   await needEngine(cli);
-  return new Promise((resolve, reject) => {
-    const undo = cli.client.subscribe(
-      'labs',
-      {},
-      (labs) => {
-        undo();
-        resolve(labs);
-      },
-      (error) => reject(fromWireError(error ?? { code: 'internal', message: 'The list of labs ended.' })),
-    );
-  });
+  return firstValue(cli, 'labs', {}, { what: 'the list of labs' });
 }
 
 /** How long to wait for the states of all labs, in ms. They are read in parallel. */

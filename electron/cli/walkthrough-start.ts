@@ -1,14 +1,14 @@
 import { fromWireError } from '../../shared/errors.ts';
-import type { WalkthroughCard, WalkthroughFile, WalkthroughView } from '../../shared/walkthrough.ts';
 import { isFile } from '../walkthroughs/shipped.ts';
 import { needEngine, note, print, requireConsent, table, type Cli } from './cli.ts';
+import { firstValue } from './first-value.ts';
 import { followRun } from './follow-run.ts';
 import { resolve } from 'node:path';
 
 /** Prints the walkthroughs that are part of Quorate, with the user's progress. */
 export async function listWalkthroughs(cli: Cli): Promise<void> {
   await cli.client.call('engine.look', {});
-  const cards = await first<readonly WalkthroughCard[]>((onValue) => cli.client.subscribe('walkthroughs', {}, onValue));
+  const cards = await firstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
   print(cli, cards, () =>
     table([
       ['NAME', 'MINUTES', 'RECIPE', 'DONE', 'LAB', 'TITLE'],
@@ -28,7 +28,7 @@ export async function startWalkthrough(
 ): Promise<void> {
   const name = isFile(target) ? resolve(target) : target;
   if (isFile(name)) {
-    const file = await first<WalkthroughFile>((onValue) => cli.client.subscribe('walkthroughFile', { name }, onValue));
+    const file = await firstValue(cli, 'walkthroughFile', { name }, { what: name });
     note(cli, 'This walkthrough is not part of Quorate. It can run these commands in its lab:');
     for (const { on, text } of file.commands) note(cli, `  ${on}: ${text.replaceAll('\n', '\n    ')}`);
     await requireConsent(cli, options, 'Start it?', 'Nothing was started.');
@@ -38,23 +38,17 @@ export async function startWalkthrough(
   const { lab, runId } = await cli.client.call('walkthrough.start', asked);
   if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
   // It saves the start of the first step, which must not end with this process.
-  const view = await first<WalkthroughView | null>((onValue) =>
-    cli.client.subscribe('walkthrough', { lab }, (value) => {
-      if (value === null || value.work === null) onValue(value);
-    }),
+  const view = await firstValue(
+    cli,
+    'walkthrough',
+    { lab },
+    {
+      what: 'the snapshot of the first step',
+      timeout: 900_000,
+      fits: (value) => value === null || value.work === null,
+    },
   );
   if (view?.error) throw fromWireError(view.error);
   print(cli, { lab, step: view?.step.title ?? null }, () => [lab]);
   if (!cli.json) note(cli, `Open ${lab} in the app to continue with "${view?.step.title ?? ''}".`);
-}
-
-/** The first value of a topic. */
-function first<T>(subscribe: (onValue: (value: T) => void) => () => void): Promise<T> {
-  return new Promise((resolve) => {
-    const unsubscribe = subscribe((value) => {
-      resolve(value);
-      // It can be called before `subscribe` returns.
-      queueMicrotask(() => unsubscribe());
-    });
-  });
 }

@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import type Modem from 'docker-modem';
 import { LabError } from '../../shared/errors.ts';
 import type { DockerAddress } from './docker-address.ts';
-import { EngineFailure, toEngineError } from './docker-errors.ts';
+import { EngineFailure, EngineTimeout, toEngineError } from './docker-errors.ts';
 
 /** One request to the engine's HTTP API. */
 export interface EngineCall {
@@ -118,8 +118,7 @@ export class DockerApi {
       abort.abort();
     };
     const cancel = () => stop(cancelled());
-    const late = `The container engine did not respond within ${timeout / 1000} s (${call.what}).`;
-    const timer = setTimeout(() => stop(new LabError('engine/unreachable', late)), timeout);
+    const timer = setTimeout(() => stop(new EngineTimeout(call.what, timeout)), timeout);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       return await new Promise((resolve, reject) => {

@@ -11,6 +11,14 @@ export class EngineFailure extends Error {
   }
 }
 
+/** A request that got no response in time. */
+export class EngineTimeout extends LabError {
+  /** @param what what the request does @param timeout in milliseconds */
+  constructor(what: string, timeout: number) {
+    super('engine/unreachable', `The container engine did not respond within ${timeout / 1000} s (${what}).`);
+  }
+}
+
 const notRunning = /is not running|is paused|not running|container state improper|can only create exec sessions/i;
 const subnetTaken = /pool overlaps|subnet .*(already|is) (being )?used|overlaps with other/i;
 

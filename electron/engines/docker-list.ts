@@ -2,6 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { NodeState } from '../../shared/lab.ts';
 import type { Found, FoundNode } from './engine.ts';
 import type { DockerApi } from './docker-api.ts';
+import { EngineTimeout } from './docker-errors.ts';
 import { listNetworks } from './docker-networks.ts';
 import { label } from './labels.ts';
 
@@ -42,15 +43,40 @@ export async function list(api: DockerApi, engine: string, lab?: string): Promis
   }
 }
 
+/** Part of an entry of `GET /containers/json` (Engine API v1.41 ContainerList). */
+interface ListedContainer extends Pick<ContainerAnswer, 'Id' | 'NetworkSettings'> {
+  readonly Names: readonly string[];
+  /** Seconds since 1970. */
+  readonly Created: number;
+  readonly Labels: ContainerAnswer['Config']['Labels'];
+}
+
 async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
-  const listed = await api.json<{ readonly Id: string }[]>({
+  const listed = await api.json<readonly ListedContainer[]>({
     method: 'GET',
     path: '/containers/json',
     query: { all: true, filters: { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] } },
     what: 'list nodes',
   });
-  const nodes = await Promise.all(listed.map(({ Id: id }) => inspectNode(api, id)));
+  const nodes = await Promise.all(listed.map((one) => inspectListed(api, one)));
   return nodes.filter((node) => node !== null).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+/** Docker can hang for a single container. That node is unreachable then, and does not hide all others. */
+async function inspectListed(api: DockerApi, listed: ListedContainer): Promise<FoundNode | null> {
+  try {
+    return await inspectNode(api, listed.Id);
+  } catch (error) {
+    if (!(error instanceof EngineTimeout)) throw error;
+    return readNode({
+      ...listed,
+      Name: listed.Names[0] ?? '',
+      Created: new Date(listed.Created * 1000).toISOString(),
+      State: { Status: 'unreachable', ExitCode: 0, StartedAt: '', FinishedAt: '' },
+      Config: { Labels: listed.Labels },
+      HostConfig: { Memory: 0 },
+    });
+  }
 }
 
 /** One node; null if it is gone or is not a node of Quorate. */
@@ -110,7 +136,8 @@ function nodeState(status: string): NodeState {
     case 'stopping':
       return 'running';
     case 'paused':
-      return 'paused';
+    case 'unreachable':
+      return status;
     default:
       return 'stopped';
   }

@@ -49,3 +49,17 @@ it('lists everything again before it answers if the events ended during the list
   expect([...inventory.labs.keys()]).toEqual(['a']);
   inventory.close();
 });
+
+it('lists again if a listing failed while the events continue', async ({ onTestFinished }) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const engine = new FakeEngine();
+  vi.spyOn(engine, 'list').mockResolvedValueOnce({ nodes: [], networks: [], missing: ['no response'] });
+  const none = () => undefined;
+  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
+  await inventory.look();
+  expect(inventory.complete).toBe(false);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(inventory.complete).toBe(true);
+  inventory.close();
+});

@@ -20,6 +20,7 @@ export class Inventory {
   #complete = false;
   #wait = resubscribe.first;
   #timer: NodeJS.Timeout | null = null;
+  #listTimer: NodeJS.Timeout | undefined;
   #following: Promise<void> | null = null;
   #subscribed = false;
 
@@ -74,6 +75,7 @@ export class Inventory {
 
   close(): void {
     this.#abort.abort();
+    clearTimeout(this.#listTimer);
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
@@ -86,6 +88,7 @@ export class Inventory {
           if (this.#abort.signal.aborted) return;
           this.#missing = found.missing;
           this.#keep(lab, found, asked);
+          if (found.missing.length > 0) this.#listLater();
         });
       } while (this.#refreshAgain.has(lab));
     } finally {
@@ -172,9 +175,17 @@ export class Inventory {
       const ours = (one: { readonly lab: string }) => one.lab === lab;
       this.#keep(lab, { ...all, nodes: all.nodes.filter(ours), networks: all.networks.filter(ours) }, asked);
     }
-    if (all.missing.length > 0) return;
+    if (all.missing.length > 0) return this.#listLater();
     this.#complete = true;
     this.on.listed();
+  }
+
+  /** An engine can fail to list while its events continue. Nothing else would ask it again. */
+  #listLater(): void {
+    clearTimeout(this.#listTimer);
+    this.#listTimer = setTimeout(() => {
+      if (this.#subscribed) void this.#newest.ask((asked) => this.#listAll(asked));
+    }, resubscribe.most).unref();
   }
 
   /** Stores a listing, except for objects with newer information. */

@@ -31,7 +31,8 @@ export async function takenNames(engine: Engine, requested: string | undefined):
 }
 
 function throwMissing({ state, message, fix }: EngineHealth, missing: readonly string[]): never {
-  throw new LabError(state === 'denied' ? 'engine/denied' : 'engine/unreachable', message, {
+  const why = state === 'ready' ? 'The engine is running, but could not list its labs.' : message;
+  throw new LabError(state === 'denied' ? 'engine/denied' : 'engine/unreachable', why, {
     detail: missing.join('\n'),
     ...(fix === '' ? {} : { fix }),
   });
