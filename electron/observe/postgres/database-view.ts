@@ -1,4 +1,4 @@
-import type { DatabaseView, Lag, Outage, Replica, ReplicaKind } from '../../../shared/database.ts';
+import type { DatabaseView, Impairment, Lag, Outage, Replica, ReplicaKind } from '../../../shared/database.ts';
 import type { Millis } from '../../../shared/lab.ts';
 import type { WatchedNode } from '../node-sources.ts';
 import { commitsWaitFor, type ServerReport } from './report.ts';
@@ -13,6 +13,8 @@ export interface ServerFacts {
   readonly refusal: string | null;
   readonly report: ServerReport | null;
   readonly lastAnswerAt: Millis | null;
+  /** See `stalls.ts`. */
+  readonly isStalled?: boolean;
 }
 
 export interface Place {
@@ -69,12 +71,19 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Place
             lag: lagOf(node.name, all, place),
           },
         }),
+    ...(facts.isStalled === true && kind === 'standby' ? { impaired: stalled(node.name) } : {}),
     source: 'pg_stat_replication and pg_stat_wal_receiver',
     observedAt: facts.lastAnswerAt,
     answers: node.state === 'running' && (facts.answers || kind === 'none'),
     ...(asking ? { asking: true as const } : {}),
   };
 }
+
+const stalled = (node: string): Impairment => ({
+  cause: 'behind',
+  message: `The standby on ${node} does not confirm new writes`,
+  fix: `Check the network, the disk and the process \`walreceiver\` of ${node}.`,
+});
 
 function kindOf({ node, answers, absence, report }: ServerFacts): ReplicaKind {
   if (node.state === 'paused') return 'frozen';
@@ -102,7 +111,7 @@ function lagOf(standby: string, all: readonly ServerFacts[], { nodeAt }: Place):
   return null;
 }
 
-/** What synchronous replication means for clients: the standbys that commits cannot do without, or why commits wait already. */
+/** The standbys that commits cannot do without, or why commits wait already. */
 export function readCommits(
   all: readonly ServerFacts[],
   { nodeAt }: Place,
@@ -111,6 +120,9 @@ export function readCommits(
     ({ node, answers, report }) => node.state === 'running' && answers && report?.recovery === false,
   );
   const [primary] = primaries;
+  const hung = all.find(({ isStalled, report }) => isStalled === true && report?.recovery === false);
+  if (primary === undefined && hung !== undefined)
+    return { outage: { why: `${hung.node.name} is the primary, but does not respond` } };
   const needed = commitsWaitFor(primary?.report?.synchronous ?? '');
   if (primaries.length !== 1 || primary === undefined || needed === 0) return {};
   const confirming = (primary.report?.standbys ?? []).filter(
@@ -132,5 +144,8 @@ export function readCommits(
 /** The primary notices only after a minute that a standby is gone. The engine knows it at once. */
 function isReachable(all: readonly ServerFacts[], name: string | null): boolean {
   const facts = all.find(({ node }) => node.name === name);
-  return facts === undefined || (facts.node.state === 'running' && facts.node.detached.length === 0);
+  return (
+    facts === undefined ||
+    (facts.node.state === 'running' && facts.node.detached.length === 0 && facts.isStalled !== true)
+  );
 }

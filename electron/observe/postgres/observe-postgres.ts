@@ -4,12 +4,14 @@ import { quorumOf } from '../../../shared/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { labelledAddresses } from '../addresses.ts';
 import { LabSockets } from '../lab-sockets.ts';
+import { Lasting } from '../lasting.ts';
 import { Leaderless } from '../leaderless.ts';
 import { NodeSources, watchedNodes } from '../node-sources.ts';
 import type { Observations, ObserveContext, Observer } from '../observer.ts';
 import { readEntities } from './entities.ts';
 import { readCommits, readReplicas, type Place, type ServerFacts } from './database-view.ts';
 import { ServerSource } from './server-source.ts';
+import { withStalls } from './stalls.ts';
 import { PostgresWarnings } from './warnings.ts';
 
 /** How a recipe calls its database. */
@@ -26,6 +28,7 @@ class PostgresObserver implements Observer {
   readonly #sources: NodeSources<ServerSource>;
   readonly #warnings: PostgresWarnings;
   readonly #leaderless = new Leaderless();
+  readonly #stalls = new Lasting(() => this.#changed());
   #isQuiet = false;
   #closed = false;
 
@@ -76,12 +79,13 @@ class PostgresObserver implements Observer {
   }
 
   awaitsWarnings(): boolean {
-    return this.#warnings.waiting;
+    return this.#warnings.waiting || this.#stalls.waiting;
   }
 
   close(): void {
     this.#closed = true;
     this.#warnings.close();
+    this.#stalls.close();
     this.#sources.close();
     this.#sockets.close();
   }
@@ -95,8 +99,8 @@ class PostgresObserver implements Observer {
   }
 
   #database(): DatabaseView {
-    const facts = this.#facts();
     const place = this.#place();
+    const facts = withStalls(this.#facts(), place, this.#stalls, this.context.now());
     const { since } = this.#leaderless;
     return {
       ...this.subject,

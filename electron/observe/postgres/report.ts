@@ -21,6 +21,7 @@ export const reportQuery = `SELECT json_build_object(
     FROM pg_database WHERE NOT datistemplate),
   'standbys', (SELECT coalesce(json_agg(s), '[]') FROM (SELECT host(client_addr) AS address, application_name AS name, state,
     sync_state AS sync, pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, replay_lsn) AS bytes,
+    CASE WHEN NOT pg_is_in_recovery() THEN nullif(flush_lsn, pg_current_wal_flush_lsn()) END AS "behindAt",
     extract(epoch FROM replay_lag) AS seconds FROM pg_stat_replication) s)
 ) AS report`;
 
@@ -33,6 +34,8 @@ const standby = v.object({
   sync: v.nullable(v.string()),
   bytes: v.nullable(v.number()),
   seconds: v.nullable(v.number()),
+  /** The last position that the standby has confirmed, if the primary has written more. */
+  behindAt: v.nullish(v.string()),
 });
 
 const report = v.object({

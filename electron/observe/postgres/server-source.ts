@@ -71,7 +71,7 @@ export class ServerSource extends PolledSource {
   protected async ask(): Promise<void> {
     try {
       this.#client ??= this.#connect();
-      const { rows } = await this.#client.query(reportQuery, [], intervals.timeout);
+      const { rows } = await this.#client.query(reportQuery, [], intervals.timeout * this.options.sockets.patience);
       this.#report = readReport(rows[0]?.['report']);
       this.#absence = 'unknown';
       this.#refusal = null;

@@ -84,7 +84,11 @@ export class PostgresWarnings {
 
   #notReplicating(replica: Replica, database: DatabaseView): readonly Warning[] {
     const following = followingOf(replica, database);
-    const { node } = replica;
+    const { node, impaired } = replica;
+    if (impaired !== undefined && following?.state !== 'outOfSync') {
+      const { cause, message, ...remedy } = impaired;
+      return [{ code: `replica/${cause}`, message: `${message}.`, ...remedy, node, database: database.id }];
+    }
     if (following?.state !== 'outOfSync' || !this.#lasting.lasts(node, lasts.connection)) return [];
     const { leader } = quorumOf(database);
     const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;

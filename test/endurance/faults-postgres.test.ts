@@ -1,0 +1,97 @@
+import { pidFile } from '../../electron/recipes/postgres/commands.ts';
+import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
+
+/** Root in these nodes cannot send signals to other users. */
+const pkill = 'runuser -u postgres -- pkill';
+
+/** Writes without waiting for standbys, so that they have something to copy. */
+const writeAhead = ({ sh, leader }: FaultLab) =>
+  sh(leader, "psql -c 'SET synchronous_commit = local' -c 'CREATE TABLE ahead ()'");
+
+const makeSynchronous = ({ sh, leader }: FaultLab) =>
+  sh(leader, `psql -c "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (*)'" -c 'SELECT pg_reload_conf()'`);
+
+/** A fault that is one command on a standby, which cannot take over afterwards. */
+const onStandby = (title: string, line: string, more: Partial<Fault> = {}): Fault => ({
+  ...{ title, canLose: 'backups', inSync: 1, ...more },
+  strike: async (lab) => {
+    await lab.sh(lab.followers[0], line);
+    await writeAhead(lab);
+    return [];
+  },
+});
+
+/** A fault that is one command on the primary. */
+const onPrimary = (title: string, line: string, more: Partial<Fault> = {}): Fault => ({
+  ...{ title, canLose: 'broken', ...more },
+  strike: async ({ sh, leader }) => {
+    await sh(leader, line);
+    return [];
+  },
+});
+
+const faults: readonly Fault[] = [
+  { title: 'nothing is broken', strike: async () => [], canLose: 'backups', inSync: 2 },
+  ...(['kill', 'pause', 'cut'] as const).flatMap((action): readonly Fault[] => [
+    {
+      title: `the primary after ${action}`,
+      strike: async ({ act, leader }) => {
+        await act(leader, action);
+        return [leader];
+      },
+      canLose: 'broken',
+      warning: 'database/no-active',
+    },
+    {
+      title: `a standby after ${action}`,
+      strike: async ({ act, followers: [node] }) => {
+        await act(node, action);
+        return [node];
+      },
+      canLose: 'backups',
+      inSync: 1,
+      ...(action === 'cut' ? { warning: 'replica/not-in-sync' } : {}),
+    },
+  ]),
+  onPrimary('the server of the primary was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'database/no-active' }),
+  onPrimary('the server of the primary hangs', `${pkill} -STOP -x postgres`),
+  onStandby('the server of a standby was killed', `${pkill} -KILL -F ${pidFile}`),
+  onStandby('a standby responds, but its receiver hangs', `${pkill} -STOP -u postgres -f walreceiver`, {
+    warning: 'replica/behind',
+  }),
+  onStandby(
+    'a standby follows nobody',
+    `psql -c "ALTER SYSTEM SET primary_conninfo = ''" -c 'SELECT pg_reload_conf()'`,
+    { warning: 'replica/not-in-sync' },
+  ),
+  onStandby('a standby was promoted beside the primary', "psql -c 'SELECT pg_promote()'", {
+    canLose: 'split',
+    warning: 'database/split',
+  }),
+  {
+    title: 'commits wait for synchronous standbys whose receivers hang',
+    strike: async (lab) => {
+      await makeSynchronous(lab);
+      for (const node of lab.followers) await lab.sh(node, `${pkill} -STOP -u postgres -f walreceiver`);
+      await writeAhead(lab);
+      return [];
+    },
+    canLose: 'broken',
+    warning: 'replica/behind',
+  },
+];
+
+faultSuite({
+  recipe: 'postgres',
+  settings: {},
+  database: 'postgres',
+  // A client knows every server, and libpq finds the one that accepts writes.
+  write: async ({ exec }, node, row, kept) => {
+    const sql = `${kept === undefined ? '' : `TABLE "${kept}";`} CREATE TABLE "${row}" ()`;
+    const line = `net=$(hostname -i); net=\${net%.*}
+      timeout 8 psql "host=$net.11,$net.12,$net.13 user=app connect_timeout=2 target_session_attrs=primary" -c '${sql}'`;
+    return (await exec(node, 'sh', '-c', line)).exitCode === 0;
+  },
+  promote: async ({ sh }, node) => void (await sh(node, "psql -c 'SELECT pg_promote()'")),
+  faults,
+});
