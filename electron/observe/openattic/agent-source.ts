@@ -17,6 +17,18 @@ const status = v.object({
   name: v.string(),
   /** `oaconfig install` has succeeded here. Also known without the database. */
   isSetUp: v.boolean(),
+  /** This host's sides of DRBD resources (`mirrors.ts` of the agent). Missing if it has no DRBD. */
+  mirrors: v.nullish(
+    v.array(
+      v.object({
+        name: v.string(),
+        minor: v.number(),
+        connection: v.string(),
+        role: v.nullable(v.string()),
+        disk: v.nullable(v.string()),
+      }),
+    ),
+  ),
   /** Host in `database.ini`. */
   database: v.nullable(v.string()),
   /** Why the host cannot reach the database. */

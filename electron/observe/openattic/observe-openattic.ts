@@ -6,6 +6,7 @@ import type { Observations, ObserveContext, Observer } from '../observer.ts';
 import { observePostgres, type PostgresSubject } from '../postgres/observe-postgres.ts';
 import { AgentSource } from './agent-source.ts';
 import { blindWarnings, readEntities, readMembers, type AgentFacts } from './inventory.ts';
+import { mirrorEntities, mirrorWarnings } from './mirrors.ts';
 
 /** Observes the agents of all hosts, and their shared database. */
 export function observeOpenattic(context: ObserveContext, database: PostgresSubject): Observer {
@@ -50,18 +51,23 @@ class OpenatticObserver implements Observer {
     const facts = this.#facts();
     const members = readMembers(facts, (address) => this.#nodeAt(address));
     const nodeOf = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
+    const objects = readEntities(facts, nodeOf);
     const isMember = ({ node }: AgentFacts) => members.some(({ name }) => name === node);
     return {
       ...database,
       members,
-      entities: readEntities(facts, nodeOf),
+      entities: { ...objects, entities: [...objects.entities, ...mirrorEntities(facts)] },
       services: new Map(
-        facts.map(({ node, answers }) => [
+        facts.map(({ node, answers, status }) => [
           node,
-          [...(answers ? ['openattic'] : []), ...(database.services.get(node) ?? [])],
+          [
+            ...(answers ? ['openattic'] : []),
+            ...(answers && status?.mirrors != null ? ['drbd'] : []),
+            ...(database.services.get(node) ?? []),
+          ],
         ]),
       ),
-      warnings: [...blindWarnings(facts.filter(isMember)), ...database.warnings],
+      warnings: [...blindWarnings(facts.filter(isMember)), ...database.warnings, ...mirrorWarnings(facts)],
     };
   }
 

@@ -9,6 +9,7 @@ import { replayFlow, startServerFlow } from '../postgres/flows/servers.ts';
 import { defineRecipe } from '../recipe.ts';
 import { client, useDatabaseOn } from './commands.ts';
 import { deploySteps } from './deploy.ts';
+import { createMirrorFlow, deleteMirrorFlow } from './flows/mirrors.ts';
 import { createPoolFlow, createVolumeFlow, deleteFlow } from './flows/objects.ts';
 import { addStandbyFlow, pointFlow, promoteAndPointFlow } from './flows/replication.ts';
 import { addSteps, removeSteps } from './resize.ts';
@@ -57,6 +58,8 @@ export const openattic = defineRecipe({
     createPoolFlow,
     createVolumeFlow,
     deleteFlow,
+    createMirrorFlow,
+    deleteMirrorFlow,
     addStandbyFlow,
     promoteAndPointFlow,
     rejoinFlow,

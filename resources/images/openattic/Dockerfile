@@ -3,8 +3,9 @@
 ARG PARENT=quorate/postgres
 FROM ${PARENT}
 
-RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends nodejs curl hostname \
+# drbd-utils cannot be installed while the link /var/lock leads nowhere.
+RUN mkdir -p /run/lock && apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends nodejs curl hostname lvm2 drbd-utils \
  && apt-get clean \
  && rm -rf /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale \
            /usr/share/nodejs/corepack /usr/share/nodejs/@types
@@ -15,6 +16,7 @@ COPY dist/ /usr/local/lib/openattic/
 # Modes are set here because a build context may come from a file system without them.
 RUN chmod 0755 /usr/local/sbin/* /usr/local/lib/openattic/* \
  && chmod 0600 /etc/openattic/database.ini \
+ && sed -i 's/usage-count yes/usage-count no/' /etc/drbd.d/global_common.conf \
  && ln -s ../lib/openattic/oaconfig.cjs /usr/local/bin/oaconfig
 
 CMD ["/usr/local/sbin/openattic-init"]

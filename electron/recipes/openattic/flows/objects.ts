@@ -1,36 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Parameter } from '../../../../shared/request.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { nodeOf } from '../../postgres/flows/asked.ts';
-import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
+import type { RecipeFlow } from '../../recipe.ts';
 import { hostNameOf } from '../hosts.ts';
+import { group, megs, name, nameFrom } from './parameters.ts';
 
-const name = (what: string, example: string): Parameter => ({
-  key: 'name',
-  title: 'Name',
-  help: `Name of the ${what}.`,
-  type: 'text',
-  default: example,
-  max: 40,
-  required: true,
-});
-
-const megs = (value: number): Parameter => ({
-  ...{ key: 'megs', title: 'Size', help: 'Only takes the space that is written.', type: 'integer', default: value },
-  ...{ min: 1, max: 1_000_000, unit: 'MB' },
-});
-
-/** A text setting with the characters that names can have. @throws LabError 'input/invalid' */
-function nameFrom({ settings }: Pick<FlowRequest, 'settings'>, key = 'name'): string {
-  const value = String(settings[key] ?? '').trim();
-  if (/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(value)) return value;
-  throw new LabError('input/invalid', `"${value.slice(0, 40)}" is not a valid name.`, {
-    field: `settings.${key}`,
-    fix: 'Use letters, digits, "-" and "_".',
-  });
-}
-
-const group = 'Storage';
 const anywhere = 'The command is given on this node, and carried out by the owner.';
 
 export const createPoolFlow: RecipeFlow = {

@@ -4,10 +4,11 @@ import { chmodSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { readInventory, withDatabase, type Session } from './catalogue.ts';
 import { databaseLogin } from './database-ini.ts';
+import { isSetUp } from './disks.ts';
+import { ownMirrors } from './mirrors.ts';
 import { create, kinds, ownerOf, ownerOfNew, readWanted, remove, type Kind } from './objects.ts';
 import { Refusal } from './refusal.ts';
 import { relay, relayedBy } from './relay.ts';
-import { isSetUp } from './storage.ts';
 import { hostName } from './this-host.ts';
 
 /** The management agent of a host: Quorate's re-creation of openATTIC's REST API. */
@@ -101,7 +102,7 @@ function refused(error: unknown): Answer {
 
 /** The host's name and the shared inventory, or why the database cannot be reached. */
 async function status(): Promise<unknown> {
-  return { name: hostname(), isSetUp: isSetUp(), ...(await databaseStatus()) };
+  return { name: hostname(), isSetUp: isSetUp(), mirrors: ownMirrors(), ...(await databaseStatus()) };
 }
 
 async function databaseStatus(): Promise<object> {

@@ -3,8 +3,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { readInventory, schema, withDatabase, type Session } from './catalogue.ts';
 import { databaseIni, databaseLogin, isLocal, withPassword, type DatabaseLogin } from './database-ini.ts';
+import { makeDisk } from './disks.ts';
 import { Refusal } from './refusal.ts';
-import { makeDisk, types } from './storage.ts';
 import { hostName, ownAddress, version } from './this-host.ts';
 
 const programs = '/usr/lib/postgresql/17/bin';
@@ -95,7 +95,7 @@ async function register(session: Session, name: string): Promise<void> {
   const serial = createHash('sha256').update(name).digest('hex').slice(0, 8);
   makeDisk(serial, diskMegs);
   await session.query('INSERT INTO disk VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING', [
-    ...[serial, name, `disk-${serial}`, diskMegs, types.disk],
+    ...[serial, name, `disk-${serial}`, diskMegs, 'sparse file'],
   ]);
   await session.query("INSERT INTO token SELECT $1, 'admin' WHERE NOT EXISTS (SELECT FROM token)", [
     randomBytes(20).toString('hex'),

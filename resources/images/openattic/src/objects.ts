@@ -1,6 +1,6 @@
 import type { Session } from './catalogue.ts';
 import { Refusal } from './refusal.ts';
-import * as storage from './storage.ts';
+import { storage } from './storage.ts';
 
 /** What can be created and deleted. */
 export type Kind = 'pools' | 'volumes';
@@ -58,7 +58,7 @@ export function create(session: Session, kind: Kind, { name, megs, host, pool = 
       await insert(session, 'INSERT INTO pool (name, host, megs, type) VALUES ($1, $2, $3, $4)', [
         ...[name, host, megs, storage.types.pool],
       ]);
-      storage.makePool(name);
+      storage.makePool(name, megs);
       return;
     }
     const { rows } = await session.query<{ free: number }>(

@@ -1,34 +1,64 @@
-import { existsSync, mkdirSync, openSync, closeSync, ftruncateSync, rmSync, rmdirSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { diskFile, makeDisk, makeSparseFile, root } from './disks.ts';
+import { Refusal } from './refusal.ts';
 
-/** Where this host keeps its objects: disks and volumes are sparse files, pools are directories. */
-const root = '/srv/openattic';
-
-export const types = { disk: 'sparse file', pool: 'directory', volume: 'sparse file' } as const;
-
-function makeSparseFile(path: string, megs: number): void {
-  const file = openSync(path, 'wx', 0o600);
-  try {
-    ftruncateSync(file, megs * 1024 * 1024);
-  } finally {
-    closeSync(file);
-  }
-}
-
-/** Whether this host was set up: it then has a disk. */
-export const isSetUp = (): boolean => existsSync(join(root, 'disks'));
-
-/** The disk that a new host has. Does nothing if it exists. */
-export function makeDisk(serial: string, megs: number): void {
-  mkdirSync(join(root, 'disks'), { recursive: true });
-  const path = join(root, 'disks', serial);
-  if (!existsSync(path)) makeSparseFile(path, megs);
+/** How a host makes its pools and volumes. Sizes are in MiB. */
+interface Storage {
+  /** What they really are. */
+  readonly types: { readonly pool: string; readonly volume: string };
+  makePool(pool: string, megs: number): void;
+  removePool(pool: string): void;
+  makeVolume(pool: string, volume: string, megs: number): void;
+  removeVolume(pool: string, volume: string): void;
 }
 
 const poolFolder = (pool: string) => join(root, 'pools', pool);
 
-export const makePool = (pool: string): void => void mkdirSync(poolFolder(pool), { recursive: true });
-export const removePool = (pool: string): void => rmdirSync(poolFolder(pool));
-export const makeVolume = (pool: string, volume: string, megs: number): void =>
-  makeSparseFile(join(poolFolder(pool), volume), megs);
-export const removeVolume = (pool: string, volume: string): void => rmSync(join(poolFolder(pool), volume));
+const files: Storage = {
+  types: { pool: 'directory', volume: 'sparse file' },
+  makePool: (pool) => void mkdirSync(poolFolder(pool), { recursive: true }),
+  removePool: (pool) => rmdirSync(poolFolder(pool)),
+  makeVolume: (pool, volume, megs) => makeSparseFile(join(poolFolder(pool), volume), megs),
+  removeVolume: (pool, volume) => rmSync(join(poolFolder(pool), volume)),
+};
+
+/** Each pool has a loop device of its own. `openattic-init` attaches them again after a restart. */
+const lvm: Storage = {
+  types: { pool: 'volume group on a loop device', volume: 'logical volume' },
+  makePool: (pool, megs) => {
+    // LVM uses the first MiB for itself.
+    makeDisk(`pool-${pool}`, megs + 1);
+    try {
+      run('vgcreate', '--physicalextentsize', '1m', pool, loopDevice(pool));
+    } catch (error) {
+      removeDisk(pool);
+      throw error;
+    }
+  },
+  removePool: (pool) => {
+    run('vgremove', pool);
+    removeDisk(pool);
+  },
+  makeVolume: (pool, volume, megs) => void run('lvcreate', '--yes', '--size', `${megs}m`, '--name', volume, pool),
+  removeVolume: (pool, volume) => void run('lvremove', '--yes', `${pool}/${volume}`),
+};
+
+/** Attaches the disk of a pool unless it is attached, and returns its device. */
+const loopDevice = (pool: string) => run('losetup', '--find', '--nooverlap', '--show', diskFile(`pool-${pool}`));
+
+function removeDisk(pool: string): void {
+  run('losetup', '--detach', loopDevice(pool));
+  rmSync(diskFile(`pool-${pool}`));
+}
+
+/** @throws Refusal with the program's own message */
+function run(program: string, ...words: readonly string[]): string {
+  const { status, stdout, stderr, error } = spawnSync(program, words, { encoding: 'utf8', timeout: 30_000 });
+  if (status !== 0) throw new Refusal(409, `${program} failed: ${error?.message ?? stderr.trim()}`);
+  return stdout.trim();
+}
+
+/** LVM if this host has the device-mapper, otherwise directories and sparse files. */
+export const storage: Storage = existsSync('/dev/mapper/control') ? lvm : files;

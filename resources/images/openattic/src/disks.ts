@@ -1,0 +1,23 @@
+import { existsSync, mkdirSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Where this host keeps its objects. */
+export const root = '/srv/openattic';
+
+/** The file behind a disk. */
+export const diskFile = (name: string): string => join(root, 'disks', name);
+
+/** @throws if the file exists */
+export function makeSparseFile(path: string, megs: number): void {
+  writeFileSync(path, '', { flag: 'wx', mode: 0o600 });
+  truncateSync(path, megs * 1024 * 1024);
+}
+
+/** Whether this host was set up: it then has a disk. */
+export const isSetUp = (): boolean => existsSync(join(root, 'disks'));
+
+/** Does nothing if the disk exists. */
+export function makeDisk(name: string, megs: number): void {
+  mkdirSync(join(root, 'disks'), { recursive: true });
+  if (!existsSync(diskFile(name))) makeSparseFile(diskFile(name), megs);
+}

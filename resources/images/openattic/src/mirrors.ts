@@ -1,0 +1,47 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+
+/** One side of a DRBD resource, in DRBD's own words. */
+export interface Mirror {
+  readonly name: string;
+  /** The number in `/dev/drbd10`. */
+  readonly minor: number;
+  /** E.g. `Connected`, `WFConnection`, `Unconfigured`. */
+  readonly connection: string;
+  /** `Primary` or `Secondary`. Null while the resource is down. */
+  readonly role: string | null;
+  /** E.g. `UpToDate`, `Inconsistent`. */
+  readonly disk: string | null;
+}
+
+const folder = '/etc/drbd.d';
+
+/** Null if this host has no DRBD. A container can see that of its machine, but has no devices for it. */
+export function ownMirrors(): readonly Mirror[] | null {
+  if (!existsSync('/proc/drbd') || !existsSync('/dev/mapper/control')) return null;
+  const files = readdirSync(folder).filter((name) => name.endsWith('.res'));
+  return readMirrors(
+    files.map((name) => readFileSync(`${folder}/${name}`, 'utf8')),
+    readFileSync('/proc/drbd', 'utf8'),
+  );
+}
+
+/**
+ * @param resources texts of files with one resource each (drbd.conf(5))
+ * @param status `/proc/drbd` of DRBD 8.4, with lines like `10: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----`
+ */
+export function readMirrors(resources: readonly string[], status: string): readonly Mirror[] {
+  return resources.flatMap((text) => {
+    const name = /^\s*resource\s+"?([\w.-]+)/m.exec(text)?.[1];
+    const minor = /\bdevice\s+(?:minor\s+|\/dev\/drbd)(\d+)/.exec(text)?.[1];
+    if (name === undefined || minor === undefined) return [];
+    const line = status.split('\n').find((one) => one.trimStart().startsWith(`${minor}:`)) ?? '';
+    const field = (key: string) => new RegExp(` ${key}:(\\w+)`).exec(line)?.[1] ?? null;
+    return {
+      name,
+      minor: Number(minor),
+      connection: field('cs') ?? 'Unconfigured',
+      role: field('ro'),
+      disk: field('ds'),
+    };
+  });
+}
