@@ -8,7 +8,7 @@ export interface SocketQuestion {
   readonly socket: string;
   /** Without its newline. */
   readonly line: string;
-  /** Milliseconds for the whole answer. */
+  /** Milliseconds for the whole answer. Slow nodes get more. */
   readonly timeout: number;
   /** Nobody listens on the socket yet. The request still waits until its timeout. */
   readonly onAbsent?: () => void;
@@ -20,7 +20,8 @@ export interface SocketQuestion {
  * @throws LabError 'source/silent' if nothing arrives, or not everything in time
  */
 export function askSocket(sockets: NodeSockets, question: SocketQuestion): Promise<string> {
-  const { node, socket, line, timeout, onAbsent = () => {} } = question;
+  const { node, socket, line, onAbsent = () => {} } = question;
+  const timeout = question.timeout * sockets.patience;
   return new Promise((resolve, reject) => {
     const stream = sockets.open(socket);
     let text = '';

@@ -46,7 +46,7 @@ mkdir -p "$work/kit/quorate/bin" "$work/kit/quorate/lib"
 tools=$work/kit/quorate
 cp "$busybox" "$tools/bin/"
 for applet in $("$busybox" --list); do [ "$applet" = busybox ] || ln -s busybox "$tools/bin/$applet"; done
-# Quorate finds the commands that it started in a node by the name of their parent (electron/engines/docker-sessions.ts).
+# Quorate finds the commands that it started in a node by the name of their parent (electron/engines/node-sessions.ts).
 cp "$from/usr/sbin/dropbear" "$tools/bin/quorate-agent"
 cp "$from"/usr/lib/*/libtom*.so.? "$tools/lib/"
 cp "$here/init" "$here/exec" "$here/wake" "$tools/"

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../engine.ts';
 import { label } from '../labels.ts';
+import { hostsWithoutDns } from '../node-names.ts';
 import { savedVolume } from '../snapshot-names.ts';
 import { listHosts } from './hosts.ts';
 import { aliasOf, type ClusterImages } from './images.ts';
@@ -36,7 +37,7 @@ export function instanceConfig(
     ...{ ...image, ...spec.environment },
     QUORATE_NODE: spec.hostname ?? spec.node,
     QUORATE_ADDRESSES: interfaces.join(' '),
-    ...(spec.hosts === undefined ? {} : { QUORATE_HOSTS: hostWords(spec.hosts) }),
+    QUORATE_HOSTS: hostWords(hostsWithoutDns(spec)),
   };
   return {
     ...Object.fromEntries(Object.entries(environment).map(([name, value]) => [`environment.${name}`, value])),

@@ -29,8 +29,9 @@ export async function ensureImageDisk(
   if (image === undefined)
     throw new LabError('image/unavailable', `There is no container engine with the image ${tag}.`);
   const known = await readJson<{ readonly imageId: string }>(`${folder}/config.json`);
-  if (known?.imageId === image.id) return;
+  // Also for a disk that exists: an update of Quorate can need another kit.
   const kit = await ensureKit(folders, signal);
+  if (known?.imageId === image.id) return;
   await mkdir(dirname(folder), { recursive: true });
   const next = await mkdtemp(`${folder}.next-`);
   try {

@@ -8,6 +8,7 @@ import { saveDisk } from '../docker-snapshots.ts';
 import { createDockerEngine } from '../docker.ts';
 import type { Engine, FoundImage } from '../engine.ts';
 import type { Host } from '../host.ts';
+import { hostsWithoutDns } from '../node-names.ts';
 import { savedImage } from '../snapshot-names.ts';
 import type { Accelerator } from './accelerator.ts';
 import { imageFolder, socketName, vmFolders, type VmFolders } from './folders.ts';
@@ -61,7 +62,8 @@ export async function openVmEngine({ host, accelerator, containers }: VmEngineOp
       const path = `/networks/${encodeURIComponent(name)}/links`;
       await api.json({ method: 'POST', path, body: link, what: `change a link of the network ${name}` });
     },
-    createNode: async ({ snapshot, ...spec }, signal) => {
+    createNode: async ({ snapshot, ...wanted }, signal) => {
+      const spec = { ...wanted, hosts: hostsWithoutDns(wanted) };
       // The owner fills the volumes of a restored node together with its disk.
       if (snapshot !== undefined)
         return machines.createNode(

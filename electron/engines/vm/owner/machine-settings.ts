@@ -17,10 +17,10 @@ export function machineSettings(node: StoredNode, { key, withCommand }: Settings
   const values = {
     hostname: node.hostname,
     addresses: node.interfaces.map(({ cidr }) => cidr).join(' '),
-    hosts: node.interfaces
-      .slice(0, 1)
-      .map(({ cidr }) => `${cidr.replace(/\/.*/, '')} ${node.hostname}`)
-      .join(''),
+    hosts: [
+      ...node.interfaces.slice(0, 1).map(({ cidr }) => `${cidr.replace(/\/.*/, '')} ${node.hostname}`),
+      ...(node.hosts ?? []).map((host) => host.replace(/^(.*?):(.*)$/, '$2 $1')),
+    ].join('\n'),
     environment: [...variables, `directory=${shellLine([node.directory])}`].join('\n'),
     volumes: node.volumes.map(({ path }, index) => `${volumeSerial(index)} ${path}`).join('\n'),
     command: withCommand ? shellLine(node.command) : '',

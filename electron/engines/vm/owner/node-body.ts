@@ -10,6 +10,8 @@ export interface NodeBody {
   readonly HostConfig?: {
     /** In bytes. */
     readonly Memory?: number;
+    /** `NAME:ADDRESS` */
+    readonly ExtraHosts?: readonly string[] | null;
     readonly Mounts?: readonly { readonly Source: string; readonly Target: string }[];
   };
   readonly NetworkingConfig?: {
@@ -22,6 +24,7 @@ export interface ImageConfig {
   readonly Env?: readonly string[] | null;
   readonly Entrypoint?: readonly string[] | null;
   readonly Cmd?: readonly string[] | null;
+  readonly User?: string;
   readonly WorkingDir?: string;
   readonly Labels?: Readonly<Record<string, string>> | null;
 }
@@ -44,6 +47,7 @@ export function newNode(
     id: randomUUID(),
     name,
     hostname: body.Hostname ?? name,
+    hosts: body.HostConfig?.ExtraHosts ?? [],
     created: new Date().toISOString(),
     image: body.Image,
     volumes: (body.HostConfig?.Mounts ?? []).map(({ Source, Target }) => ({ name: Source, path: Target })),
@@ -70,12 +74,16 @@ export function newNode(
     ...rest,
     environment: [...(config.Env ?? []), ...own],
     directory: config.WorkingDir || '/',
-    command: [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])],
+    command: [...asUser(config.User), ...(config.Entrypoint ?? []), ...(config.Cmd ?? [])],
     memoryMiB,
     labels: body.Labels ?? {},
     hardware,
   };
 }
+
+/** Words before a command that run it as the user of the image (setpriv(1)). */
+const asUser = (user = ''): readonly string[] =>
+  user === '' ? [] : ['/usr/bin/setpriv', '--reuid', user, '--regid', user, '--init-groups'];
 
 /** The Ethernet address that Docker would choose, too. */
 export function macOf(address: string): string {

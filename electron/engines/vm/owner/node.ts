@@ -1,4 +1,5 @@
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { label } from '../../labels.ts';
 import type { Accelerator } from '../accelerator.ts';
 import { topLayer } from './disk.ts';
 import type { Events } from './events.ts';
@@ -273,8 +274,9 @@ export class Node {
   }
 
   #machineOptions() {
-    const { hostname, interfaces } = this.description;
-    return { folder: this.folder, id: this.id, node: hostname, cards: interfaces.length, key: this.deps.keys.private };
+    const { hostname, interfaces, labels } = this.description;
+    const node = labels[label.node] ?? hostname;
+    return { folder: this.folder, id: this.id, node, cards: interfaces.length, key: this.deps.keys.private };
   }
 
   #send(action: string, more: Readonly<Record<string, string>> = {}): void {

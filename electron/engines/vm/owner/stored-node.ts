@@ -9,6 +9,8 @@ export interface StoredNode {
   readonly id: string;
   readonly name: string;
   readonly hostname: string;
+  /** Other hosts, as `NAME:ADDRESS`. */
+  readonly hosts?: readonly string[];
   /** ISO 8601 */
   readonly created: string;
   readonly image: string;
