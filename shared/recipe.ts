@@ -8,6 +8,8 @@ export interface RecipeInfo {
   /** One sentence, which takes two lines on the card. */
   readonly summary: string;
   readonly defaultNodes: number;
+  /** Default: 9. */
+  readonly maxNodes?: number;
   /** False if the nodes are not chassis, and so have no tunnels although there is a Southbound database. */
   readonly tunnels?: false;
   /** Default memory limit of a node in MiB. Default: 256. */

@@ -1,7 +1,15 @@
 import * as v from 'valibot';
 
-/** Minimum and maximum number of nodes in a lab. */
-export const nodeLimits = { min: 1, max: 9 } as const;
+/** Number of nodes in a lab. Most recipes allow `usual`, and none more than `max`. */
+export const nodeLimits = { min: 1, usual: 9, max: 50 } as const;
+
+/** Minimum and maximum number of nodes in a lab of a recipe. */
+export const nodeLimitsOf = (recipe?: {
+  readonly maxNodes?: number;
+}): { readonly min: number; readonly max: number } => ({
+  min: nodeLimits.min,
+  max: recipe?.maxNodes ?? nodeLimits.usual,
+});
 
 /** Memory limit of a node in MiB. */
 export const memoryLimits = { min: 128, max: 65536, default: 256 } as const;

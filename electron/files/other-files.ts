@@ -58,7 +58,7 @@ function other(
   nearest: { recipe: string; nodes: number },
   note = '',
 ): OtherFile {
-  const nodes = Math.min(nodeLimits.max, Math.max(nodeLimits.min, nearest.nodes));
+  const nodes = Math.min(nodeLimits.usual, Math.max(nodeLimits.min, nearest.nodes));
   const fix = `The most similar lab is \`quorate deploy ${nearest.recipe} --nodes ${nodes}\`.${note === '' ? '' : ` ${note}`}`;
   return {
     mistake: mistake(at, '', `This is ${what}, which Quorate does not read.`, fix),

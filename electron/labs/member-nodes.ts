@@ -14,7 +14,7 @@ const joinTime = 10_000;
  * The members according to the product or, if it has no list, according to its databases. Null while neither
  * responds.
  */
-export function memberNodes({ members, databases }: Observations): ReadonlySet<string> | null {
+export function memberNodes({ members, databases, clients = [] }: Observations): ReadonlySet<string> | null {
   if (members.some((member) => member.answers))
     return new Set(members.filter((member) => member.role !== 'PENDING').map((member) => member.name));
   // If every server responds and none has a copy, there are no members.
@@ -22,7 +22,7 @@ export function memberNodes({ members, databases }: Observations): ReadonlySet<s
   if (copies.length > 0 && copies.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
   const quorums = databases.map(quorumOf);
   if (members.length > 0 || quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown')) return null;
-  return new Set(quorums.flatMap((quorum) => quorum.members));
+  return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients]);
 }
 
 /**

@@ -14,6 +14,8 @@ export interface Observations {
   /** By node: its services as the product lists them, and whether it responds. */
   readonly services: ReadonlyMap<string, readonly string[]>;
   readonly answers: ReadonlyMap<string, Observed>;
+  /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */
+  readonly clients?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinished?: ReadonlySet<string>;
   readonly warnings: readonly Warning[];

@@ -15,7 +15,7 @@ export interface NodePlace<R extends string = string> {
   readonly address: Readonly<Record<R, string>>;
 }
 
-/** The addresses of a node, by its name: `node-1` to `node-9`. */
+/** The addresses of a node, by its name, e.g. `node-2`. */
 export function placeOf<R extends string>(node: string, subnets: Subnets<R>): NodePlace<R> {
   const number = Number(node.replace('node-', ''));
   const addresses = Object.entries<string>(subnets).map(([role, prefix]) => [role, `${prefix}.${10 + number}`]);
@@ -30,7 +30,7 @@ export function requestedNodes(request: LabRequest, found: Found): readonly stri
   const existing = found.nodes.map((node) => node.node);
   const hasRun = found.nodes.some((node) => node.state !== 'created');
   const requested = hasRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
-  return [...new Set([...existing, ...requested])].toSorted();
+  return [...new Set([...existing, ...requested])].toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 
 /** @throws LabError 'source/silent' if the lab was not observed, so its members are unknown */
@@ -94,7 +94,7 @@ export function nodesStep(request: LabRequest, places: readonly NodePlace[], kin
     kind: 'nodes',
     id: one === undefined ? 'nodes' : `nodes:${one.node}`,
     title: one === undefined ? `Start ${places.length} nodes` : `Start ${one.node}`,
-    timeout: 120_000,
+    timeout: Math.max(120_000, places.length * 12_000),
     nodes: places.map((place) => nodeSpec(request, place, kind)),
     ...(first === undefined ? {} : { first }),
   };

@@ -1,6 +1,6 @@
 import { flowsToFollow } from '../../shared/member-flows.ts';
 import type { FlowInfo, RecipeInfo } from '../../shared/recipe.ts';
-import { memoryLimits, nextLimit, nodeLimits, type Parameter } from '../../shared/request.ts';
+import { memoryLimits, nextLimit, nodeLimits, nodeLimitsOf, type Parameter } from '../../shared/request.ts';
 
 /** Path of the schema in this project. Lab files refer to it in `# yaml-language-server: $schema=…`. */
 export const labFileSchemaPath = 'resources/quorate.schema.json';
@@ -28,7 +28,7 @@ export function labFileSchema(recipes: readonly RecipeInfo[]): object {
       },
       on: {
         description:
-          'Where the lab runs: `docker`, `podman`, or a Docker context. Default: the engine that is found first.',
+          'Where the lab runs: `docker`, `podman`, a Docker context, `vm` or `incus:NAME`. Default: the engine that is found first.',
         type: 'string',
       },
       nodes: {
@@ -66,7 +66,7 @@ export function labFileSchema(recipes: readonly RecipeInfo[]): object {
       if: { properties: { recipe: { const: recipe.kind } } },
       then: {
         properties: {
-          nodes: { default: recipe.defaultNodes },
+          nodes: { default: recipe.defaultNodes, maximum: nodeLimitsOf(recipe).max },
           settings: parametersSchema(recipe.parameters),
           then: followSchema(flowsToFollow(recipe)),
         },
@@ -81,7 +81,7 @@ function followSchema(flows: readonly FlowInfo[]): object {
 }
 
 function flowSchema(flow: FlowInfo): object {
-  const node = { pattern: `^node-[1-${nodeLimits.max}]$` };
+  const node = { pattern: '^node-[1-9][0-9]?$' };
   return {
     if: { properties: { do: { const: flow.id } } },
     then: {

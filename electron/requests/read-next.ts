@@ -1,7 +1,14 @@
 import { LabError } from '../../shared/errors.ts';
 import { flowsToFollow, memberFlows } from '../../shared/member-flows.ts';
 import type { FlowInfo, RecipeInfo } from '../../shared/recipe.ts';
-import { nodeLimits, type LabRequest, type NextFlow, type RequestInput, type Setting } from '../../shared/request.ts';
+import {
+  nodeLimits,
+  nodeLimitsOf,
+  type LabRequest,
+  type NextFlow,
+  type RequestInput,
+  type Setting,
+} from '../../shared/request.ts';
 import { AllErrors } from './all-errors.ts';
 import { didYouMean } from './did-you-mean.ts';
 import { readSettings, shorten } from './read-settings.ts';
@@ -94,6 +101,11 @@ export function readFollowUps(
     const fields = { flow: `${at}.do`, node: `${at}.on`, settings: `${at}.with` };
     const flow = { flow: next.do, node: next.on, settings: next.with };
     const { info: found, node, settings } = readAskedFlow(info, nodes, flow, fields);
+    const { max } = nodeLimitsOf(info);
+    if (found.id === memberFlows.add.id && nodes.length >= max) {
+      const message = `The lab already has ${max} nodes at that point, which is the maximum.`;
+      throw new LabError('input/invalid', message, { field: fields.flow });
+    }
     nodes = nodesAfter(nodes, found.id, node, fields.flow);
     const check = recipe.flows?.find((one) => one.info.id === found.id)?.check;
     try {
@@ -110,7 +122,7 @@ const named = (count: number): readonly string[] => Array.from({ length: count }
 
 /**
  * Names of the nodes after a flow.
- * @throws LabError 'input/invalid' if it would exceed the maximum or remove the last node
+ * @throws LabError 'input/invalid' if it would remove the last node
  */
 function nodesAfter(nodes: readonly string[], flow: string, node: string | null, field: string): readonly string[] {
   if (flow === memberFlows.remove.id) {
@@ -119,9 +131,7 @@ function nodesAfter(nodes: readonly string[], flow: string, node: string | null,
   }
   if (flow !== memberFlows.add.id) return nodes;
   const free = freeName(nodes);
-  if (free !== undefined) return [...nodes, free].toSorted();
-  const message = `The lab already has ${nodeLimits.max} nodes at that point, which is the maximum.`;
-  throw new LabError('input/invalid', message, { field });
+  return named(nodeLimits.max).filter((one) => one === free || nodes.includes(one));
 }
 
 const freeName = (nodes: readonly string[]) => named(nodeLimits.max).find((one) => !nodes.includes(one));

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { fromWireError, LabError } from '../../shared/errors.ts';
-import { memoryLimits, nodeLimits, requestInput, type LabRequest, type RequestInput } from '../../shared/request.ts';
+import { memoryLimits, nodeLimitsOf, requestInput, type LabRequest, type RequestInput } from '../../shared/request.ts';
 import { freeName, nextFree, suggestName, invalidNameReason } from './names.ts';
 import { AllErrors, joinErrors } from './all-errors.ts';
 import { didYouMean } from './did-you-mean.ts';
@@ -27,13 +27,13 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const { info } = recipe;
   const { kind } = info;
   const errors = new AllErrors();
-  const nodeBounds = { field: 'nodes', unit: '', ...nodeLimits };
+  const nodeBounds = { field: 'nodes', unit: '', ...nodeLimitsOf(info) };
   const memoryBounds = { field: 'memoryMiB', unit: 'MiB', ...memoryLimits };
   const request = {
     name: errors.of(() => (name === undefined ? freeName(kind, context.taken) : readName(name, context.taken)), ''),
     recipe: kind,
     // With the most nodes, no action after the deploy is refused only because this number is.
-    nodes: errors.of(() => readInteger(nodes ?? info.defaultNodes, nodeBounds), nodeLimits.max),
+    nodes: errors.of(() => readInteger(nodes ?? info.defaultNodes, nodeBounds), nodeBounds.max),
     memoryMiB: errors.of(() => readInteger(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryBounds), 0),
     settings: collectSettings(settings ?? {}, info.parameters, errors),
     // `Runs` asks the engine itself.

@@ -8,7 +8,7 @@ import type { Found } from '../engines/engine.ts';
  * was added
  * @throws LabError 'input/invalid' if there is such a node, or if the lab already has the maximum number of nodes
  */
-export function freeNode(found: Found, left: readonly string[]): string {
+export function freeNode(found: Found, left: readonly string[], max: number = nodeLimits.usual): string {
   const [first] = left;
   if (first !== undefined) {
     throw new LabError('input/invalid', `${first} is still a member of the cluster, but its container is gone.`, {
@@ -16,8 +16,8 @@ export function freeNode(found: Found, left: readonly string[]): string {
       fix: `Remove ${first}, then add a node.`,
     });
   }
-  for (let number = nodeLimits.min; number <= nodeLimits.max; number++) {
+  for (let number = nodeLimits.min; number <= max; number++) {
     if (!found.nodes.some(({ node }) => node === `node-${number}`)) return `node-${number}`;
   }
-  throw new LabError('input/invalid', `A lab can have at most ${nodeLimits.max} nodes.`, { field: 'nodes' });
+  throw new LabError('input/invalid', `This lab can have at most ${max} nodes.`, { field: 'nodes' });
 }

@@ -77,7 +77,8 @@ export class Runs {
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.#refuseBusy(lab);
     const { found, view } = await inspectLab(this.deps, lab);
-    const node = freeNode(found, membersWithoutContainer(found, view));
+    const max = this.deps.recipes.get(view.request.recipe)?.info.maxNodes;
+    const node = freeNode(found, membersWithoutContainer(found, view), max);
     const runId = await this.#change('add-node', lab, `Add ${node} to ${lab}`, (plans) => plans.addMember(lab, node));
     return { runId, node };
   }

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 const deployLink = v.strictObject({
   recipe: v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,31}$/)),
   name: v.optional(v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,31}$/))),
-  nodes: v.optional(v.pipe(v.string(), v.regex(/^[1-9]$/))),
+  nodes: v.optional(v.pipe(v.string(), v.regex(/^[1-9]\d?$/))),
 });
 
 /**

@@ -2,7 +2,7 @@
   import { untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import { flowsToFollow } from '../../shared/member-flows.ts';
-  import { memoryLimits, nodeLimits, type LabRequest, type Parameter } from '../../shared/request.ts';
+  import { memoryLimits, nodeLimitsOf, type LabRequest, type Parameter } from '../../shared/request.ts';
   import type { PlaceInfo } from '../../shared/engine.ts';
   import type { RecipeCard } from '../../shared/rpc.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
@@ -53,8 +53,11 @@
   });
 
   const nodes = $derived<Parameter>({
-    ...{ key: 'nodes', type: 'integer', title: words.options.nodes, unit: '', ...nodeLimits },
-    ...{ help: words.options.nodesHelp(nodeLimits.min, nodeLimits.max), default: recipe.defaultNodes },
+    ...{ key: 'nodes', type: 'integer', title: words.options.nodes, unit: '', ...nodeLimitsOf(recipe) },
+    ...{
+      help: words.options.nodesHelp(nodeLimitsOf(recipe).min, nodeLimitsOf(recipe).max),
+      default: recipe.defaultNodes,
+    },
   });
   const memory = $derived<Parameter>({
     ...{ key: 'memoryMiB', type: 'integer', title: words.options.memory, unit: words.options.mib, ...memoryLimits },

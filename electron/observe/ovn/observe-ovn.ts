@@ -29,6 +29,8 @@ export interface OvnSources {
   readonly ovsSocket: string | null;
   /** Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy`: what makes one active, if the user does not. */
   readonly sync?: { readonly promotedBy?: string };
+  /** Whether a node is set up as a chassis without database servers. */
+  readonly isClient?: (node: string) => boolean;
   /** Daemons that can only be observed by their pid file. */
   readonly daemons?: readonly Daemon[];
 }
@@ -73,7 +75,7 @@ class OvnObserver implements Observer {
 
   constructor(
     private readonly context: ObserveContext,
-    sources: OvnSources,
+    private readonly sources: OvnSources,
   ) {
     const { now, engine, request } = context;
     const { sync, ovsSocket, controlSocket } = sources;
@@ -244,6 +246,14 @@ class OvnObserver implements Observer {
     return {
       databases,
       members: members.map(({ member }) => member),
+      // Without the Southbound, there is no reason to say that a chassis is missing.
+      clients: this.#nodes.all
+        .map(({ node }) => node)
+        .filter(
+          (node) =>
+            this.sources.isClient?.(node) === true &&
+            (chassis.has(node) || !logical.sb.answers || this.#nodes.stateOf(node) !== 'running'),
+        ),
       tunnels: tunnelViews(this.#tunnelEnds(), (address) => this.#nodes.at(address)),
       logical,
       entities: null,

@@ -1,4 +1,5 @@
 import type { NodeCommand } from '../../flows/step.ts';
+import type { DatapathType } from '../ovn-datapath.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { on } from '../commands.ts';
 
@@ -36,12 +37,12 @@ export function revokeToken(peer: string, node: string): NodeCommand {
 }
 
 /** The port `vmK` of node-K on its integration bridge. */
-export function workloadPort({ node, number }: OvnPlace): NodeCommand {
+export function workloadPort({ node, number }: OvnPlace, datapath: DatapathType): NodeCommand {
   const port = `vm${number}`;
   return on(
     node,
     'microovn.ovs-vsctl',
-    ...words('--may-exist add-br br-int -- set bridge br-int datapath_type=netdev fail_mode=secure'),
+    ...words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
     ...words(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
     `mac="${workloadMac(number)}"`,
     `external-ids:iface-id=${port}`,

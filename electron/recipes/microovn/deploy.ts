@@ -2,6 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../lab-objects.ts';
+import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { hasNoLeader } from '../ovn-health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../ovn-info.ts';
 import type { LabNow } from '../recipe.ts';
@@ -55,7 +56,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
         ]),
     ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
     ...joining.map(({ node }) => joinStep(node)).map(besideOthers),
-    ...(demo ? demoSteps(first.node, places) : []),
+    ...(demo ? demoSteps(request, first.node, places) : []),
     healthStep(places, demo),
   ];
 }
@@ -88,13 +89,16 @@ export function joinStep(node: string, undo?: readonly NodeCommand[]): CommandsS
   });
 }
 
-export function demoSteps(peer: string, places: readonly OvnPlace[]): readonly Step[] {
+export function demoSteps(request: LabRequest, peer: string, places: readonly OvnPlace[]): readonly Step[] {
   const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
   return [
     commandsStep(
       `demo${suffix}`,
       'Connect the workload ports with a logical switch',
-      [[logicalPorts(peer, places)], ...places.map((place) => [workloadPort(place), on(place.node, 'workload-ports')])],
+      [
+        [logicalPorts(peer, places)],
+        ...places.map((place) => [workloadPort(place, datapathOf(request)), on(place.node, 'workload-ports')]),
+      ],
       { timeout: 90_000, busy: hasNoLeader, explain },
     ),
   ];
@@ -102,7 +106,10 @@ export function demoSteps(peer: string, places: readonly OvnPlace[]): readonly S
 
 /** MicroOVN's daemon reads the election timer for new databases from its environment. */
 export function nodeKind(request: LabRequest, image: string): NodeKind {
-  return ovnNode(image, { MICROOVN_ELECTION_TIMER: String(readSettings(request).electionTimer) });
+  return ovnNode(image, {
+    MICROOVN_ELECTION_TIMER: String(readSettings(request).electionTimer),
+    ...datapathEnvironment(request),
+  });
 }
 
 /**

@@ -4,6 +4,7 @@ import type { RecipeInfo } from '../../../shared/recipe.ts';
 import { demoParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../ovn-info.ts';
 import { untilEnded } from '../commands.ts';
 import { placeOf } from '../lab-objects.ts';
+import { checkDatapath, datapathParameter } from '../ovn-datapath.ts';
 import { defineRecipe, type Canary } from '../recipe.ts';
 import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
@@ -35,6 +36,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
       max: 600_000,
       unit: 'ms',
     },
+    datapathParameter,
     demoParameter,
   ],
   console: [
@@ -87,6 +89,7 @@ export const microovn = defineRecipe({
   info,
   image: 'microovn',
   networks: () => ovnNetworks,
+  check: checkDatapath,
   deploy: deploySteps,
   formsCluster: (request) => readSettings(request).form,
   addMember: addSteps,

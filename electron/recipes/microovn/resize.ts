@@ -25,7 +25,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     nodesStep(request, [place], nodeKind(request, image)),
     readyStep([place]),
     ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
-    ...(demo ? demoSteps(peer, [place]) : []),
+    ...(demo ? demoSteps(request, peer, [place]) : []),
     joinedStep(node, demo),
   ];
 }

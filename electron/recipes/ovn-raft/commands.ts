@@ -1,3 +1,4 @@
+import type { DatapathType } from '../ovn-datapath.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { on } from '../commands.ts';
 
@@ -26,7 +27,7 @@ export interface OvnSettings {
   readonly transport: Transport;
   /** Milliseconds. */
   readonly electionTimer: number;
-  readonly datapath: 'userspace' | 'kernel';
+  readonly datapath: DatapathType;
   readonly demo: boolean;
 }
 
@@ -76,8 +77,6 @@ export function chassisSettings(
   places: readonly OvnPlace[],
   { transport, datapath, demo }: OvnSettings,
 ) {
-  // ovs-vswitchd.conf.db(5), Bridge TABLE, `datapath_type`.
-  const type = datapath === 'kernel' ? 'system' : 'netdev';
   return on(
     place.node,
     ...words('ovs-vsctl --timeout=20 set'),
@@ -88,7 +87,7 @@ export function chassisSettings(
     ...remoteSettings(places, transport),
     'external-ids:ovn-encap-type=geneve',
     `external-ids:ovn-encap-ip=${place.address.underlay}`,
-    ...words(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${type} fail_mode=secure`),
+    ...words(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
     ...(demo ? workloadPort(place) : []),
   );
 }
@@ -115,6 +114,6 @@ export function logicalPorts(places: readonly OvnPlace[]): readonly string[] {
   ];
 }
 
-const workloadMac = (place: OvnPlace) => `02:00:00:00:00:0${place.number}`;
+const workloadMac = (place: OvnPlace) => `02:00:00:00:00:${String(place.number).padStart(2, '0')}`;
 
 const words = (line: string) => line.split(' ');

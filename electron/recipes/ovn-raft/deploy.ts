@@ -5,9 +5,9 @@ import { quorumOf } from '../../../shared/quorum.ts';
 import type { LabRequest } from '../../../shared/request.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../lab-objects.ts';
+import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../ovn-info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../ovn-health.ts';
-import type { LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';
 import {
   chassisSettings,
@@ -22,34 +22,22 @@ import {
   type OvnDatabase,
   type OvnSettings,
 } from './commands.ts';
+import { hasServers, serversAmong } from './servers.ts';
 import { certificateSteps } from './tls.ts';
 
 /** The settings of a request, with their types. */
 export function readSettings(request: LabRequest): OvnSettings {
-  const { transport, electionTimer, datapath, demo } = request.settings;
+  const { transport, electionTimer, demo } = request.settings;
   return {
     transport: transport === 'ssl' ? 'ssl' : 'tcp',
     electionTimer: Number(electionTimer),
-    datapath: datapath === 'kernel' ? 'kernel' : 'userspace',
+    datapath: datapathOf(request),
     demo: demo === true,
   };
 }
 
-/** @throws LabError 'input/invalid' if the nodes have no kernel of their own for the datapath */
-export function nodeOf(request: LabRequest, image: string): NodeKind {
-  if (readSettings(request).datapath === 'userspace') return ovnNode(image);
-  if (request.on !== 'vm')
-    throw new LabError(
-      'input/invalid',
-      "The kernel's datapath needs virtual machines: containers use the kernel of your machine.",
-      {
-        field: 'settings.datapath',
-        fix: 'Deploy with `--on vm`',
-      },
-    );
-  // The kernel finds the address of the tunnels by itself.
-  return ovnNode(image, { QUORATE_UNDERLAY: '' });
-}
+/** What all nodes of a lab have in common. */
+export const nodeOf = (request: LabRequest, image: string): NodeKind => ovnNode(image, datapathEnvironment(request));
 
 /** Creates the clusters, or finishes an incomplete lab: nodes whose servers respond are not changed. */
 export function deploySteps(lab: OvnLab): readonly Step[] {
@@ -57,8 +45,10 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const { transport, demo } = readSettings(request);
   const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
   const ran = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
-  const chains = places.map((place) => [
-    ...formChain(request, place, places, lab.view, ran.has(place.node)),
+  const servers = serversAmong(request, places);
+  const clients = places.filter((place) => !servers.includes(place));
+  const chains = servers.map((place) => [
+    ...formChain(request, place, servers, lab.view, ran.has(place.node)),
     ...(demo && place === places[0] ? demoCommands(place, places, lab.view === null) : []),
   ]);
   const withoutCertificate = places.filter(({ node }) => !hasCertificate(lab, node));
@@ -72,9 +62,19 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
       'form',
       demo ? 'Form the Raft clusters, connect the workload ports' : 'Form the Raft clusters',
       chains,
-      { timeout: 30_000, asNodesStart: true },
+      { timeout: 30_000, ...(clients.length === 0 ? { asNodesStart: true } : {}) },
     ),
-    healthStep(places, demo),
+    ...(clients.length === 0
+      ? []
+      : [
+          commandsStep(
+            'chassis',
+            'Connect the other nodes as chassis',
+            clients.map((place) => chassisChain(request, place, servers)),
+            { timeout: 180_000 },
+          ),
+        ]),
+    healthStep(request, places),
   ];
 }
 
@@ -82,14 +82,15 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
 export function formChain(
   request: LabRequest,
   place: OvnPlace,
+  /** The nodes with database servers. */
   places: readonly OvnPlace[],
   /** The current state; null if no node has ever run. */
   view: LabView | null,
   /** The node has run before, so it may have servers or files. */
   ran: boolean,
 ): readonly NodeCommand[] {
-  const settings = readSettings(request);
-  const { transport, electionTimer, datapath, demo } = settings;
+  if (!hasServers(request, place.node)) return chassisChain(request, place, places);
+  const { transport, electionTimer } = readSettings(request);
   const missing = databases.filter((database) => !ran || !serves(view, database, place.node));
   const files = missing.map((database) => {
     const remote = serverToJoin(view, database, place, places);
@@ -103,17 +104,21 @@ export function formChain(
     ...files,
     // The node has just started, so its supervisor may not be ready.
     on(place.node, 'wait-for', ...services.servers.map(supervised)),
-    // It only serves the userspace datapath.
-    ...(datapath === 'kernel'
-      ? [on(place.node, 'touch', '/etc/service/underlay/down'), on(place.node, 'sv', 'down', 'underlay')]
-      : []),
     // The servers connect to each other while Open vSwitch creates its bridges.
     on(place.node, 'sv', 'up', ...services.servers),
+    ...chassisChain(request, place, places),
+  ];
+}
+
+/** Connects a node to the databases on these servers. */
+function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly OvnPlace[]): readonly NodeCommand[] {
+  const settings = readSettings(request);
+  return [
     // On a busy machine Open vSwitch may still be starting. Without this, ovs-vsctl(8) fails at once, or tries again only after a second.
     on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-    chassisSettings(place, places, settings),
-    on(place.node, 'sv', 'up', ...services.clients),
-    ...(demo ? [on(place.node, 'workload-ports')] : []),
+    chassisSettings(place, servers, settings),
+    on(place.node, 'sv', 'up', ...(hasServers(request, place.node) ? services.clients : ['ovn-controller'])),
+    ...(settings.demo ? [on(place.node, 'workload-ports')] : []),
   ];
 }
 
@@ -156,8 +161,9 @@ function replicaOf(views: readonly DatabaseView[], id: string, node: string): Re
   return views.find((database) => database.id === id)?.replicas.find((replica) => replica.node === node);
 }
 
-/** A node has its certificate if one of its servers responds, since these use TLS. */
-function hasCertificate(lab: LabNow, node: string): boolean {
+/** A node has its certificate if one of its servers responds or its chassis is registered, since these use TLS. */
+function hasCertificate(lab: OvnLab, node: string): boolean {
+  if (!hasServers(lab.request, node)) return lab.view !== null && missingChassis(lab.view, [node]) === null;
   return (
     lab.view !== null && databases.some(({ id }) => replicaOf(lab.view?.databases ?? [], id, node)?.answers === true)
   );
@@ -179,7 +185,9 @@ function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boole
  * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports exist. After a join this only
  * checks the new node, since a problem of another node does not make the join fail.
  */
-export function healthStep(places: readonly OvnPlace[], demo: boolean): Step {
+export function healthStep(request: LabRequest, places: readonly OvnPlace[]): Step {
+  const { demo } = readSettings(request);
+  const servers = serversAmong(request, places).map(({ node }) => node);
   const nodes = places.map(({ node }) => node);
   const [only] = nodes;
   return {
@@ -189,14 +197,14 @@ export function healthStep(places: readonly OvnPlace[], demo: boolean): Step {
       nodes.length === 1
         ? `Wait until the databases and the chassis of ${only} are ready`
         : 'Wait until every database and chassis is ready',
-    timeout: 60_000,
+    timeout: Math.max(60_000, nodes.length * 6000),
     unmet: (view) =>
-      missingReplicas(view, 'nb', nodes) ??
-      missingReplicas(view, 'sb', nodes) ??
+      missingReplicas(view, 'nb', servers) ??
+      missingReplicas(view, 'sb', servers) ??
       missingChassis(view, nodes) ??
       (demo ? missingPorts(view, nodes) : null),
     script: nodes.flatMap((node) => [
-      ...databases.map((database) =>
+      ...(servers.includes(node) ? databases : []).map((database) =>
         on(node, 'ovsdb-client', '--timeout=60', 'wait', clientSocket(database), database.name, 'connected'),
       ),
       on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),

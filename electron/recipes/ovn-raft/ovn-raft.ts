@@ -1,17 +1,21 @@
 import { withUnfinished } from '../../observe/ovn/members-unfinished.ts';
 import { observeOvn } from '../../observe/ovn/observe-ovn.ts';
+import { nodeLimits } from '../../../shared/request.ts';
 import type { RecipeInfo } from '../../../shared/recipe.ts';
 import { demoParameter, northbound, ovnNetworks, ovnSources, southbound, switchPrivileges } from '../ovn-info.ts';
 import { placeOf } from '../lab-objects.ts';
+import { checkDatapath, datapathParameter } from '../ovn-datapath.ts';
 import { defineRecipe, type Canary } from '../recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
+import { hasServers } from './servers.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-raft',
   title: 'OVN on Raft',
   summary: "Northbound and Southbound as Raft clusters, set up with OVN's own tools.",
   defaultNodes: 3,
+  maxNodes: nodeLimits.max,
   databases: [northbound, southbound],
   parameters: [
     {
@@ -35,17 +39,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
       max: 600_000,
       unit: 'ms',
     },
-    {
-      key: 'datapath',
-      title: 'Datapath',
-      help: "Where Open vSwitch forwards packets. The kernel's datapath needs virtual machines.",
-      type: 'choice',
-      default: 'userspace',
-      choices: [
-        { value: 'userspace', title: 'in userspace' },
-        { value: 'kernel', title: 'in the kernel' },
-      ],
-    },
+    datapathParameter,
     demoParameter,
   ],
   console: [
@@ -80,15 +74,20 @@ const canary: Canary = {
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
 
-/** Plain OVN with a server of both databases on every node, set up by hand as in its documentation. */
+/** Plain OVN with both databases as Raft clusters, set up by hand as in its documentation. */
 export const ovnRaft = defineRecipe({
   info,
   image: 'ovn',
   networks: () => ovnNetworks,
+  check: checkDatapath,
   deploy: deploySteps,
   addMember: addSteps,
   removeMember: removeSteps,
   flows: [],
   canary,
-  observe: (context) => withUnfinished(observeOvn(context, ovnSources), context),
+  observe: (context) =>
+    withUnfinished(
+      observeOvn(context, { ...ovnSources, isClient: (node) => !hasServers(context.request, node) }),
+      context,
+    ),
 });

@@ -20,6 +20,7 @@ import {
   type Transport,
 } from './commands.ts';
 import { formChain, healthStep, nodeOf, readSettings } from './deploy.ts';
+import { hasServers, serversAmong } from './servers.ts';
 import { authority, certificateSteps } from './tls.ts';
 
 /** Lets a new node join both databases, and gives its address to all other nodes. */
@@ -30,7 +31,10 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   const place = placeOf(node, subnets);
   const others = runningPlaces(lab, subnets).filter((other) => other.node !== node);
   const before = formedPlaces(lab, subnets).filter((other) => other.node !== node);
-  const all = [...before, place];
+  const isServer = hasServers(request, node);
+  const all = isServer ? [...before, place] : before;
+  // Nodes only need the addresses of servers.
+  const toUpdate = isServer ? others : [];
   const peer = (others.find((other) => other.node === leaderOf(view, 'nb')) ?? firstOf(others)).node;
   const ran = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
   return [
@@ -39,13 +43,15 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     commandsStep(
       `join:${node}`,
       `Join ${node}`,
-      [formChain(request, place, all, view, ran), ...others.map((other) => updateAddresses(other, all, transport))],
+      [formChain(request, place, all, view, ran), ...toUpdate.map((other) => updateAddresses(other, all, transport))],
       {
         timeout: 30_000,
         undo: [
           on(node, 'sv', 'down', ...services.clients, ...services.servers),
-          ...databases.flatMap((database) => kick(peer, database, [raftAddress(database, place, transport)])),
-          ...others.map((other) => setRemotes(other, before, transport)),
+          ...(isServer ? databases : []).flatMap((database) =>
+            kick(peer, database, [raftAddress(database, place, transport)]),
+          ),
+          ...toUpdate.map((other) => setRemotes(other, before, transport)),
           ...forget(peer, node, demo),
         ],
       },
@@ -60,7 +66,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
           ),
         ]
       : []),
-    healthStep([place], demo),
+    healthStep(request, [place]),
   ];
 }
 
@@ -84,6 +90,24 @@ export function removeSteps(lab: OvnLab & { readonly node: string; readonly forc
   const left = formedPlaces(lab, subnets).filter((other) => other.node !== node);
   const graceful = !force && places.some((other) => other.node === node);
   const peer = others.find((other) => other.node === leaderOf(view, 'nb'))?.node ?? firstOf(others).node;
+  const removeStep: Step = {
+    kind: 'remove-nodes',
+    id: `remove:${node}`,
+    title: `Remove ${node}`,
+    timeout: 60_000,
+    nodes: [node],
+  };
+  if (!hasServers(request, node)) {
+    // Otherwise its ovn-controller would create the chassis again.
+    const stop = places.some((other) => other.node === node) ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
+    return [
+      commandsStep(`forget:${node}`, `Delete the chassis of ${node}`, [[...stop, ...forget(peer, node, demo)]], {
+        busy: hasNoLeader,
+      }),
+      removeStep,
+      removedStep(serversAmong(request, others), node),
+    ];
+  }
   return [
     graceful ? leaveStep(peer, node, view) : kickStep(peer, node, view),
     commandsStep(
@@ -95,8 +119,8 @@ export function removeSteps(lab: OvnLab & { readonly node: string; readonly forc
       ],
       { timeout: 30_000, busy: hasNoLeader },
     ),
-    { kind: 'remove-nodes', id: `remove:${node}`, title: `Remove ${node}`, timeout: 60_000, nodes: [node] },
-    removedStep(others, node),
+    removeStep,
+    removedStep(serversAmong(request, others), node),
   ];
 }
 
@@ -181,8 +205,10 @@ function runningPlaces(lab: LabNow, subnets: OvnSubnets): readonly OvnPlace[] {
 }
 
 /** Nodes that may have a server, including stopped ones: these return with the same address. */
-function formedPlaces(lab: LabNow, subnets: OvnSubnets): readonly OvnPlace[] {
-  return lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => placeOf(node, subnets));
+function formedPlaces(lab: OvnLab, subnets: OvnSubnets): readonly OvnPlace[] {
+  return lab.found.nodes
+    .filter(({ node, state }) => state !== 'created' && hasServers(lab.request, node))
+    .map(({ node }) => placeOf(node, subnets));
 }
 
 function leaderOf(view: LabView, id: string): string | null {

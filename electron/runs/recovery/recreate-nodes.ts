@@ -61,7 +61,7 @@ export function missingNodes(remains: EarlyRemains): readonly NodeSpec[] {
 function possibleNodes({ recipe, request, subnets, images }: EarlyRemains): readonly NodeSpec[] {
   const plan = recipe.deploy({
     ...emptyLab,
-    request: { ...request, nodes: nodeLimits.max },
+    request: { ...request, nodes: Math.max(request.nodes, nodeLimits.usual) },
     subnets,
     image: images.usual.tag,
   });

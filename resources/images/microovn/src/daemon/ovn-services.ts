@@ -160,7 +160,7 @@ export class OvnServices {
       hostname: this.member.name,
       'ovn-encap-type': 'geneve',
       'ovn-encap-ip': this.member.encapIp,
-      'ovn-bridge-datapath-type': 'netdev',
+      'ovn-bridge-datapath-type': process.env['QUORATE_DATAPATH'] ?? 'netdev',
     };
     const settings = Object.entries(ids).map(([key, value]) => `external_ids:${key}="${value}"`);
     await this.#vsctl(['set', 'Open_vSwitch', '.', ...settings, '--', ...remoteChange(centrals)]);
