@@ -48,6 +48,7 @@
   let recorder = $state<ReturnType<typeof Recorder> | null>(null);
   const parts = new LabParts(shell, lab, (way) => recorder?.step(way));
   const { dock, flows, drills, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
+  const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
 
   const menu = $derived(menus.open);
@@ -63,7 +64,7 @@
     labItems({
       ...{ lab, tasks, drills, snapshots, onScript, onDocuments: showDocuments, labTasks: parts.labTasks },
       recording,
-      walkthroughs: lab.live === null ? [] : new WalkthroughTasks(shell).menu(lab.live),
+      walkthroughs: lab.live === null ? [] : walkthroughTasks.menu(lab.live),
       withAdd: (innerWidth.current ?? 1440) <= 1200,
       isSaving: shell.stores.savingOf(name) !== undefined,
     }),
@@ -87,7 +88,11 @@
     if (shell.theme.shown) dock.recolour();
   });
   $effect(() =>
-    shell.actions.offer(() => [...labActions(lab, dock, tasks, flows, parts.openShell), ...drills.actions()]),
+    shell.actions.offer(() => [
+      ...labActions(lab, dock, tasks, flows, parts.openShell),
+      ...drills.actions(),
+      ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
+    ]),
   );
 
   function showDocuments(file?: string): void {

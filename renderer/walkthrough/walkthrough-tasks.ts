@@ -49,15 +49,29 @@ export class WalkthroughTasks {
     ];
   }
 
+  /** The entries of the palette in an open lab: the walkthroughs that can be done in it. */
+  labActions(lab: LabView): readonly Action[] {
+    return this.#fitting(lab).map((card) => ({
+      id: `walkthrough-in-lab:${card.name}`,
+      group: text.group,
+      title: text.startIn(lab.name, card.title),
+      run: () => void this.shell.attempt(this.start(card, lab.name)),
+    }));
+  }
+
   /** A menu of the walkthroughs that can be done in a lab. Empty if there are none. */
-  menu({ name, request }: LabView): readonly SubMenu[] {
-    const cards = this.shell.stores.walkthroughs.filter(({ needs }) => whyUnfit(needs, request) === null);
+  menu(lab: LabView): readonly SubMenu[] {
+    const cards = this.#fitting(lab);
     const items = cards.map((card) => ({
       id: card.name,
       title: card.title,
-      run: () => void this.shell.attempt(this.start(card, name)),
+      run: () => void this.shell.attempt(this.start(card, lab.name)),
     }));
     return cards.length === 0 ? [] : [{ id: 'walkthroughs', title: text.forLab, items }];
+  }
+
+  #fitting({ request }: LabView): readonly WalkthroughCard[] {
+    return this.shell.stores.walkthroughs.filter(({ needs }) => whyUnfit(needs, request) === null);
   }
 }
 

@@ -1,11 +1,14 @@
 import { expect, test, type Page } from '@playwright/test';
+import type { Block, WalkthroughCard } from '../../shared/walkthrough.ts';
 import { expectAccessible, ofColours } from './axe.ts';
+import type { Door } from './lab/door.ts';
 import { nodeOn, openScreen, typed } from './lab/screen.ts';
 import { firstLab, walkthroughAt } from './lab/walkthrough.ts';
 import { setScene } from './shell/stage.ts';
 
 const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough' });
 const lab = 'microovn-1';
+const inputsOf = ({ calls }: Door, call: string) => calls.filter(({ name }) => name === call).map(({ input }) => input);
 
 test('a command is typed into the terminal of its node, and runs only if the learner wants it', async ({ page }) => {
   const door = await openScreen(page);
@@ -136,4 +139,90 @@ test('a walkthrough of somebody else shows all its commands before it starts', a
   await expect(question).toContainText('ovn-nbctl show');
   await expect(question).toContainText('ovn-nbctl ls-add own');
   await door.close();
+});
+
+test('the learner can go back, skip, have a step done, and restart it after a question', async ({ page }) => {
+  const door = await openScreen(page);
+  door.walkthrough(walkthroughAt(lab, 1));
+  for (const name of ['Back', 'Skip', 'Do it for me'])
+    await pane(page).getByRole('button', { name, exact: true }).click();
+  await expect.poll(() => inputsOf(door, 'walkthrough.solve')).toEqual([{ lab }]);
+  expect(inputsOf(door, 'walkthrough.show')).toEqual([
+    { lab, step: 0 },
+    { lab, step: 2 },
+  ]);
+
+  for (const name of ['Cancel', 'Restore the lab']) {
+    await pane(page).getByRole('button', { name: 'More about this walkthrough' }).click();
+    await page.getByRole('menuitem', { name: 'Restart this step…' }).click();
+    expect(inputsOf(door, 'walkthrough.jump')).toEqual([]);
+    await page.getByRole('dialog', { name: 'Restart this step?' }).getByRole('button', { name }).click();
+  }
+  await expect.poll(() => inputsOf(door, 'walkthrough.jump')).toEqual([{ lab, step: 1 }]);
+});
+
+test('the learner can unfold a hint and a solution, which change nothing in the lab', async ({ page }) => {
+  const door = await openScreen(page);
+  const view = walkthroughAt(lab, 0);
+  const blocks = (['hint', 'solution'] as const).map((type): Block => ({
+    type,
+    blocks: [{ type: 'paragraph', content: [{ type: 'text', text: `Text of the ${type}` }] }],
+  }));
+  door.walkthrough({ ...view, step: { ...view.step, blocks } });
+  await expect(pane(page)).toBeVisible();
+  for (const name of ['Hint', 'Solution']) {
+    await expect(pane(page).getByText(`Text of the ${name}`)).toBeHidden();
+    await pane(page).getByText(name, { exact: true }).click();
+    await expect(pane(page).getByText(`Text of the ${name}`)).toBeVisible();
+  }
+  expect(door.calls.filter(({ name }) => name.startsWith('walkthrough.'))).toEqual([]);
+});
+
+test('the learner can open a link only after a question that shows its address', async ({ page }) => {
+  const door = await openScreen(page);
+  const opened = await page.evaluateHandle(() => {
+    const urls: string[] = [];
+    Object.assign(globalThis, { open: (url: string) => urls.push(url) });
+    return urls;
+  });
+  const url = 'https://guide.example/raft';
+  const view = walkthroughAt(lab, 0, { shipped: false });
+  const link: Block = {
+    type: 'paragraph',
+    content: [{ type: 'link', url, content: [{ type: 'text', text: 'the guide' }] }],
+  };
+  door.walkthrough({ ...view, step: { ...view.step, blocks: [link] } });
+  const question = page.getByRole('dialog', { name: 'Open this link?' });
+  for (const name of ['Cancel', 'Open link']) {
+    await pane(page).getByRole('button', { name: 'the guide' }).click();
+    await expect(question).toContainText(url);
+    expect(await opened.jsonValue()).toEqual([]);
+    await question.getByRole('button', { name }).click();
+  }
+  await expect.poll(() => opened.jsonValue()).toEqual([url]);
+});
+
+test('the learner can start a walkthrough that fits the open lab from its menu and the palette', async ({ page }) => {
+  const door = await openScreen(page);
+  const card = (name: string, recipe: string, nodes: number): WalkthroughCard => ({
+    ...{ name, title: `Tour ${name}`, summary: '', minutes: 1, recipeTitle: recipe },
+    ...{ needs: { recipe, nodes }, steps: ['One'], shipped: true, progress: null },
+  });
+  door.walkthroughs([card('fits', 'microovn', 3), card('larger', 'microovn', 4), card('other', 'lxd', 3)]);
+  door.answers['walkthrough.start'] = () => ({ lab, runId: null });
+  const start = { name: 'fits', confirmed: true, lab };
+
+  await page.getByRole('button', { name: `More about ${lab}` }).click();
+  await page.getByRole('menuitem', { name: 'Start a walkthrough' }).click();
+  const items = page.getByRole('menuitem', { name: /^Tour/ });
+  await expect(items).toHaveText([/Tour fits/]);
+  await items.click();
+  await expect.poll(() => inputsOf(door, 'walkthrough.start')).toEqual([start]);
+
+  await page.keyboard.press('Control+Shift+P');
+  await page.getByRole('combobox').fill('Tour');
+  const options = page.getByRole('option').filter({ hasText: `Start in ${lab}` });
+  await expect(options).toHaveText([/Tour fits/]);
+  await options.click();
+  await expect.poll(() => inputsOf(door, 'walkthrough.start')).toEqual([start, start]);
 });

@@ -13,6 +13,7 @@ export const walkthroughWords = {
     resume: 'Continue',
     again: 'Start again',
     startName: (title: string) => `Start: ${title}`,
+    startIn: (lab: string, title: string) => `Start in ${lab}: ${title}`,
     resumeName: (title: string) => `Continue: ${title}`,
 
     openFile: 'Open file…',

@@ -6,7 +6,7 @@ import type { StoredDrill } from '../../../shared/drill.ts';
 import type { LabEvent } from '../../../shared/event.ts';
 import type { LabView, PastView } from '../../../shared/lab.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/frames.ts';
-import type { WalkthroughView } from '../../../shared/walkthrough.ts';
+import type { WalkthroughCard, WalkthroughView } from '../../../shared/walkthrough.ts';
 import type { RunView } from '../../../shared/run.ts';
 import { ready } from '../shell/stage.ts';
 import { lxdRecipe } from './lxd-parts.ts';
@@ -34,6 +34,7 @@ export class Door {
   #drills: readonly StoredDrill[] = [];
   #walkthrough: WalkthroughView | null = null;
   readonly #walkthroughTopics = new Set<number>();
+  readonly #cardTopics = new Set<number>();
   readonly #recordingTopics = new Set<number>();
   readonly #runs = new Map<string, RunView>();
   readonly #watched = new Map<number, string>();
@@ -101,6 +102,11 @@ export class Door {
     for (const id of this.#walkthroughTopics) this.#send({ t: 'value', id, value: view });
   }
 
+  /** Sends the walkthroughs that can be started. */
+  walkthroughs(cards: readonly WalkthroughCard[]): void {
+    for (const id of this.#cardTopics) this.#send({ t: 'value', id, value: cards });
+  }
+
   /** Sends since when the lab is recorded. */
   recording(since: number | null): void {
     for (const id of this.#recordingTopics) this.#send({ t: 'value', id, value: since });
@@ -157,8 +163,10 @@ export class Door {
     } else if (name === 'engine') value(ready);
     else if (name === 'runs') value([]);
     else if (name === 'labs') value([]);
-    else if (name === 'walkthroughs') value([]);
-    else if (name === 'walkthrough') {
+    else if (name === 'walkthroughs') {
+      this.#cardTopics.add(id);
+      value([]);
+    } else if (name === 'walkthrough') {
       this.#walkthroughTopics.add(id);
       value(this.#walkthrough);
     } else if (name === 'recording') {
