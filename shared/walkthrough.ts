@@ -76,6 +76,8 @@ export interface CommandBlock {
   readonly save: string | null;
   /** It is meant to fail. */
   readonly fails: boolean;
+  /** Its effect is lost when the node restarts, so a snapshot cannot keep it. */
+  readonly volatile: boolean;
   readonly action: LabAction | null;
   readonly line: number;
 }

@@ -29,8 +29,8 @@ export async function solveStep(session: Session, client: ChangeClient, signal: 
 }
 
 /**
- * Puts the lab into the state in which a step begins, and shows that step: restores the latest snapshot before it, then plays the steps in
- * between. Without any snapshot the lab is deployed again.
+ * Puts the lab into the state in which a step begins, and shows that step: restores the latest snapshot before it, checks the restored lab,
+ * then plays the steps in between. Without any snapshot the lab is deployed again.
  */
 export async function jumpTo(
   session: Session,
@@ -49,12 +49,16 @@ export async function jumpTo(
     const fresh = steps.findLastIndex((step, index) => index < target && replacementsIn(step).length > 0);
     if (fresh > from) say(`Step ${fresh + 1}`);
     else if (from === -1) await deployAgain(session, client, signal, say);
-    else await snapshots.restore(from, signal, (runId) => say(`Restoring the start of step ${from + 1}`, runId));
+    else {
+      await snapshots.restore(from, signal, (runId) => say(`Restoring the start of step ${from + 1}`, runId));
+      say(`Checking the start of step ${from + 1}`);
+      await snapshots.verify(from, signal);
+    }
     const begin = Math.max(0, from, fresh);
     for (const [index, step] of steps.slice(begin, target).entries()) {
       await playStep(step, session, client, signal, (line) => say(`Step ${begin + index + 1}: ${line}`));
     }
-    if (from !== target) {
+    if (from !== target && snapshots.canSave(target)) {
       say(`Saving the start of step ${target + 1}`);
       await snapshots.take(target, signal);
     }

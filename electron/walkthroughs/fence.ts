@@ -21,13 +21,23 @@ export function readFence(fence: Code, reading: Reading): Block {
   const isOwn = on === 'quorate';
   if (!isOwn) refuseUnknownNode(on, reading, add);
   if (fence.value.trim() === '') add('This command is empty.');
-  const { save, fails } = readOptions(options, isOwn, add);
+  const { save, fails, volatile } = readOptions(options, isOwn, add);
   refuseMisspelt(fence.value, reading, add);
   const action = isOwn ? readOwn(fence.value, reading, add) : null;
   // It cannot use its own output, so the name is only known from here on.
   if (save !== null) reading.saved.add(save);
   const id = reading.nextId('command');
-  return { type: 'command', id, node: isOwn ? null : on, text: fence.value, save, fails, action, line: at?.line ?? 1 };
+  return {
+    type: 'command',
+    id,
+    node: isOwn ? null : on,
+    text: fence.value,
+    save,
+    fails,
+    volatile,
+    action,
+    line: at?.line ?? 1,
+  };
 }
 
 export type Add = (message: string, fix?: string) => void;
@@ -40,18 +50,24 @@ export function refuseUnknownNode(node: string, { nodes }: Reading, add: Add): v
   add(`There is no node "${node}".`, near === null || /\d/.test(node) ? all : `Did you mean "${near}"? ${all}`);
 }
 
-function readOptions(options: readonly string[], isOwn: boolean, add: Add): Pick<CommandBlock, 'save' | 'fails'> {
+function readOptions(
+  options: readonly string[],
+  isOwn: boolean,
+  add: Add,
+): Pick<CommandBlock, 'save' | 'fails' | 'volatile'> {
   let save: string | null = null;
   let fails = false;
+  let volatile = false;
   for (const option of options) {
     const name = /^save=([A-Za-z_]\w*)$/.exec(option)?.[1];
     if (option === 'fails') fails = true;
+    else if (option === 'volatile') volatile = true;
     else if (name === undefined)
-      add(`"${option}" is not an option of a command.`, 'Available: `save=NAME` and `fails`.');
+      add(`"${option}" is not an option of a command.`, 'Available: `save=NAME`, `fails` and `volatile`.');
     else if (isOwn) add('Only the output of a command on a node can be saved.');
     else save = name;
   }
-  return { save, fails };
+  return { save, fails, volatile };
 }
 
 /** Finds names of saved values that are misspelt. Other unknown variables can belong to the shell. */

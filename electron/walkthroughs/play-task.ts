@@ -55,6 +55,25 @@ export async function playTask(task: Task, player: Player): Promise<TaskResult> 
   }
 }
 
+/**
+ * Asks checks until all have an answer, or all are done, and returns those that are not done then.
+ * @param timeout milliseconds
+ */
+export async function openChecks(
+  checks: readonly Check[],
+  until: 'answered' | 'done',
+  timeout: number,
+  { shell, client, signal }: Pick<Player, 'shell' | 'client' | 'signal'>,
+): Promise<readonly CheckFault[]> {
+  if (checks.length === 0) return [];
+  const watched = watchChecks(checks, shell, client);
+  try {
+    return faultsOf(checks, await watched.until(until === 'done' ? isDone : isAnswered, timeout, signal), 'open');
+  } finally {
+    watched.close();
+  }
+}
+
 const isAnswered = (views: CheckViews) => Object.values(views).every(({ state }) => state !== 'unknown');
 const isDone = (views: CheckViews) => Object.values(views).every(({ state }) => state === 'done');
 

@@ -65,6 +65,7 @@ describe('readWalkthrough', () => {
               text: 'lxc cluster add node-2',
               save: 'token',
               fails: false,
+              volatile: false,
               action: null,
             },
             {

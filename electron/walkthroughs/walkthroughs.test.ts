@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WalkthroughCard, WalkthroughView } from '../../shared/walkthrough.ts';
 import { ToyLab } from './toy-lab-for-tests.ts';
 
@@ -139,6 +139,45 @@ describe('a walkthrough', () => {
     await toy.walkthroughs.jump({ lab, step: 2 }, signal);
     expect(toy.typed).toHaveLength(3);
     expect(states(await seen((view) => states(view).includes('open')))).toEqual(['open']);
+  });
+
+  it('fails a jump if a check stays open in the restored lab, and plays the steps the next time', async () => {
+    await writeFile(join(toy.folder, '10-toys.md'), text.replace('`members.node-1`', '`node-1$ probe`'));
+    await start();
+    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    const { onExec } = toy.engine;
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    toy.engine.onExec = (exec) => {
+      if (!exec.command.includes('probe')) return onExec(exec);
+      setImmediate(() => vi.isFakeTimers() && vi.advanceTimersByTime(30_000));
+      return { exitCode: 1, stderr: 'It is gone.' };
+    };
+    await expect(toy.walkthroughs.jump({ lab, step: 1 }, signal)).rejects.toThrow('open after 30 s: It is gone.');
+    vi.useRealTimers();
+    toy.engine.onExec = onExec;
+    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    expect(toy.typed.filter((line) => line === 'node-1: join')).toHaveLength(2);
+  });
+
+  it('does not wait after a jump for a check that its own step undid, also after a restart of Quorate', async () => {
+    await writeFile(join(toy.folder, '10-toys.md'), text.replace('## Grow', '```bash node-1\nleave\n```\n\n## Grow'));
+    await start();
+    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await cards(([card]) => card?.progress?.at === 1);
+    await toy.walkthroughs.close();
+    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    expect(toy.typed).toEqual(['node-1: join', 'node-1: leave']);
+  });
+
+  it('plays a volatile command at every jump, because no snapshot can keep its effect', async () => {
+    await writeFile(join(toy.folder, '10-toys.md'), text.replace('bash node-1', 'bash node-1 volatile'));
+    await start();
+    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    expect(toy.typed).toEqual(['node-1: join', 'node-1: join']);
+    expect(await toy.client.call('snapshot.list', { lab })).toHaveLength(1);
   });
 
   it('is complete only once its questions are answered correctly', async () => {
