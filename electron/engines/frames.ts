@@ -1,6 +1,8 @@
 const newline = 10;
 /** A frame's head has fewer bytes than this. */
 const headLimit = 64;
+/** Bytes of a frame's content. A longer frame is refused when its head arrives. */
+const contentLimit = 16 * 1024 * 1024;
 
 /** Creates a frame: a line `TYPE ID LENGTH`, then that many bytes. */
 export function frameOf(type: string, id: number, bytes: Uint8Array = new Uint8Array(0)): Buffer {
@@ -22,7 +24,7 @@ export class FrameReader {
       if (end < 0) return this.#rest.length < headLimit ? null : this.#rest.toString();
       const head = this.#rest.toString('utf8', 0, end);
       const [, type, id, length] = /^([A-Z]) (\d+) (\d+)$/.exec(head) ?? [];
-      if (type === undefined) return head;
+      if (type === undefined || Number(length) > contentLimit) return head;
       const next = end + 1 + Number(length);
       if (this.#rest.length < next) return null;
       const content = this.#rest.subarray(end + 1, next);

@@ -2,6 +2,9 @@ import { LabError } from '../../shared/errors.ts';
 import type { NodeSockets } from './node-sockets.ts';
 import { nodeTimers } from './node-timers.ts';
 
+/** Characters of a response, e.g. with the output of `crm_mon` or `show stat`. */
+const responseLimit = 4 * 1024 * 1024;
+
 export interface SocketQuestion {
   readonly node: string;
   /** Path of the unix socket in that node. */
@@ -17,7 +20,7 @@ export interface SocketQuestion {
 /**
  * Writes one line to a unix socket in a node.
  * @returns everything that arrives until the other side closes the socket
- * @throws LabError 'source/silent' if nothing arrives, or not everything in time
+ * @throws LabError 'source/silent' if nothing arrives, or not everything in time; 'source/unreadable' as soon as more than 4 MiB arrive
  */
 export function askSocket(sockets: NodeSockets, question: SocketQuestion): Promise<string> {
   const { node, socket, line, timeout, onAbsent = () => {} } = question;
@@ -30,7 +33,19 @@ export function askSocket(sockets: NodeSockets, question: SocketQuestion): Promi
       stream.close();
     });
     stream.onAbsent(onAbsent);
-    stream.onText((piece) => (text += piece));
+    stream.onText((piece) => {
+      if (text.length + piece.length <= responseLimit) text += piece;
+      else {
+        stop();
+        reject(
+          new LabError(
+            'source/unreadable',
+            `${node}: ${socket}: the response has more than ${responseLimit / 1024 / 1024} MiB`,
+          ),
+        );
+        stream.close();
+      }
+    });
     stream.onClose((reason) => {
       stop();
       if (text === '') reject(silent(reason));

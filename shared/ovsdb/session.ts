@@ -90,8 +90,8 @@ export class JsonRpcSession {
     let messages: unknown[];
     try {
       messages = this.#parser.push(text);
-    } catch {
-      this.#end('it sent invalid JSON');
+    } catch (error) {
+      this.#end(`it sent ${error instanceof RangeError ? error.message : 'invalid JSON'}`);
       this.stream.close();
       return;
     }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Demux } from '../../electron/engines/docker-demux.ts';
 import { readShowStat } from '../../electron/observe/haproxy/show-stat.ts';
 import { readClusterStatus } from '../../electron/observe/ovn/cluster-status.ts';
 import { readCrmMon } from '../../electron/observe/pacemaker/crm-mon.ts';
@@ -57,6 +58,15 @@ const parsed: readonly Parsed[] = [
         .join(',')}]}`,
     read: (text) =>
       [...(text.match(/[^]{1,100}/g) ?? [])].reduce((stream, piece) => (stream.push(piece), stream), new JsonStream()),
+  },
+  {
+    name: 'engine stream',
+    text: (times) => `\x01\0\0\0\0\0\0\x50${'x'.repeat(0x50)}`.repeat(500 * times),
+    read: (text) => {
+      const bytes = Buffer.from(text, 'latin1');
+      const demux = new Demux(() => undefined);
+      for (let at = 0; at < bytes.length; at += 100) demux.feed(bytes.subarray(at, at + 100));
+    },
   },
 ];
 
