@@ -27,6 +27,15 @@ settings: { demo: true, electionTimer: 2000, tls: 'on' }
   expect(readLabFile('recipe: ovn-raft').input).toEqual({ recipe: 'ovn-raft' });
 });
 
+it('reads "on" as the engine at the top, and as a node under "then"', () => {
+  expect(readLabFile('recipe: lxd\non: podman\nthen:\n  - { do: evacuate, on: node-2 }\n').input).toEqual({
+    recipe: 'lxd',
+    on: 'podman',
+    then: [{ do: 'evacuate', on: 'node-2' }],
+  });
+  expect(mistakes('recipe: lxd\non: [docker, podman]\n')).toEqual([expect.stringMatching(/^2:5: /)]);
+});
+
 it('reads the flows under "then"', () => {
   const text = `recipe: lxd
 then:
