@@ -57,6 +57,20 @@ describe('adding and removing members', () => {
     expect(unmet(three)).toBe('node-4 is not a member yet');
   });
 
+  it('waits only for the new node while another member is Evacuated', () => {
+    const health = lxd
+      .addMember({ request: requestFor(lxd), subnets, image: 'tag', ...presentOf(three), node: 'node-4' })
+      .at(-1);
+    const unmet = (statuses: Readonly<Record<string, string>>) => {
+      const { view } = presentOf({ ...three, 'node-4': 'standby' });
+      if (health?.kind !== 'wait' || view === null) throw new Error('waits for nothing');
+      const members = view.members.map((member) => ({ ...member, status: statuses[member.name] ?? member.status }));
+      return health.unmet({ ...view, members });
+    };
+    expect(unmet({ 'node-2': 'Evacuated' })).toBeNull();
+    expect(unmet({ 'node-2': 'Evacuated', 'node-4': 'Offline' })).toMatch(/^node-4 is /);
+  });
+
   it('repeats the creation of a token if all members were Offline for a moment', () => {
     const step = deploy(lxd, requestFor(lxd)).find(({ id }) => id === 'add:node-2');
     const [add] = step?.kind === 'commands' ? step.chains.flat() : [];
