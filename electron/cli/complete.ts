@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import { LabError } from '../../shared/errors.ts';
 import type { Cli } from './cli.ts';
 import { flowsOf } from './do.ts';
@@ -90,4 +91,23 @@ complete -c quorate -a '(__quorate)'
         },
       );
   }
+}
+
+/** The commands in the form that completion needs. */
+export function verbsOf(parent: Command): Verb[] {
+  return parent.commands
+    .filter((command) => !command.name().startsWith('__'))
+    .flatMap((command) => [command.name(), ...command.aliases()].map((name) => ({ command, name })))
+    .map(({ command, name }) => ({
+      name,
+      options: command.options.flatMap((option) => option.long ?? []),
+      arguments: command.registeredArguments.map((argument) => kindOf(argument.name())),
+      variadic: command.registeredArguments.at(-1)?.variadic === true,
+      verbs: verbsOf(command),
+    }));
+}
+
+function kindOf(argument: string): Verb['arguments'][number] {
+  const kinds = ['lab', 'node', 'action', 'recipe', 'shell', 'snapshot'] as const;
+  return kinds.find((kind) => kind === argument) ?? 'other';
 }

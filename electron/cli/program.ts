@@ -2,8 +2,7 @@ import { Command, Option } from 'commander';
 import { drillLimit, faults } from '../../shared/drill.ts';
 import { nodeActions, type NodeAction } from '../../shared/rpc.ts';
 import { addMember, change, finish, removeMember } from './change.ts';
-import type { Cli } from './cli.ts';
-import { candidates, completionScript, type Verb } from './complete.ts';
+import { candidates, completionScript, verbsOf } from './complete.ts';
 import { deploy, type DeployOptions } from './deploy.ts';
 import { destroy, type DestroyOptions } from './destroy.ts';
 import { doFlow, type DoOptions } from './do.ts';
@@ -20,15 +19,8 @@ import { addRemoteVerbs } from './remote-verbs.ts';
 import { addSnapshotVerbs } from './snapshot-verbs.ts';
 import { recipes, script } from './show.ts';
 import { validate } from './validate.ts';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
-
-/** How the program runs its commands: with a workbench, or (`completion`, `serve`) without one. */
-export interface Runner {
-  /** The exit code is the number that `verb` returns, or 0. */
-  withWorkbench(json: boolean, verb: (cli: Cli) => Promise<number | void>): Promise<void>;
-  print(text: string): void;
-  serve(port: string): Promise<void>;
-}
 
 const actionHelp: Readonly<Record<NodeAction, string>> = {
   stop: 'shut down nodes (SIGTERM)',
@@ -41,8 +33,6 @@ const actionHelp: Readonly<Record<NodeAction, string>> = {
   restore: 'reconnect nodes to their networks, with the same addresses',
 };
 
-const json = () => new Option('--json', 'print JSON');
-const yes = () => new Option('-y, --yes', 'do not ask');
 const keep = () => new Option('--keep', 'if the command fails, keep what was created');
 
 const doHelp = `
@@ -91,8 +81,6 @@ export function createProgram(runner: Runner, version: string): Command {
     .enablePositionalOptions()
     .exitOverride()
     .showHelpAfterError('(`quorate COMMAND --help` describes a command)');
-  type Options<T> = T & { readonly json?: true };
-  const asked = (options: { json?: true }) => options.json === true;
 
   program
     .command('deploy')
@@ -105,11 +93,11 @@ export function createProgram(runner: Runner, version: string): Command {
     .option('--set <key=value>', 'a setting of the recipe; can be repeated', collect, [])
     .option('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed; can be repeated', collect, [])
     .option('--replace', 'destroy the lab that has this name first, after a question')
-    .option('-y, --yes', 'do not ask')
+    .addOption(yes())
     .addOption(keep())
     .addOption(json())
     .action((target: string, options: Options<DeployOptions>) =>
-      runner.withWorkbench(asked(options), (cli) => deploy(cli, target, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => deploy(cli, target, options)),
     );
   program
     .command('validate')
@@ -118,20 +106,20 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', validateHelp)
     .action((file: string, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => validate(cli, file)),
+      runner.withWorkbench(wantsJson(options), (cli) => validate(cli, file)),
     );
   program
     .command('list')
     .description('list the labs')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(asked(options), list));
+    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), list));
   program
     .command('inspect')
     .description('show the current state of a lab: nodes, databases, members, warnings')
     .argument('<lab>')
     .addOption(json())
     .action((lab: string, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => inspect(cli, lab)),
+      runner.withWorkbench(wantsJson(options), (cli) => inspect(cli, lab)),
     );
   program
     .command('exec')
@@ -158,7 +146,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(keep())
     .addOption(json())
     .action((lab: string, options: Options<{ keep?: true }>) =>
-      runner.withWorkbench(asked(options), (cli) => addMember(cli, lab, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => addMember(cli, lab, options)),
     );
   member
     .command('remove')
@@ -169,7 +157,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(yes())
     .addOption(json())
     .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>
-      runner.withWorkbench(asked(options), (cli) => removeMember(cli, lab, node, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => removeMember(cli, lab, node, options)),
     );
   for (const action of nodeActions)
     program
@@ -179,7 +167,7 @@ export function createProgram(runner: Runner, version: string): Command {
       .argument('[node]', 'the node; default: all nodes of the lab')
       .addOption(json())
       .action((lab: string, node: string | undefined, options: Options<object>) =>
-        runner.withWorkbench(asked(options), (cli) => change(cli, action, lab, node)),
+        runner.withWorkbench(wantsJson(options), (cli) => change(cli, action, lab, node)),
       );
   program
     .command('link')
@@ -194,7 +182,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .option('--network <role>', 'only in this network, e.g. mgmt')
     .addOption(json())
     .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
-      runner.withWorkbench(asked(options), (cli) => link(cli, { lab, from, to }, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => link(cli, { lab, from, to }, options)),
     );
   addSnapshotVerbs(program, runner);
   addWalkthroughVerbs(program, runner);
@@ -211,7 +199,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', doHelp)
     .action((lab: string, flow: string | undefined, node: string | undefined, options: Options<DoOptions>) =>
-      runner.withWorkbench(asked(options), (cli) => doFlow(cli, lab, flow, node, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => doFlow(cli, lab, flow, node, options)),
     );
   program
     .command('drill')
@@ -228,7 +216,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', drillHelp)
     .action((lab: string, options: Options<DrillOptions>) =>
-      runner.withWorkbench(asked(options), (cli) => drill(cli, lab, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => drill(cli, lab, options)),
     );
   program
     .command('finish')
@@ -237,21 +225,23 @@ export function createProgram(runner: Runner, version: string): Command {
     .option('--from <number>', 'continue with this action of `then:` (1 is the first), and skip the ones before it')
     .addOption(json())
     .action((lab: string, options: Options<{ from?: string }>) =>
-      runner.withWorkbench(asked(options), (cli) => finish(cli, lab, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => finish(cli, lab, options)),
     );
   program
     .command('events')
     .description('print the events of a lab as they happen, until Ctrl-C')
     .argument('<lab>')
     .addOption(json())
-    .action((lab: string, options: Options<object>) => runner.withWorkbench(asked(options), (cli) => events(cli, lab)));
+    .action((lab: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli) => events(cli, lab)),
+    );
   program
     .command('script')
     .description('print the commands that deploy a lab, as a shell script')
     .argument('<lab>', 'a lab or a recipe')
     .addOption(json())
     .action((target: string, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => script(cli, target)),
+      runner.withWorkbench(wantsJson(options), (cli) => script(cli, target)),
     );
   program
     .command('files')
@@ -263,7 +253,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', filesHelp)
     .action((lab: string, file: string | undefined, options: Options<FilesOptions>) =>
-      runner.withWorkbench(asked(options), (cli) => files(cli, lab, file, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => files(cli, lab, file, options)),
     );
   program
     .command('destroy')
@@ -275,20 +265,20 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(yes())
     .addOption(json())
     .action((labs: string[], options: Options<DestroyOptions>) =>
-      runner.withWorkbench(asked(options), (cli) => destroy(cli, labs, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => destroy(cli, labs, options)),
     );
   program
     .command('recipes')
     .description('list the recipes with their settings and actions')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(asked(options), recipes));
+    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), recipes));
   program
     .command('doctor')
     .description('check whether labs can run on this machine, and how to fix it')
     .option('--clean', 'remove old node images that no container uses, and forget labs whose engine was removed')
     .addOption(json())
     .action((options: Options<{ clean?: true }>) =>
-      runner.withWorkbench(asked(options), (cli) => doctor(cli, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => doctor(cli, options)),
     );
   program
     .command('serve')
@@ -310,23 +300,4 @@ export function createProgram(runner: Runner, version: string): Command {
       }),
     );
   return program;
-}
-
-/** The commands in the form that completion needs. */
-function verbsOf(parent: Command): Verb[] {
-  return parent.commands
-    .filter((command) => !command.name().startsWith('__'))
-    .flatMap((command) => [command.name(), ...command.aliases()].map((name) => ({ command, name })))
-    .map(({ command, name }) => ({
-      name,
-      options: command.options.flatMap((option) => option.long ?? []),
-      arguments: command.registeredArguments.map((argument) => kindOf(argument.name())),
-      variadic: command.registeredArguments.at(-1)?.variadic === true,
-      verbs: verbsOf(command),
-    }));
-}
-
-function kindOf(argument: string): Verb['arguments'][number] {
-  const kinds = ['lab', 'node', 'action', 'recipe', 'shell', 'snapshot'] as const;
-  return kinds.find((kind) => kind === argument) ?? 'other';
 }

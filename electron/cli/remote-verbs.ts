@@ -1,5 +1,5 @@
-import { Option, type Command } from 'commander';
-import type { Runner } from './program.ts';
+import type { Command } from 'commander';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { addRemoteVerb, listRemotes, removeRemoteVerb } from './remote.ts';
 
 const remoteHelp = `
@@ -9,11 +9,6 @@ computer, in a file that only you can read.
 Examples:
   quorate remote add lab eyJjbGllbnRfbmFtZSI6…
   quorate deploy ovn-raft --on incus:lab`;
-
-type Options<T> = T & { readonly json?: true };
-
-const json = () => new Option('--json', 'print JSON');
-const asked = (options: { readonly json?: true }) => options.json === true;
 
 /** Adds `quorate remote` with its subcommands. */
 export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
@@ -29,20 +24,20 @@ export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .option('--project <project>', 'the project, if the token is valid for several')
     .addOption(json())
     .action((name: string, token: string, options: Options<{ project?: string }>) =>
-      runner.withWorkbench(asked(options), (cli) => addRemoteVerb(cli, name, token, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => addRemoteVerb(cli, name, token, options)),
     );
   remote
     .command('list')
     .description('list the clusters and their states')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(asked(options), listRemotes));
+    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), listRemotes));
   remote
     .command('remove')
     .description('give up the access to a cluster; labs there are not changed')
     .argument('<name>')
-    .addOption(new Option('-y, --yes', 'do not ask'))
+    .addOption(yes())
     .addOption(json())
     .action((name: string, options: Options<{ yes?: true }>) =>
-      runner.withWorkbench(asked(options), (cli) => removeRemoteVerb(cli, name, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => removeRemoteVerb(cli, name, options)),
     );
 }

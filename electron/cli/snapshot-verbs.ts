@@ -1,5 +1,5 @@
-import { Option, type Command } from 'commander';
-import type { Runner } from './program.ts';
+import type { Command } from 'commander';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './snapshot.ts';
 
 const snapshotHelp = `
@@ -11,12 +11,6 @@ Examples:
   quorate snapshot take demo before-upgrade
   quorate snapshot restore demo before-upgrade
   quorate destroy demo --keep-snapshots          restore the lab later`;
-
-type Options<T> = T & { readonly json?: true };
-
-const json = () => new Option('--json', 'print JSON');
-const yes = () => new Option('-y, --yes', 'do not ask');
-const asked = (options: { readonly json?: true }) => options.json === true;
 
 /** Adds `quorate snapshot` with its subcommands. */
 export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
@@ -31,7 +25,7 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .argument('[name]', 'lower-case letters, digits and hyphens; default: snapshot-1, snapshot-2 …')
     .addOption(json())
     .action((lab: string, name: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => takeSnapshot(cli, lab, name)),
+      runner.withWorkbench(wantsJson(options), (cli) => takeSnapshot(cli, lab, name)),
     );
   snapshot
     .command('list')
@@ -39,7 +33,7 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .argument('[lab]')
     .addOption(json())
     .action((lab: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => listSnapshots(cli, lab)),
+      runner.withWorkbench(wantsJson(options), (cli) => listSnapshots(cli, lab)),
     );
   const ofOne = (verb: string, description: string) =>
     snapshot
@@ -52,9 +46,9 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
   type Given = Options<{ yes?: true }>;
   ofOne('restore', 'restore a lab to a snapshot; also works for destroyed labs').action(
     (lab: string, name: string, options: Given) =>
-      runner.withWorkbench(asked(options), (cli) => restoreSnapshot(cli, lab, name, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => restoreSnapshot(cli, lab, name, options)),
   );
   ofOne('remove', 'remove a snapshot; the lab does not change').action((lab: string, name: string, options: Given) =>
-    runner.withWorkbench(asked(options), (cli) => removeSnapshot(cli, lab, name, options)),
+    runner.withWorkbench(wantsJson(options), (cli) => removeSnapshot(cli, lab, name, options)),
   );
 }

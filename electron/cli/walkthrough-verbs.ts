@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import type { Runner } from './program.ts';
+import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 import { recordWalkthrough } from './walkthrough-record.ts';
 import { listWalkthroughs, startWalkthrough } from './walkthrough-start.ts';
 import { runWalkthroughFile, validateWalkthrough, type RunOptions } from './walkthrough.ts';
@@ -8,11 +8,6 @@ const help = `
 A walkthrough is one Markdown file. \`validate\` and \`run\` accept a file, or the name of a walkthrough that is part of Quorate.
 
 Exit codes of run: 0 everything worked, 1 a command or check did not, 2 the file has mistakes.`;
-
-type Options<T> = T & { readonly json?: true };
-
-const json = () => new Option('--json', 'print JSON');
-const asked = (options: { readonly json?: true }) => options.json === true;
 
 /** Adds `quorate walkthrough` with its verbs. */
 export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
@@ -24,7 +19,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .command('list')
     .description('the walkthroughs that are part of Quorate, with your progress')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(asked(options), listWalkthroughs));
+    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), listWalkthroughs));
   walkthrough
     .command('start')
     .description('start or continue a walkthrough; the app shows its steps')
@@ -33,7 +28,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .addOption(new Option('-y, --yes', 'do not ask before starting a file'))
     .addOption(json())
     .action((name: string, options: Options<{ lab?: string; yes?: true }>) =>
-      runner.withWorkbench(asked(options), (cli) => startWalkthrough(cli, name, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => startWalkthrough(cli, name, options)),
     );
   walkthrough
     .command('validate')
@@ -41,7 +36,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .argument('<file>')
     .addOption(json())
     .action((file: string, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => validateWalkthrough(cli, file)),
+      runner.withWorkbench(wantsJson(options), (cli) => validateWalkthrough(cli, file)),
     );
   walkthrough
     .command('run')
@@ -51,7 +46,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .option('--keep', 'keep the lab')
     .addOption(json())
     .action((file: string, options: Options<RunOptions>) =>
-      runner.withWorkbench(asked(options), (cli) => runWalkthroughFile(cli, file, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => runWalkthroughFile(cli, file, options)),
     );
   walkthrough
     .command('record')
