@@ -2,31 +2,13 @@ import { LabError, toWireError } from '../../shared/errors.ts';
 import type { ReadState } from '../../shared/drill.ts';
 import type { Millis } from '../../shared/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
+import { CanaryConnections, canaryPace } from './canary-connections.ts';
 import type { Answer, Remote } from './canary-link.ts';
 import type { CanaryProtocol, Connection } from './canary-protocol.ts';
 import type { Attempt } from './measure.ts';
 
-/** Time between two writes, in ms. */
-export const canaryPace = 200;
 /** A write without a response fails after this time, in ms. */
 const writeTimeout = 2000;
-/**
- * If a server has not responded for this long, in ms, other servers are tried first. Otherwise writes would
- * wait for the old active server.
- */
-const slowAfter = canaryPace / 2;
-/** A server that refused a write is tried last for this long, in ms. */
-const refusalTime = 1000;
-/**
- * How often to reconnect to a silent server, in ms, while another server accepts writes or the cluster has no
- * leader.
- */
-const reconnectInterval = 1000;
-/**
- * How many connections to one address can wait for a first response. One is opened with each write, so this is
- * a second's worth.
- */
-const maxWaiting = 5;
 
 export interface CanaryOptions {
   /** Id of the drill. It is in each of its rows. */
@@ -51,17 +33,21 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
  * without that program's delay.
  */
 export class Canary {
-  /** The newest connections to each address. More than one only until one of them responds. */
-  readonly #links = new Map<Remote, Connection[]>();
-  readonly #dialled = new Map<Remote, Millis>();
+  readonly #connections: CanaryConnections;
   readonly #attempts: Writable<Attempt>[] = [];
   readonly #reads = new Map<Remote, ReadState['state']>();
   #timer: NodeJS.Timeout | null = null;
   #writing = false;
-  #led = new Set<Connection>();
-  #closed = false;
 
-  constructor(private readonly options: CanaryOptions) {}
+  constructor(private readonly options: CanaryOptions) {
+    this.#connections = new CanaryConnections({
+      ...options,
+      hasWritten: () => this.#attempts.length > 0,
+      onSilent: (remote) => this.#reads.set(remote, 'silent'),
+      // The next regular write can be 200 ms away.
+      onLeader: () => this.writeNow(),
+    });
+  }
 
   get #protocol(): CanaryProtocol {
     return this.options.protocol;
@@ -77,7 +63,7 @@ export class Canary {
 
   /** Connects to all servers. {@link write} starts the writes. */
   open(): void {
-    this.#connect();
+    this.#connections.connect();
     this.#timer = setInterval(() => this.#tick(), canaryPace);
   }
 
@@ -97,9 +83,8 @@ export class Canary {
   }
 
   close(): void {
-    this.#closed = true;
     if (this.#timer !== null) clearInterval(this.#timer);
-    for (const link of this.#all()) link.close();
+    this.#connections.close();
   }
 
   /** The rows of all drills, from a server that accepts writes. @throws LabError of the last server that was tried */
@@ -123,95 +108,11 @@ export class Canary {
     await this.#transact([this.#protocol.insertMark(this.options.drill)]);
   }
 
-  #all(): readonly Connection[] {
-    return [...this.#links.values()].flat();
-  }
-
   #tick(): void {
-    this.#connect();
+    this.#connections.connect();
     if (!this.#writing) return;
     void this.#attempt();
-    for (const link of this.#all()) void this.#read(link);
-  }
-
-  #connect(): void {
-    const { remotes, now } = this.options;
-    const writable = this.#candidates().some((link) => !this.#hangs(link));
-    for (const remote of remotes) {
-      const links = (this.#links.get(remote) ?? []).filter(({ ended }) => !ended);
-      this.#links.set(remote, links);
-      // After an address has moved, it responds to new connections, but old ones hang.
-      if (links.some((link) => link.open && !this.#hangs(link))) continue;
-      this.#reads.set(remote, 'silent');
-      // A later connection can succeed while an earlier one still waits for an address that has moved. Without
-      // a leader, no server of a cluster responds. Its connection still works, and each new one costs its node
-      // a process and a handshake.
-      const leaderless = links.some((link) => link.open && link.isClustered);
-      if ((writable || leaderless) && now() - (this.#dialled.get(remote) ?? 0) < reconnectInterval) continue;
-      const waiting = links.filter(({ open }) => !open);
-      // Before the first write there is no hurry, and on a busy machine several connections would delay each other.
-      if (this.#attempts.length === 0 && waiting.length > 0) continue;
-      if (waiting.length >= maxWaiting) waiting[0]?.close();
-      this.#dialled.set(remote, now());
-      links.push(this.#dial(remote));
-    }
-  }
-
-  #dial(remote: Remote): Connection {
-    const { now, protocol } = this.options;
-    let wasOpen = false;
-    const link: Connection = protocol.connect(remote, {
-      now,
-      onChange: () => {
-        if (link.open && !wasOpen) {
-          wasOpen = true;
-          for (const other of this.#links.get(remote) ?? []) if (other !== link && this.#isDead(other)) other.close();
-        }
-        if (link.ended && wasOpen && !this.#closed) this.options.onServer('closed', remote, link.endedAt ?? now());
-        this.#updateRole(link);
-        this.options.onChange();
-      },
-    });
-    return link;
-  }
-
-  /** Writes to a new leader immediately, because the next regular write can be 200 ms away. */
-  #updateRole(link: Connection): void {
-    const leads = link.leadsSince !== null;
-    if (!leads) {
-      this.#led.delete(link);
-      return;
-    }
-    if (this.#led.has(link)) return;
-    this.#led.add(link);
-    if (link.isClustered) this.options.onServer('leads', link.remote, link.leadsSince ?? 0);
-    if (this.#writing) void this.#attempt();
-  }
-
-  /**
-   * Whether a newer connection can replace this one. A member of a cluster that is only waiting for a leader
-   * can still respond.
-   */
-  #isDead(link: Connection): boolean {
-    return !link.open || (link.isClustered ? link.silent : this.#hangs(link));
-  }
-
-  /** Whether a request has had no response for longer than `after` ms. */
-  #hangs({ waitsSince, silent }: Connection, after: Millis = canaryPace): boolean {
-    return silent || (waitsSince !== null && this.options.now() - waitsSince >= after);
-  }
-
-  /**
-   * The servers to write to, best first: the newest leader, then those that refused recently, then those that
-   * do not respond.
-   */
-  #candidates(): readonly Connection[] {
-    const now = this.options.now();
-    const rank = (link: Connection) =>
-      (link.refusedAt !== null && now - link.refusedAt < refusalTime ? 1 : 0) + (this.#hangs(link, slowAfter) ? 2 : 0);
-    return this.#all()
-      .filter(({ leadsSince }) => leadsSince !== null)
-      .toSorted((a, b) => rank(a) - rank(b) || (b.leadsSince ?? 0) - (a.leadsSince ?? 0));
+    for (const link of this.#connections.all()) void this.#read(link);
   }
 
   async #attempt(): Promise<void> {
@@ -237,21 +138,6 @@ export class Canary {
   }
 
   /**
-   * The connections to send a write to. If clients only know one address and it does not respond, the write
-   * also goes to a connection that is still being opened, so that the next node with this address receives it
-   * immediately.
-   */
-  #targets(): readonly Connection[] {
-    const candidates = this.#candidates();
-    if (candidates.some((link) => !this.#hangs(link))) return candidates;
-    const made = this.options.remotes.flatMap((remote) => {
-      const link = this.#links.get(remote)?.findLast(({ open, ended }) => !open && !ended);
-      return remote.node !== null || link === undefined ? [] : [link];
-    });
-    return [...made, ...candidates];
-  }
-
-  /**
    * Tries one server after the other until one accepts the transaction.
    * @throws LabError
    * @param isWrite whether this is one of the measured writes. If a server does not respond to one, no other
@@ -259,7 +145,7 @@ export class Canary {
    */
   async #transact(operations: readonly Json[], isWrite = false): Promise<Answer> {
     let failure = new LabError('source/silent', this.#noServer());
-    for (const link of this.#targets()) {
+    for (const link of this.#connections.targets()) {
       try {
         const answer = await this.#markAndTransact(link, operations);
         link.refusedAt = null;
@@ -311,7 +197,7 @@ export class Canary {
 
   /** Why no server can be written to. */
   #noServer(): string {
-    const open = this.#all().filter((link) => link.open);
+    const open = this.#connections.all().filter((link) => link.open);
     if (open.length === 0) return 'No server responds.';
     return `No leader among ${open.map(({ remote }) => remote.node ?? remote.address).join(', ')}.`;
   }

@@ -1,6 +1,6 @@
 import type { DrillView, LostWrite, Tick } from '../../shared/drill.ts';
 import type { Millis } from '../../shared/lab.ts';
-import { canaryPace } from './canary.ts';
+import { canaryPace } from './canary-connections.ts';
 
 /** One write of the canary. */
 export interface Attempt {
