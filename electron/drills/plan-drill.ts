@@ -4,7 +4,7 @@ import { LabError, toWireError } from '../../shared/errors.ts';
 import { actOnNode, type ActionDeps } from '../actions.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { FlowDeps } from '../flows/flow.ts';
-import { commandLine } from '../flows/ledger.ts';
+import { commandLine } from '../flows/command-line.ts';
 import type { NodeCommand, Step, Task } from '../flows/step.ts';
 import type { DrillRequest, Lab, Recipe } from '../recipes/recipe.ts';
 import { watchAddress } from './address-watch.ts';

@@ -3,7 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
 import type { NodeAction } from '../../shared/rpc.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
-import { commandLine } from '../flows/ledger.ts';
+import { commandLine } from '../flows/command-line.ts';
 import { ended } from '../flows/here-document.ts';
 import { known, type NodeCommand } from '../flows/step.ts';
 

@@ -2,7 +2,8 @@ import { assertNever } from '../../shared/errors.ts';
 import { attachLine } from '../../shared/incus-lines.ts';
 import type { NodeSpec } from '../engines/engine.ts';
 import { aliasOf } from '../engines/incus/images.ts';
-import { commandLine, type LedgerCommand } from './ledger.ts';
+import { commandLine } from './command-line.ts';
+import type { LedgerCommand } from './ledger.ts';
 import { shellLine } from './shell-words.ts';
 import type { Step } from './step.ts';
 

@@ -3,10 +3,10 @@ import { needsWords } from '../engines/docker-needs.ts';
 import { label } from '../engines/labels.ts';
 import { savedImage, savedVolume } from '../engines/snapshot-names.ts';
 import { assertNever } from '../../shared/errors.ts';
-import { hereDocument } from './here-document.ts';
+import { commandLine } from './command-line.ts';
 import { incusLedger } from './incus-ledger.ts';
-import { engineLine, shellLine } from './shell-words.ts';
-import type { NodeCommand, Step, Word } from './step.ts';
+import { engineLine } from './shell-words.ts';
+import type { Step } from './step.ts';
 
 /** A planned command. */
 export interface LedgerCommand {
@@ -128,38 +128,6 @@ export const copyVolumeLine = (cli: string, from: string, to: string, image: str
         ...['run', '--rm', '--network', 'none', '--volume', `${from}:/from:ro`, '--volume', `${to}:/to`],
         ...['--entrypoint', 'cp', image, '--archive', '/from/.', '/to/'],
       ]);
-
-/** The command as typed in the node, with its here-document. A captured word is `$NAME` until its value is known. */
-export function commandLine(command: NodeCommand, captured?: ReadonlyMap<string, string>): string {
-  const { open, body } = commandParts(command, captured);
-  return body === null ? open : `${open}\n${body}`;
-}
-
-/** The same in two parts: the line itself, which ends in `<<EOF` if the command reads input, and the lines after it. */
-export function commandParts(
-  command: NodeCommand,
-  captured?: ReadonlyMap<string, string>,
-): { readonly open: string; readonly body: string | null } {
-  const line = command.words
-    .map((word) => (typeof word === 'string' ? shellLine([word]) : capturedWord(word, captured)))
-    .join(' ');
-  if (command.stdin === undefined) return { open: line, body: null };
-  const pieces = command.stdin.map((word) =>
-    typeof word === 'string' ? word : (captured?.get(word.captured) ?? { variable: variableName(word.captured) }),
-  );
-  const { open, body } = hereDocument(pieces);
-  return { open: `${line} ${open}`, body };
-}
-
-function capturedWord(word: Exclude<Word, string>, captured: ReadonlyMap<string, string> | undefined): string {
-  const value = captured?.get(word.captured);
-  return value === undefined ? `"$${variableName(word.captured)}"` : shellLine([value]);
-}
-
-/** The shell variable for a captured value, e.g. `token_node_2` for `token:node-2`. */
-export function variableName(captured: string): string {
-  return captured.replaceAll(/[^A-Za-z0-9_]/g, '_').replace(/^(?=\d)/, '_');
-}
 
 function copyLine(cli: string, from: string, to: string): string {
   return `${engineLine(cli, ['cp', from, '-'])} | ${engineLine(cli, ['cp', '-', to.slice(0, to.lastIndexOf('/') + 1)])}`;

@@ -3,7 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import { ChainOutput, chainCommand } from './chain-script.ts';
 import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './flow-record.ts';
 import { allOf, idOf, type Flow } from './flow.ts';
-import { commandLine } from './ledger.ts';
+import { commandLine } from './command-line.ts';
 import { ended } from './here-document.ts';
 import { known, type NodeCommand, type StepOf } from './step.ts';
 

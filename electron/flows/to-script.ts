@@ -1,5 +1,6 @@
 import { assertNever } from '../../shared/errors.ts';
-import { commandParts, createLines, ledger, variableName } from './ledger.ts';
+import { commandParts, variableName } from './command-line.ts';
+import { createLines, ledger } from './ledger.ts';
 import { engineLine, shellLine } from './shell-words.ts';
 import type { NodeCommand, Step, StepOf } from './step.ts';
 
