@@ -35,7 +35,7 @@ export class TestServers {
   }
 }
 
-export class TestServer {
+class TestServer {
   rows: StoredRow[] = [];
   leads = false;
   /** Accepts requests but does not respond. */

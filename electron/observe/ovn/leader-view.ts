@@ -15,7 +15,7 @@ const confirmed: Readonly<Record<FollowerProblem, Millis>> = { unreachable: 300,
  * confirmed 0.3 s later, after 1.6 s. This leaves 0.4 s of the 2 s within which a verdict must change. A longer election timer makes this longer, since
  * followers then send less often. A server that hangs is still noticed in time, by `probe` in `database-server.ts`.
  */
-export const leaderPace = { calm: 900, doubt: 320 };
+const leaderPace = { calm: 900, doubt: 320 };
 
 interface Reported {
   readonly problem: FollowerProblem;

@@ -68,7 +68,7 @@ export function formChain(place: Place, active: Active): readonly NodeCommand[] 
 const isSource = (place: Place, active: Active) => Object.values(sourcesOf(place, active)).every((one) => one === null);
 
 /** From which nodes the servers of this node replicate. */
-export function sourcesOf(place: Place, active: Active): Sources {
+function sourcesOf(place: Place, active: Active): Sources {
   const source = ({ id }: OvnDatabase) => (active[id].node === place.node ? null : active[id]);
   const [nb, sb] = databases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };

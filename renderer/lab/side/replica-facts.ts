@@ -20,7 +20,7 @@ export function leaderWord(protocol: DatabaseView['protocol']): string {
 }
 
 /** PostgreSQL counts promotions in timelines. */
-export const termWord = (protocol: DatabaseView['protocol']): string =>
+const termWord = (protocol: DatabaseView['protocol']): string =>
   protocol === 'postgres-stream' ? words.timeline : words.term;
 
 /**

@@ -37,7 +37,7 @@ export function quorumIn(view: LabView | null): Quorum | null {
 }
 
 /** Running nodes whose daemon responds. If none does, all running nodes. */
-export function answeringNodes(lab: FlowRequest): readonly string[] {
+function answeringNodes(lab: FlowRequest): readonly string[] {
   const running = lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const answering = running.filter((node) => serving(lab.view).includes(node));
   return (answering.length > 0 ? answering : running).toSorted();
