@@ -47,7 +47,7 @@ function choose(
   { all, mine }: DestroyOptions,
 ): readonly LabSummary[] {
   if ([names.length > 0, all, mine].filter(Boolean).length > 1)
-    throw new LabError('input/invalid', 'Give the names of labs, --mine or --all, only one of them.', { field: 'lab' });
+    throw new LabError('input/invalid', 'Use only one of these: lab names, --mine or --all.', { field: 'lab' });
   if (all) return labs;
   // A lab without a known owner can belong to anybody.
   if (mine) return labs.filter(({ owner }) => owner?.isYou === true);

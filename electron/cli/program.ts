@@ -92,7 +92,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .option('--on <engine>', 'where the lab runs: docker, podman, a Docker context, or incus:NAME')
     .option('--set <key=value>', 'a setting of the recipe; can be repeated', collect, [])
     .option('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed; can be repeated', collect, [])
-    .option('--replace', 'destroy the lab that has this name first, after a question')
+    .option('--replace', 'replace an existing lab with this name; asks first')
     .addOption(yes())
     .addOption(keep())
     .addOption(json())
@@ -171,13 +171,15 @@ export function createProgram(runner: Runner, version: string): Command {
       );
   program
     .command('link')
-    .description('delay, lose or cut what two virtual machines send to each other; without options, repair their link')
+    .description(
+      'add delay or packet loss to the link between two virtual machines, or cut it; without options, repair it',
+    )
     .argument('<lab>')
     .argument('<from>', 'a node')
     .argument('<to>', 'another node')
     .option('--delay <ms>', 'milliseconds, up to 60000')
-    .option('--loss <percent>', 'how much is lost')
-    .option('--cut', 'lose everything')
+    .option('--loss <percent>', 'percentage of packets to drop')
+    .option('--cut', 'drop all packets')
     .option('--one-way', 'only from the first node to the second')
     .option('--network <role>', 'only in this network, e.g. mgmt')
     .addOption(json())

@@ -3,7 +3,7 @@ import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts
 import { addRemoteVerb, listRemotes, removeRemoteVerb } from './remote.ts';
 
 const remoteHelp = `
-An administrator of the cluster makes a project with networks for labs, and a token for it (docs/hosts.md). The key for the cluster is made on this
+An administrator of the cluster creates a project with networks for labs, and a token for it (docs/hosts.md). The key for the cluster is generated on this
 computer, in a file that only you can read.
 
 Examples:
@@ -33,7 +33,7 @@ export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), listRemotes));
   remote
     .command('remove')
-    .description('give up the access to a cluster; labs there are not changed')
+    .description('remove access to a cluster; its labs are not changed')
     .argument('<name>')
     .addOption(yes())
     .addOption(json())

@@ -4,7 +4,7 @@ import { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './
 
 const snapshotHelp = `
 All nodes are paused for about a second and saved with their disks and data volumes. Virtual machines are saved with their memory, and
-continue in the middle of what they did. The memory of containers is not saved: a restored lab starts as after a power failure, with
+resume where they left off. The memory of containers is not saved: a restored lab starts as after a power failure, with
 everything that was written to disk.
 
 Examples:

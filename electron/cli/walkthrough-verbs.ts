@@ -13,11 +13,11 @@ Exit codes of run: 0 everything worked, 1 a command or check did not, 2 the file
 export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const walkthrough = program
     .command('walkthrough')
-    .description('learn on a real lab, step by step, and write such walkthroughs')
+    .description('learn on a real lab, step by step, or write your own walkthroughs')
     .addHelpText('after', help);
   walkthrough
     .command('list')
-    .description('the walkthroughs that are part of Quorate, with your progress')
+    .description('list the built-in walkthroughs, with your progress')
     .addOption(json())
     .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), listWalkthroughs));
   walkthrough

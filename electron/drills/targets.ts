@@ -50,7 +50,7 @@ export function chooseWriter(asked: DrillAsked, view: LabView, database: Databas
   if (from !== undefined) return from.node;
   throw new LabError(
     'input/invalid',
-    `No other node than ${target} is running, so the test client has no node to write from.`,
+    `No node other than ${target} is running, so the test client has no node to write from.`,
     {
       field: 'target',
     },

@@ -38,7 +38,7 @@ export function errorOf(mistakes: readonly Mistake[], path: string | null): LabE
     const field = [...(isInLabFile ? [`line ${line}`] : []), ...(one.field ? [one.field] : [])].join(': ');
     return { ...one, message: `${name}:${line}:${column}: ${one.message}`, field };
   });
-  if (first === undefined) throw new LabError('internal', 'Nothing is wrong, but it was refused.');
+  if (first === undefined) throw new LabError('internal', 'The file was refused without a reason.');
   return new LabError(first.code, first.message, { ...first, ...(others.length === 0 ? {} : { others }) });
 }
 

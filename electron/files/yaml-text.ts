@@ -110,7 +110,7 @@ export class YamlText {
       Map: (_key, map) => {
         const known = new Set<string>();
         for (const { key, keyNode } of this.entries(map)) {
-          if (known.has(key) && key !== '<<') add(keyNode, `"${key}" is there twice.`, 'Remove one of them.');
+          if (known.has(key) && key !== '<<') add(keyNode, `"${key}" appears twice.`, 'Remove one of them.');
           known.add(key);
         }
       },

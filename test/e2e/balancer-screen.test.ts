@@ -20,7 +20,7 @@ const backend = (name: string, short: string, up: readonly string[]): EntityView
 function view(up: readonly string[], facts: Partial<NodeView> = {}, more: Partial<LabView> = {}): LabView {
   const base = labView({ ...healthy, nodes: 2 });
   const [first] = base.nodes;
-  if (first === undefined) throw new Error('A lab without nodes.');
+  if (first === undefined) throw new Error('The lab has no nodes.');
   const balancer: NodeView = {
     ...first,
     ...{ name: 'balancer', id: 'ba1a', aside: 'balancer', services: ['haproxy'] },

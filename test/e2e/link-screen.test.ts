@@ -12,7 +12,7 @@ test('a link between virtual machines can be delayed one way after a question, a
   await side.getByText('Tunnels').click();
   await side.getByRole('button', { name: /node-1.*node-2/ }).click();
   const quality = side.getByRole('region', { name: 'Quality' });
-  await expect(quality).toContainText('Nothing is delayed or lost.');
+  await expect(quality).toContainText('No delay or packet loss.');
   await expectAccessible(page, 'a link');
   await quality.getByLabel('Delay').fill('250');
   await quality.getByLabel('Sent by').selectOption('only node-2');

@@ -14,7 +14,7 @@ export type FormerMember = 'removed' | 'leftover';
 /** Our own words, because LXD has none. */
 const statuses: Readonly<Record<FormerMember, string>> = {
   removed: 'was removed from the cluster',
-  leftover: 'counts in Raft, but is no member',
+  leftover: 'counts in Raft, but is not a member',
 };
 
 /** Everything that is known about the database on one node. */

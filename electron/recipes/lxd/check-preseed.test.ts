@@ -34,7 +34,7 @@ describe('a preseed for the first node', () => {
       `  ${config}\n  cluster: null\n`,
       2,
       'for a single machine',
-      'Replace this line by:\n  cluster:',
+      'Replace this line with:\n  cluster:',
     ],
     ['another name', `${config}\ncluster: { server_name: alpha, enabled: true }`, 2, '"alpha"', 'server_name: $NODE'],
     ['no address', `config: {}\n${cluster}`, 1, 'needs an address', 'core.https_address: $ADDRESS:8443'],
@@ -135,7 +135,7 @@ describe('a preseed for the other nodes', () => {
       'no file /a.crt',
       '"$CERTIFICATE"',
     ],
-    ['no cluster', config, 1, 'joins no cluster', 'cluster_token: $TOKEN'],
+    ['no cluster', config, 1, 'does not join a cluster', 'cluster_token: $TOKEN'],
   ])('with %s is refused', (_what, text, line, message, fix) => {
     expect(said('joinPreseed', text)).toEqual([[line, expect.stringContaining(message), expect.stringContaining(fix)]]);
   });

@@ -82,13 +82,13 @@ function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): voi
 /** @param lines what is missing below `cluster` */
 function refuseSingle(preseed: PreseedText, message: string, ...lines: readonly string[]): void {
   const isThere = preseed.yaml.find(['cluster']) !== undefined;
-  const how = isThere ? 'Replace this line by:' : 'Add these lines at the end:';
+  const how = isThere ? 'Replace this line with:' : 'Add these lines at the end:';
   const missing = preseed.lines('cluster:', ...lines.map((line) => `  ${line}`));
   preseed.refuse(isThere ? ['cluster'] : undefined, message, `${how}${missing}`);
 }
 
 const nameMessage = (name: string) =>
-  name === '' ? 'The name of the node is missing.' : `The nodes have other names than "${name}".`;
+  name === '' ? 'The name of the node is missing.' : `No node is named "${name}".`;
 
 function checkEnabled(preseed: PreseedText): void {
   // The words of YAML 1.1, which both products read.
@@ -124,7 +124,7 @@ function checkJoin(preseed: PreseedText): void {
   const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const lines = ['enabled: true', 'server_address: $ADDRESS:8443', 'cluster_token: $TOKEN'];
-    refuseSingle(preseed, 'This preseed joins no cluster.', ...lines);
+    refuseSingle(preseed, 'This preseed does not join a cluster.', ...lines);
     return;
   }
   checkEnabled(preseed);
@@ -152,7 +152,11 @@ function checkPeer(preseed: PreseedText): void {
   const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
   const peer = value('cluster_address');
   if (peer === '') {
-    refuse('cluster_token', 'It is not said which cluster to join.', 'Write `cluster_token: $TOKEN` below `cluster`.');
+    refuse(
+      'cluster_token',
+      'The preseed does not say which cluster to join.',
+      'Write `cluster_token: $TOKEN` below `cluster`.',
+    );
     return;
   }
   if (!peer.includes('$BOOTSTRAP_ADDRESS') && !isOwn(peer))

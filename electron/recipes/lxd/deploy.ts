@@ -30,7 +30,7 @@ export function deploySteps(dialect: Dialect, lab: Lab): readonly Step[] {
   if (!settings.form) return [...ground, readyStep(dialect, places)];
   const members = membersOf(lab);
   const first = places.find(({ node }) => node === peerAmong(lab, members)) ?? places[0];
-  if (first === undefined) throw new LabError('internal', 'A lab without nodes.');
+  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const missing = places.filter(({ node }) => !members.has(node));
   const joining = missing.filter(({ node }) => node !== first.node);
   const ran = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));

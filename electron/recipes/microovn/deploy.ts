@@ -39,7 +39,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   if (!form) return ground;
   const members = membersOf(lab);
   const first = places.find(({ node }) => members.has(node)) ?? places[0];
-  if (first === undefined) throw new LabError('internal', 'A lab without nodes.');
+  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joining = places.filter(({ node }) => node !== first.node && !members.has(node));
   return [
     ...ground,

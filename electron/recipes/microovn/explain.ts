@@ -12,7 +12,7 @@ export function explain(output: string, { node }: NodeCommand): Explanation | nu
     ],
     [
       /does not contain join token name/,
-      { message: `The token is for another node than ${node}. Nothing joined, and the token is still valid.` },
+      { message: `The token was not created for ${node}. Nothing joined, and the token is still valid.` },
     ],
     [
       /entry already exists/,

@@ -91,7 +91,7 @@ function northdChain(active: Active, places: readonly Place[], demo: boolean): r
  */
 function activeFor(places: readonly Place[], { view }: LabNow): Active {
   const [first] = places;
-  if (first === undefined) throw new LabError('internal', 'A lab without nodes.');
+  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const of = (database: OvnDatabase) => {
     const [node, other] = activeNodes(view, database);
     if (other !== undefined) {

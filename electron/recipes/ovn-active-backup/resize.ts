@@ -57,6 +57,6 @@ export function activePlaces(view: LabView, subnets: Subnets): Active {
     databases.map((database) => activeOf(view, database)),
     subnets,
   );
-  if (nb === undefined || sb === undefined) throw new LabError('internal', 'A database without a place.');
+  if (nb === undefined || sb === undefined) throw new LabError('internal', 'The database has no address.');
   return { nb, sb };
 }

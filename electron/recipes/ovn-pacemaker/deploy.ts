@@ -30,7 +30,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const configured = configuredOf(lab);
   const without = withoutFile(lab, configured);
   const first = places.find(({ node }) => configured.has(node) && !without.includes(node)) ?? places[0];
-  if (first === undefined) throw new LabError('internal', 'A lab without nodes.');
+  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const lacking = places.filter(({ node }) => !configured.has(node));
   const ran = membersOf(lab.found).nodes.some(({ state }) => state !== 'created');
   const names = places.map(({ node }) => node);

@@ -57,7 +57,7 @@
     <button aria-label="Show everything" title="Show everything (0)" onclick={fit}
       ><Icon icon={Maximize} size={14} /></button
     >
-    {#if canvas.arranged}<button title="Give every node its place back" onclick={() => canvas.rearrange()}
+    {#if canvas.arranged}<button title="Reset the positions of all nodes" onclick={() => canvas.rearrange()}
         >Arrange</button
       >{/if}
   </div>

@@ -40,7 +40,7 @@ export const sideWords = {
   link: {
     title: 'Quality',
     by: 'set by you',
-    normal: 'Nothing is delayed or lost.',
+    normal: 'No delay or packet loss.',
     inNetwork: (link: string, network: string) => `${link} (${network})`,
     repair: 'Repair',
     delay: 'Delay',

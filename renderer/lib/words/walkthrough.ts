@@ -16,7 +16,7 @@ export const walkthroughWords = {
     resumeName: (title: string) => `Continue: ${title}`,
 
     openFile: 'Open file…',
-    openFileName: 'Open the file of a walkthrough…',
+    openFileName: 'Open a walkthrough file…',
     cannotOpen: 'The walkthrough could not be opened',
     drop: 'Drop a walkthrough or a lab file',
 
@@ -26,7 +26,7 @@ export const walkthroughWords = {
     confirmLead:
       'This walkthrough is not part of Quorate. It offers these commands, and they can do anything in its lab:',
     commands: 'Commands',
-    fileMistakes: 'The file has mistakes. Correct them in your editor, and this list changes when you save.',
+    fileMistakes: 'The file has mistakes. Correct them in your editor. This list updates when you save.',
     byItself: (on: string) => `${on}, by itself`,
     confirmGo: 'Start the walkthrough',
 

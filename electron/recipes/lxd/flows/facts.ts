@@ -109,7 +109,7 @@ export function requireMembers(lab: FlowRequest, members: readonly string[], why
 
 /** The node on which a flow was started. `readFlow` has checked that there is one. */
 export function nodeOf({ node }: FlowRequest): string {
-  if (node === null) throw new LabError('internal', 'A flow of a node has none.');
+  if (node === null) throw new LabError('internal', 'This action needs a node.');
   return node;
 }
 

@@ -40,7 +40,7 @@ export function leaderFlows(dialect: Dialect): readonly RecipeFlow[] {
     flow(
       'kill-leader',
       'Kill the leader',
-      'Sends SIGKILL, so connections break immediately and the others elect a new leader. Measures for how long calls to another member fail.',
+      'Sends SIGKILL, so connections break immediately and the others elect a new leader. Measures how long calls to another member fail.',
       (leader, peer) => [
         commandsStep('kill', `Kill the daemon of ${leader}`, [killDaemon(dialect, leader)], {
           ...undoneBy(startAgain(dialect, leader)),
@@ -51,7 +51,7 @@ export function leaderFlows(dialect: Dialect): readonly RecipeFlow[] {
     flow(
       'cut-leader',
       'Cut the power of the leader',
-      'The node vanishes with its address. The others wait for it, so the outage is much longer than after a kill. Measures for how long calls to another member fail.',
+      'The node vanishes with its address. The others wait for it, so the outage is much longer than after a kill. Measures how long calls to another member fail.',
       (leader, peer) => [
         { kind: 'power-cut', id: 'cut', title: `Cut the power of ${leader}`, timeout: 30_000, nodes: [leader] },
         firstAnswer(dialect, peer),

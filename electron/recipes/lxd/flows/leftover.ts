@@ -59,7 +59,7 @@ function leaveRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
     const why = leader === node ? `${node} leads` : `without ${node} there may be no majority`;
     throw new LabError('input/invalid', `${why}, so its row cannot be deleted.`, {
       field: 'node',
-      fix: 'Choose another member than the leader, in a lab with at least three voters.',
+      fix: 'Choose a member other than the leader, in a lab with at least three voters.',
     });
   }
   const peer = peerOf(lab, node);

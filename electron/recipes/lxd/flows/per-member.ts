@@ -25,7 +25,7 @@ export function perMember(lab: FlowRequest, key: string): (member: string) => st
     if (!members.includes(member) || values.has(member)) {
       const message =
         match === null
-          ? `"${words[index] ?? ''}" does not say for which member it is.`
+          ? `"${words[index] ?? ''}" does not name a member.`
           : values.has(member)
             ? `There are two values for ${member}.`
             : `There is no member ${member}.`;

@@ -42,7 +42,7 @@ describe('storage pools and networks', () => {
 
   it.each([
     [{ source: 'node-9=/srv' }, 'settings.source', 'There is no member node-9.'],
-    [{ source: '/a /b' }, 'settings.source', '"/a" does not say for which member it is.'],
+    [{ source: '/a /b' }, 'settings.source', '"/a" does not name a member.'],
     [{ source: 'node-1=/a node-1=/b' }, 'settings.source', 'There are two values for node-1.'],
     [{ size: '1GiB' }, 'settings.size', 'A pool with the driver dir has no size of its own.'],
     [

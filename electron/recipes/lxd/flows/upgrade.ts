@@ -38,7 +38,7 @@ export function upgradeFlow(dialect: Dialect): RecipeFlow {
           default: false,
         },
       ],
-      loses: 'The way back: the older version cannot read the upgraded database.',
+      loses: 'The option to downgrade: the older version cannot read the upgraded database.',
     },
     plan: (lab) => upgrade(dialect, lab),
   };

@@ -26,13 +26,13 @@ export function chosen({ settings }: Pick<FlowRequest, 'settings'>): readonly Ov
 
 /** The node of a flow for one node. */
 export function nodeOf({ node }: FlowRequest): string {
-  if (node === null) throw new LabError('internal', 'A flow of a node has none.');
+  if (node === null) throw new LabError('internal', 'This action needs a node.');
   return node;
 }
 
 export function placeFor(asked: Pick<FlowRequest, 'subnets'>, node: string): Place {
   const [place] = places([node], asked.subnets);
-  if (place === undefined) throw new LabError('internal', 'A node without a place.');
+  if (place === undefined) throw new LabError('internal', 'The node has no address.');
   return place;
 }
 

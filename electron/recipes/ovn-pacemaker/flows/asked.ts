@@ -13,7 +13,7 @@ const settleTimeout = 90_000;
 
 /** The node of a flow for one node. @throws LabError 'input/invalid' for the balancer, which is not a member; 'internal' without a node, which `readFlow` rules out */
 export function nodeOf({ node }: FlowRequest): string {
-  if (node === null) throw new LabError('internal', 'A flow of a node has none.');
+  if (node === null) throw new LabError('internal', 'This action needs a node.');
   if (node === balancer)
     throw new LabError('input/invalid', `${node} is not a member of the cluster. Pacemaker does not run on it.`, {
       field: 'node',
