@@ -40,7 +40,7 @@ function open() {
   return { found: (health: EngineHealth) => search.resolve({ health, engine: null, close: () => Promise.resolve() }) };
 }
 
-it('has Home ready before an engine is found, and tells the health as it changes', async () => {
+it('serves Home before an engine is found, and reports changes of its health', async () => {
   const { found } = open();
   const healths: EngineHealth[] = [];
   const second = deferred();
@@ -65,7 +65,7 @@ it('has Home ready before an engine is found, and tells the health as it changes
   expect(await client.call('engine.look', {})).toMatchObject({ state: 'missing', fix: 'apt-get install docker.io' });
 });
 
-it('makes the node images while nobody needs them, where it is asked to, and gives that up as it closes', async () => {
+it('builds node images in the background on request, and cancels the build when it closes', async () => {
   const engine = new FakeEngine();
   engine.images.add('quorate/base:trixie').add('quorate/base:bookworm');
   const buildImage = engine.buildImage.bind(engine);
@@ -91,7 +91,7 @@ it('makes the node images while nobody needs them, where it is asked to, and giv
   expect(signal.aborted).toBe(true);
 });
 
-it('refuses what needs an engine with its own words while there is none', async () => {
+it('refuses calls that need an engine while there is none, and says why', async () => {
   const { found } = open();
   found(missing);
   await client.call('engine.look', {});
@@ -118,7 +118,7 @@ it('checks a file without an engine', async () => {
   });
 });
 
-it.each(['run', 'terminal'] as const)('ends the topic %s of what is not there', async (name) => {
+it.each(['run', 'terminal'] as const)('ends the topic %s if its subject does not exist', async (name) => {
   open().found(missing);
   const ended = deferred<unknown>();
   const input = { runId: 'none', terminalId: 'none' };

@@ -107,7 +107,7 @@ it('says whether a node that does not respond is a member', async () => {
   expect(lines).toMatch(/^ {2}node-4 +not a member/m);
 });
 
-it('lists links that were made worse', async () => {
+it('lists degraded links', async () => {
   const network = { name: 'a-mgmt', id: '1', role: 'mgmt', title: 'Management', subnet: '10.0.0.0/24' };
   const ends = { from: 'node-1', to: 'node-2' };
   const links = [

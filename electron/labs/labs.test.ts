@@ -54,7 +54,7 @@ test('inspect waits for warnings that need time, and a plan does not', async () 
   expect((await inspecting).warnings).toEqual([split]);
 });
 
-test('records node events when nobody looks', async () => {
+test('records node events while the lab is not watched', async () => {
   await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes[1]?.state).toBe('running'));
   await lab.engine.pause(lab.idOf('node-1'));
   await lab.engine.disconnect(lab.idOf('node-2'), 'a-mgmt');

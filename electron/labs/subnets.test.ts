@@ -52,7 +52,7 @@ it('reads the range that the user has chosen', () => {
     expect(() => chosenRange({ QUORATE_SUBNETS })).toThrow('is not a range for labs');
 });
 
-it('reads the routes of Linux except for those for everything', () => {
+it('reads the routes of Linux, except catch-all routes', () => {
   const text = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT
 eth0\t00000000\t0100A8C0\t0003\t0\t0\t0\t00000000\t0\t0\t0
 eth0\t0000A8C0\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0

@@ -22,7 +22,7 @@ const denied: EngineHealth = {
 const notLookedFor = (found: Omit<Detected, 'close'>) =>
   currentEngine(new EngineWatch(() => Promise.resolve({ ...found, close: () => Promise.resolve() })));
 
-it('waits for the engine that is only being looked for, and names each lab once', async () => {
+it('waits for the search for an engine, and names each lab once', async () => {
   const fake = new FakeEngine();
   for (const [lab, role] of ['b mgmt', 'a mgmt', 'b underlay'].map((words) => words.split(' ') as [string, string])) {
     const spec = { name: `${lab}-${role}`, lab, role, internal: false, labels: {} };

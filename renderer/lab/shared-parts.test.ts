@@ -10,7 +10,7 @@ const view = () => ({
   links: [{ from: 'a', to: 'b' }],
 });
 
-it('keeps what did not change, and only that', () => {
+it('reuses only the unchanged parts of a view', () => {
   const before = view();
   const next = sharedParts(before, {
     ...view(),
@@ -32,7 +32,7 @@ it('keeps what did not change, and only that', () => {
   expect([next.nodes[0] === before.nodes[0], next.nodes[1] === before.nodes[1]]).toEqual([false, true]);
 });
 
-it('gives what was before back when all of it is the same', () => {
+it('returns the previous view if nothing changed', () => {
   const before = view();
   expect(sharedParts(before, view())).toBe(before);
 });
@@ -42,10 +42,10 @@ it.each([
   ['an item that is new', [1], [1, 2]],
   ['a field that is gone', { a: 1, b: undefined }, { a: 1 }],
   ['a field that is new', { a: 1 }, { a: 1, b: null }],
-  ['a list for a record', { 0: 'a' }, ['a']],
-  ['nothing for a record', { a: 1 }, null],
-  ['a record for nothing', null, { a: 1 }],
-] as const)('tells %s from what was', (_what, before, next) => {
+  ['a list instead of a record', { 0: 'a' }, ['a']],
+  ['null instead of a record', { a: 1 }, null],
+  ['a record instead of null', null, { a: 1 }],
+] as const)('detects a change: %s', (_what, before, next) => {
   const parts: unknown = sharedParts<unknown>(before, structuredClone(next));
   expect(parts).toStrictEqual(next);
 });

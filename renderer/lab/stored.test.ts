@@ -16,20 +16,20 @@ function memory(): Storage {
   };
 }
 
-it('finds again what it kept, per lab', () => {
+it('stores values separately for each lab', () => {
   const storage = memory();
   keepStored(storage, 'a', 'places', { 'node-1': { x: 16, y: 32 } });
   expect(readStored(storage, 'a', 'places', placesSchema)).toEqual({ 'node-1': { x: 16, y: 32 } });
   expect(readStored(storage, 'b', 'places', placesSchema)).toBeNull();
 });
 
-it('what was kept before steps could stand beside a lab still counts', () => {
+it('reads sizes from an older version, which have no width for the steps', () => {
   const storage = memory();
   keepStored(storage, 'a', 'sizes', { side: 300, dock: null, dockShown: true, sideShown: false });
   expect(readStored(storage, 'a', 'sizes', sizesSchema)).toMatchObject({ side: 300, sideShown: false, steps: null });
 });
 
-it('takes damaged values for absent and survives a full storage', () => {
+it('ignores damaged values and survives a full storage', () => {
   const storage = memory();
   storage.setItem('quorate.lab.a.places', '{"node-1": 3}');
   expect(readStored(storage, 'a', 'places', placesSchema)).toBeNull();

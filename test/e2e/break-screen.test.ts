@@ -33,7 +33,7 @@ for (const command of commands)
     expect(door.calls.slice(before)).toEqual([]);
   });
 
-test('the list tells once what would happen, and every way asks with the safe answer first', async ({ page }) => {
+test('the Break menu shows one forecast, and each confirmation starts on the safe button', async ({ page }) => {
   const door = await openScreen(page);
   await openList(page);
   await expect(list(page)).toHaveAccessibleDescription(/OVN NB keeps quorum \(2 of 3\) and elects a new leader/);

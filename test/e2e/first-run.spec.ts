@@ -37,7 +37,7 @@ test('Home says that there is no engine and what to do, and does not claim that 
   await app.open(page);
   const notice = page.getByRole('group', { name: 'No container engine found' });
   await expect(notice).toContainText(`Tried ${path}`);
-  expect((await notice.innerText()).split(path).length - 1, 'how often the reason is told').toBe(1);
+  expect((await notice.innerText()).split(path).length - 1, 'how often the reason is shown').toBe(1);
   await expect(notice.getByRole('button', { name: /^Copy .*docker/ })).toBeVisible();
   await expect(page.getByRole('status').filter({ hasText: 'No container engine' })).toBeVisible();
   await expect(page.getByText('Labs unknown', { exact: true })).toBeVisible();
@@ -46,7 +46,7 @@ test('Home says that there is no engine and what to do, and does not claim that 
   await expect(page.getByRole('button', { name: 'Deploy MicroOVN', exact: true })).toBeDisabled();
 });
 
-test('"Look again" finds a new engine, and Home notices when it stops', async ({ page }) => {
+test('checking again finds a new engine, and Home notices when it stops', async ({ page }) => {
   await app.open(page);
   const again = page.getByRole('button', { name: 'Look again' });
   await expect(again).toBeVisible();

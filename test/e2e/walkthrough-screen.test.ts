@@ -45,7 +45,7 @@ test('a check shows what was seen, and the learner goes on when it is done', asy
   await expect.poll(() => door.calls.at(-1)).toEqual({ name: 'walkthrough.show', input: { lab, step: 1 } });
 });
 
-test('words point at the leader, wherever it is', async ({ page }) => {
+test('a reference in the text points at the current leader', async ({ page }) => {
   const door = await openScreen(page);
   door.walkthrough(walkthroughAt(lab, 1));
   await pane(page).getByRole('button', { name: 'the leader' }).hover();
@@ -74,7 +74,7 @@ test('a command that kills a node asks first', async ({ page }) => {
   await expect.poll(() => door.calls.some(({ name }) => name === 'walkthrough.run')).toBe(true);
 });
 
-test('a question tells right from wrong, and the pane can be hidden and shown again', async ({ page }) => {
+test('a question shows whether the answer is right, and the pane can be hidden and shown again', async ({ page }) => {
   const door = await openScreen(page);
   const view = walkthroughAt(lab, 3);
   door.walkthrough(view);

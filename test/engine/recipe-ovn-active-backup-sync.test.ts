@@ -78,7 +78,7 @@ it('is split after a restart with --active; the demoted server loses its rows', 
   expect(await lab.switches('node-2')).toEqual(['ls0']);
 });
 
-it('is split after a backup was restarted without --sync-from, and can be mended', async () => {
+it('is split after a backup was restarted without --sync-from, and can be repaired', async () => {
   await lab.flow('restart-alone', 'node-3');
   expect(await lab.roles('sb')).toMatchObject({ active: ['node-1', 'node-3'], state: 'split' });
   await expect(lab.open.runs.flow(name, { flow: 'mend', node: 'node-2' })).rejects.toMatchObject({

@@ -84,7 +84,7 @@ it('is split when the old active server comes back, and shows which rows only on
   await expect(lab.open.runs.finish(name)).rejects.toMatchObject({ code: 'input/invalid' });
 });
 
-it('can be mended: one server keeps its rows, and the other follows it', async () => {
+it('can be repaired: one server keeps its rows, and the other follows it', async () => {
   await lab.flow('mend', 'node-2');
   await lab.healthy();
   for (const node of ['node-1', 'node-2', 'node-3'])

@@ -129,7 +129,7 @@ export function recipeSuite(suite: RecipeSuite): void {
       expect(run.steps.map(({ state }) => state)).not.toContain('failed');
     });
 
-    it('does its work', works);
+    it('works on all nodes', works);
 
     it('goes back to a snapshot, on every node', async () => {
       const { rows } = suite;
@@ -176,9 +176,9 @@ export function recipeSuite(suite: RecipeSuite): void {
       await healthy();
     });
 
-    it('does its work after that, too', works);
+    it('still works after these failures', works);
 
-    it.skipIf(suite.byHand)('elects another leader when it dies, and takes it back', async () => {
+    it.skipIf(suite.byHand)('elects a new leader if the old one dies, and lets the old one rejoin', async () => {
       const leader = await leaderOf(database);
       if (suite.leader === undefined) await act(leader, 'kill');
       else await suite.leader.dies({ nodes, exec }, leader);

@@ -83,7 +83,7 @@ export function testSnapshots(at: ContractLab): void {
       await at.engine.removeSnapshot(first);
     });
 
-    it('makes no node of the lab of what somebody else creates from a saved disk', async () => {
+    it('does not treat a container that someone else creates from a saved disk as a node', async () => {
       await savedNode();
       await at.removeNodes();
       const { kind, cli } = at.engine.traits;
@@ -114,7 +114,7 @@ export function testSnapshots(at: ContractLab): void {
       expect(await read(again)).toEqual(['second', 'second']);
     });
 
-    it('tells what has begun with it until that has ended', async () => {
+    it('records that it is being taken or restored until that ends', async () => {
       const underWay = async () => (await at.engine.listSnapshots(lab)).map((one) => one.underWay);
       await at.engine.beginSnapshot(first, '');
       expect(await underWay()).toEqual([null]);

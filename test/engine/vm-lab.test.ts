@@ -82,7 +82,7 @@ it('keeps running when its owner process is killed, and when a machine is killed
   await healthy();
 });
 
-it('goes back to a snapshot in the middle of what it did', async () => {
+it('resumes where it left off after a snapshot is restored', async () => {
   await inNode('node-1', 'sh', '-c', 'echo then >/run/note');
   await run('snapshot', 'take', lab, 'first');
   await inNode('node-1', 'sh', '-c', 'echo later >/run/note; ovn-nbctl ls-add later');

@@ -6,7 +6,7 @@ import { BalancerSource } from './balancer-source.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it('is late for a while before it counts as not responding', async () => {
+it('a balancer is late for a while before it counts as not responding', async () => {
   let answers = true;
   const open = (): NodeSocket => {
     let told: (text: string) => void = () => {};

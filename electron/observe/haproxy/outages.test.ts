@@ -17,7 +17,7 @@ const outage = (up: readonly string[], change: Partial<BalancerFacts> = {}, acti
   return balancerOutage(facts, backend, active);
 };
 
-it('is none if the balancer sends all clients to the active copy', () => {
+it('there is no outage if the balancer sends all clients to the active copy', () => {
   expect(outage(['node-1'])).toBeNull();
 });
 
@@ -29,7 +29,7 @@ it('names where clients are sent instead', () => {
   });
 });
 
-it('is unknown while HAProxy does not respond, and if no copy is active', () => {
+it('an outage is unknown while HAProxy does not respond, and if no copy is active', () => {
   expect(outage([], { answers: false })).toBeNull();
   expect(outage([], { cut: true })).toBeNull();
   expect(outage([], {}, null)).toBeNull();

@@ -56,7 +56,7 @@ describe('show stat', () => {
     expect(readShowStat(text)[0]?.servers[0]?.status).toBe('DOWN');
   });
 
-  it.each(['', 'Unknown command.', '{"a":1}'])('refuses what is no such table (%j)', (text) => {
+  it.each(['', 'Unknown command.', '{"a":1}'])('refuses other output (%j)', (text) => {
     expect(() => readShowStat(text)).toThrow(expect.objectContaining({ code: 'source/unreadable' }));
   });
 });

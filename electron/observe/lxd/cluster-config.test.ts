@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { clusterConfig } from './cluster-config.ts';
 
-it('completes the settings that were changed by the defaults of the others, without secrets', () => {
+it('lists changed settings and the defaults of the others, without secrets', () => {
   const rows = [
     { key: 'cluster.max_voters', value: '5' },
     { key: 'core.trust_password', value: 'a hash' },

@@ -9,11 +9,11 @@ const failed = `${started}2026-12-21T01:23:55.802Z|00003|ovsdb_log|WARN|/dev/shm
 const entry = (date: number) =>
   `OVSDB JSON 166 068dce6f40b6b21bc841e67ce7c034b91359c2a4\n{"_date":${date},"Logical_Switch":{"7cf6e558":{"name":"a"}},"_is_diff":true}\n`;
 
-it('is the reason of the last write if that failed', () => {
+it('returns why the last write failed', () => {
   expect(failedWrite(failed, entry(1797816235092) + entry(1797816235754))).toBe('No space left on device');
 });
 
-it('is null after a later write succeeded, and without a failure', () => {
+it('returns null if a later write succeeded, or none failed', () => {
   expect(failedWrite(failed, entry(1797816235092) + entry(1797816235965))).toBeNull();
   expect(failedWrite(started, entry(1797816235092))).toBeNull();
   // The last entry is longer than the end that was read.

@@ -53,7 +53,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('is asking until the first data, or until something fails', async () => {
+test('a connection is in the state `asking` until the first data, or until something fails', async () => {
   expect(connect().asking).toBe(true);
   answer();
   expect([connection.asking, connection.answers]).toEqual([false, true]);

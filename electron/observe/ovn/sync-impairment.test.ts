@@ -6,7 +6,7 @@ import { syncImpairment, syncOutage } from './sync-impairment.ts';
 const [active, backup] = activeBackup(['active', 'backup']).replicas;
 const healthy = { short: 'OVN NB', lagging: 0, failedWrite: null };
 
-it('is none for copies that keep up and can write', () => {
+it('copies that keep up and can write are not impaired', () => {
   for (const replica of [active, backup]) expect(replica && syncImpairment(replica, healthy)).toBeNull();
 });
 
@@ -30,7 +30,7 @@ it('counts a row as lagging after it has been missing for 3 s', () => {
   expect(at(3100, ['1'])).toEqual({ rows: 0, lagging: 0, young: false });
 });
 
-it('is an outage if the only active server cannot write, or has not responded for 5 s', () => {
+it('reports an outage if the only active server cannot write, or has not responded for 5 s', () => {
   const [first, second] = activeBackup(['active', 'backup']).replicas;
   if (first === undefined || second === undefined) throw new Error('no replicas');
   const impaired = { cause: 'cannot-write', message: 'node-1 cannot write to OVN NB: disk full' } as const;

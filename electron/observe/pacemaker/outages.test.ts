@@ -8,7 +8,7 @@ const address = (...on: EntityView['on']): EntityView => ({
   ...{ kind: 'address', name: 'VirtualIP', state: 'Started', pending: false, facts: [], on },
 });
 
-it('is none while the active node has the address', () => {
+it('there is no outage while the active node has the address', () => {
   expect(addressOutage(database, [address({ node: 'node-1', state: 'Started' })])).toBeNull();
   // Behind a load balancer, no address moves.
   expect(addressOutage(database, [])).toBeNull();

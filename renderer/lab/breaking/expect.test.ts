@@ -38,7 +38,7 @@ const view = (...databases: DatabaseView[]): LabView => ({ databases, nodes: [] 
 const three = view(database('OVN NB', 'leader', 'voter', 'voter'), database('OVN SB', 'voter', 'leader', 'voter'));
 
 describe('forecast', () => {
-  it('is not about votes where a load balancer goes', () => {
+  it('does not mention votes if the load balancer is lost', () => {
     const balanced = { ...three, nodes: [{ name: 'balancer', aside: 'balancer' } as NodeView] };
     expect(forecast(balanced, ['balancer'])).toEqual(['Clients can no longer reach the databases']);
     expect(consequences(balanced, 'balancer')).toBe('Clients can no longer reach the databases.');
@@ -52,11 +52,11 @@ describe('forecast', () => {
     ]);
   });
 
-  it('names databases together that fare alike', () => {
+  it('groups databases with the same outcome', () => {
     expect(forecast(three, ['node-3'])).toEqual(['OVN NB and OVN SB keep quorum (2 of 3)']);
   });
 
-  it('warns where the majority goes, counting those that are already silent', () => {
+  it('warns of a lost quorum, counting voters that are already down', () => {
     const hurt = view(database('OVN NB', 'gone', 'leader', 'voter'));
     expect(forecast(hurt, ['node-3'])).toEqual(['OVN NB loses quorum: 1 of 3 responds, 2 are needed']);
     expect(forecast(three, ['node-1', 'node-2'])).toEqual([
@@ -64,12 +64,12 @@ describe('forecast', () => {
     ]);
   });
 
-  it('says nothing of nodes without a vote', () => {
+  it('ignores nodes without a vote', () => {
     expect(forecast(view(database('Cluster', 'leader', 'spare')), ['node-2'])).toEqual([]);
   });
 });
 
-it('words confirmations', () => {
+it('provides the text of confirmations', () => {
   expect(consequences(three, 'node-1')).toBe(
     'It leads OVN NB. OVN NB keeps quorum (2 of 3) and elects a new leader. OVN SB keeps quorum (2 of 3).',
   );
@@ -83,7 +83,7 @@ it('words confirmations', () => {
   );
 });
 
-it('forecasts a removal by the voters that answer', () => {
+it('bases the forecast of a removal on the voters that respond', () => {
   const after = (node: string, ...kinds: ReplicaKind[]) => removal(view(database('OVN NB', ...kinds)), node);
   expect(after('node-5', 'leader', 'voter', 'voter', 'gone', 'voter')).toBe(
     'OVN NB shrinks from 5 voters to 4 and can then lose 0.',

@@ -13,16 +13,16 @@ const found = (change: Partial<EntityView>, answers = true) => {
 };
 const virtualIp = { name: 'VirtualIP', address: '172.28.31.100', isKnown: true };
 
-it('is on the node that has it on an interface', () => {
+it('the virtual IP address is on the node that has it on an interface', () => {
   expect(found({})).toEqual([{ ...virtualIp, nodes: ['node-2'] }]);
 });
 
-it('is on no node if Pacemaker stopped it, or started it without effect', () => {
+it('the virtual IP address is on no node if Pacemaker stopped it, or started it without effect', () => {
   expect(found({ state: 'Stopped', on: [] })).toEqual([{ ...virtualIp, nodes: [] }]);
   expect(found({ on: [{ node: 'node-2', state: 'Started', absent: true }] })).toEqual([{ ...virtualIp, nodes: [] }]);
 });
 
-it('is in an unknown place if nobody responds, even if it was on a node before', () => {
+it('the location of the virtual IP address is unknown if no node responds, even if it was on a node before', () => {
   const unknown = [{ ...virtualIp, nodes: [], isKnown: false }];
   expect(found({}, false)).toEqual(unknown);
   expect(found({ state: 'unknown', on: [] })).toEqual(unknown);

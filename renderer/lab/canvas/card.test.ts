@@ -28,7 +28,7 @@ const view = (
 ): LabView => ({ nodes, databases, members: [], networks: [{ name: 'a-mgmt', role: 'mgmt' }] }) as unknown as LabView;
 
 describe('cardsOf', () => {
-  it('says what a node is by what was seen of it', () => {
+  it('derives the state of a card from the observed node', () => {
     const state = (facts: Partial<NodeView>) => cardsOf(view([node(1, facts)])).get('node-1')?.state;
     expect(state({})).toBe('running');
     expect(state({ state: 'stopped', ended: 'killed' })).toBe('dead');
@@ -40,7 +40,7 @@ describe('cardsOf', () => {
     expect(cardsOf(view([node(3)], [database([replica(3, { kind: 'none' })])])).get('node-3')?.state).toBe('waiting');
   });
 
-  it('says of a silent node whether the cluster lists it', () => {
+  it('shows whether an unresponsive node is a member', () => {
     const members = [
       { name: 'node-1', address: '172.28.31.11:6686', answers: true },
     ] as unknown as readonly MemberView[];
@@ -53,13 +53,13 @@ describe('cardsOf', () => {
     expect(said(4, [])).toBe('no response yet');
   });
 
-  it('prints the words of the software, its services and its usage', () => {
+  it('shows roles as the product names them, services and resource usage', () => {
     const card = cardsOf(view([node(1)])).get('node-1');
     expect(card).toMatchObject({ address: '172.28.31.11', footer: 'central · switch', footerEnd: '0.4 % · 29 MiB' });
     expect(card?.roles[0]).toMatchObject({ word: 'leader', tone: 'lead', label: 'OVN NB on node-1: leader, term 3' });
   });
 
-  it('has the address that moves on the card of the node that has it now', () => {
+  it('shows the virtual IP address on the node that has it', () => {
     const on = (holder: string, answers = true, absent: { readonly absent?: true } = {}) => ({
       ...view([node(1), node(2)]),
       entities: {
@@ -81,7 +81,7 @@ describe('cardsOf', () => {
     expect(floating(on('node-1', true, { absent: true }))).toEqual([[], []]);
   });
 
-  it('tells of a load balancer where its traffic goes, and of no copies', () => {
+  it('shows where a load balancer sends traffic, instead of database roles', () => {
     const backend = (on: readonly string[], state: string) => ({
       ...{ kind: 'backend', name: 'nb', state, pending: false, on: on.map((name) => ({ node: name, state })) },
       facts: [{ label: 'Database', value: 'OVN NB' }],
@@ -109,7 +109,7 @@ describe('cardsOf', () => {
     expect([roles('gone'), roles('unknown'), roles('frozen')]).toEqual(['gone', 'unknown', 'paused']);
   });
 
-  it('says that it asks until a question failed', () => {
+  it('shows a node as being checked until a request fails', () => {
     const never = { source: 'test', observedAt: null, answers: false };
     const replicas = [database([replica(1, { kind: 'unknown', observedAt: null, answers: false, asking: true })])];
     const asking = cardsOf(view([node(1, { answers: { ...never, asking: true } })], replicas)).get('node-1');
@@ -117,7 +117,7 @@ describe('cardsOf', () => {
     expect(cardsOf(view([node(1, { answers: never })])).get('node-1')?.incident?.words).toBe('no response yet');
   });
 
-  it('marks what is old by the time it was last seen', () => {
+  it('marks old values with the time when they were last seen', () => {
     const footer = (facts: Partial<NodeView>) => cardsOf(view([node(1, facts)])).get('node-1')?.footer;
     const seen = `last seen ${clockTime(2000)}`;
     expect(footer({ state: 'paused', answers: silent })).toBe(seen);
@@ -132,7 +132,7 @@ describe('cardsOf', () => {
     expect(second.get('node-2')).not.toBe(first.get('node-2'));
   });
 
-  it('beside its one database says what the product calls the node, and that it answers although it is called otherwise', () => {
+  it('shows the member status next to a single database, and whether an Offline node still responds', () => {
     const member = (status: string, facts: Partial<MemberView> = {}) =>
       ({ name: 'node-1', status, message: 'No heartbeat', answers: true, ...facts }) as MemberView;
     const said = (one: MemberView, facts: Partial<NodeView> = {}) =>

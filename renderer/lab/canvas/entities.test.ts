@@ -16,14 +16,14 @@ const pool = thing('storage pool', 'local', [1, 2, 3]);
 const data = thing('storage pool', 'data', [1], { state: 'Pending', pending: true });
 const c1 = thing('instance', 'c1', [2], { state: 'Running' });
 
-test('what is on one node stands under it, what is shared or pending beneath all, pending first', () => {
+test('local objects are shown below their node; pending ones, then shared ones, below all nodes', () => {
   const volumes = [1, 2].map((node) => thing('volume', 'web', [node]));
   const { own, shared } = sorted([pool, data, c1, ...volumes], 3);
   expect(own.map(({ name }) => name)).toEqual(['c1', 'web', 'web']);
   expect(shared.map(({ name }) => name)).toEqual(['data', 'local']);
 });
 
-test('with many nodes, what is on one node each stands in one bar of its kind', () => {
+test('with many nodes, local objects are grouped into one bar per kind', () => {
   const c2 = thing('instance', 'c2', [5], { state: 'Stopped' });
   const { own, shared } = sorted([pool, data, c1, c2, thing('volume', 'web', [1])], 5);
   expect(own).toEqual([]);
@@ -35,7 +35,7 @@ test('with many nodes, what is on one node each stands in one bar of its kind', 
   ]);
 });
 
-test('a bar has a dot under each node that holds it, and each node a line to the lowest it holds', () => {
+test('a bar has a dot under each node that holds it, and each node a line to its lowest bar', () => {
   const names = ['node-1', 'node-2', 'node-3'];
   const layout = layoutNodes(names, { width: 1400, height: 600 }, 100);
   const drawing = entityDrawing(layout, layout.places, [pool, data, c1], 3);
@@ -48,7 +48,7 @@ test('a bar has a dot under each node that holds it, and each node a line to the
   expect(drawing.height).toBe(entitiesHeight([pool, data, c1], 3, 3));
 });
 
-test('a bar of several things has one dot for each node, however many of them it holds', () => {
+test('a bar of several objects has one dot for each node, however many of them it holds', () => {
   const names = [1, 2, 3, 4, 5].map((node) => `node-${String(node)}`);
   const layout = layoutNodes(names, { width: 1400, height: 600 }, 100);
   const instances = [2, 2, 5].map((node, index) => thing('instance', `c${String(index)}`, [node]));
@@ -56,13 +56,13 @@ test('a bar of several things has one dot for each node, however many of them it
   expect(bar?.dots.map(({ node }) => node)).toEqual(['node-2', 'node-5']);
 });
 
-test('more than has room under a node is told by name, and many are counted by kind', () => {
+test('objects that do not fit below a node are listed by name, or counted by kind if there are many', () => {
   expect(countKinds([c1, c1, thing('volume', 'web', [2])])).toBe('2 instances, 1 volume');
   expect(entityNamesOrCounts([c1, thing('volume', 'web', [2])])).toBe('c1, web');
   expect(entityNamesOrCounts(Array<EntityView>(9).fill(c1))).toBe('9 instances');
 });
 
-test('tells where a thing is, and the state of each node where they differ', () => {
+test('shows which nodes have an object, and its state on each if the states differ', () => {
   expect(detailOf(pool, 3)).toBe('storage pool · Created · all 3 nodes');
   expect(detailOf(data, 3)).toBe('storage pool · Pending · node-1');
   const half = {
@@ -75,7 +75,7 @@ test('tells where a thing is, and the state of each node where they differ', () 
   expect(detailOf(half, 3)).toBe('storage pool · Created · node-1 Created, node-2 Errored');
 });
 
-test('what says of itself that something is wrong comes first, and stands alone where others stand in a number', () => {
+test('failed objects come first and are never grouped', () => {
   const bad = thing('instance', 'c9', [5], { state: 'Error' });
   const broken = thing('storage pool', 'fast', [1, 2], {
     on: [

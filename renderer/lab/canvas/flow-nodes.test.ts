@@ -28,7 +28,7 @@ const shown = { cards, places, selected: [], box: formBox.card };
 const first = flowNodes(shown, []);
 const kept = (after: readonly CardNode[]) => after.map((node, index) => node === first[index]);
 
-it('keeps the object of a node of which nothing changed', () => {
+it('reuses the object of an unchanged node', () => {
   expect(first.map((node) => node.id)).toEqual(['node-1', 'node-2', 'node-3']);
   expect(kept(flowNodes(shown, first))).toEqual([true, true, true]);
 });
@@ -36,13 +36,13 @@ it('keeps the object of a node of which nothing changed', () => {
 it.each([
   ['place', { places: new Map([...places, ['node-2', { x: 16, y: 480 }]]) }],
   ['selection', { selected: ['node-2'] }],
-])('replaces the one of a node whose %s changed, with the same data', (_what, change) => {
+])('replaces the object of a node whose %s changed, with the same data', (_what, change) => {
   const after = flowNodes({ ...shown, ...change }, first);
   expect(kept(after)).toEqual([true, false, true]);
   expect(after[1]?.data).toBe(first[1]?.data);
 });
 
-it('puts what is not well above the rest, and what is selected above all', () => {
+it('draws unhealthy nodes above the others, and the selected node on top', () => {
   const killed = new Map([...cards, card('node-3', 'dead')]);
   expect(flowNodes({ ...shown, cards: killed, selected: ['node-2'] }, []).map((node) => node.zIndex)).toEqual([
     1, 3, 2,

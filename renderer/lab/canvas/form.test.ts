@@ -36,7 +36,7 @@ describe('boxAt', () => {
     }
   });
 
-  it('ends within the room its layout keeps beside it, at the zooms that show a whole layout', () => {
+  it('stays within the margin of its layout at every zoom that shows the whole layout', () => {
     for (const base of ['card', 'small', 'tile'] as const) {
       for (let zoom = 0.75; zoom <= 1; zoom += 0.01) {
         const { width } = boxAt(base, { base, pitch: formPitch[base] }, zoom);
@@ -45,7 +45,7 @@ describe('boxAt', () => {
     }
   });
 
-  it('leaves the trunk that joins the buses of several rows free', () => {
+  it('does not cover the trunk between the buses of several rows', () => {
     const layout = layoutNodes(['node-1', 'node-2', 'node-3', 'node-4'], { width: 640, height: 700 }, 92);
     const bus = busOf(layout, layout.places);
     for (let zoom = 0.76; zoom <= 1; zoom += 0.01) {

@@ -14,7 +14,7 @@ const kept = (...entities: readonly EntityView[]): EntitiesView => ({
 const pool = thing('storage pool', 'local', 'Created', nodes);
 const c1 = thing('instance', 'c1', 'Running', ['node-2']);
 
-test('a node is told by what it has of its own: what all have alike says nothing of one', () => {
+test('the summary of a node leaves out objects that all nodes have', () => {
   const all = kept(
     pool,
     c1,
@@ -29,7 +29,7 @@ test('a node is told by what it has of its own: what all have alike says nothing
   expect(holdsOf(null, 'node-1', 3)).toBeNull();
 });
 
-test('what is pending or wrong is named, also where all have it', () => {
+test('pending and failed objects are named even if all nodes have them', () => {
   const data = thing('storage pool', 'data', 'Pending', nodes);
   const broken = { ...pool, on: nodes.map((node) => ({ node, state: node === 'node-3' ? 'Errored' : 'Created' })) };
   expect(holdsOf(kept(data, broken, c1), 'node-3', 3)).toMatchObject({
@@ -40,7 +40,7 @@ test('what is pending or wrong is named, also where all have it', () => {
   expect(holdsOf(kept(thing('instance', 'c1', 'Error', ['node-2'])), 'node-2', 3)?.failed).toBe(true);
 });
 
-test('what was heard last is not told as the present', () => {
+test('last known objects are not shown as current', () => {
   const old = { ...kept(c1), answers: false };
   expect(holdsOf(old, 'node-2', 3)).toMatchObject({
     old: true,
@@ -48,6 +48,6 @@ test('what was heard last is not told as the present', () => {
   });
 });
 
-test('of one node alone all is its own', () => {
+test('in a lab with one node, all objects belong to that node', () => {
   expect(holdsOf(kept(thing('storage pool', 'local', 'Created', ['node-1'])), 'node-1', 1)?.count).toBe(1);
 });

@@ -10,7 +10,7 @@ const view = (roles: readonly string[], database: string) =>
   }) as unknown as LabView;
 const titles = (of: LabView | null) => layersOf(of).map(([, title]) => title);
 
-test('only what a lab has can be shown and hidden, under its own name', () => {
+test('offers only the layers that a lab has, with names that fit the lab', () => {
   expect(titles(null)).toEqual(['Management', 'Tunnels', 'Logical']);
   expect(titles(view(['mgmt', 'underlay'], 'nb'))).toEqual(['mgmt', 'Tunnels', 'Logical']);
   expect(titles(view(['mgmt'], 'dqlite'))).toEqual(['mgmt', 'Objects']);

@@ -12,7 +12,7 @@ describe('layoutNodes', () => {
     expect(layoutNodes(names(3), narrow, 90)).toMatchObject({ base: 'small', columns: 3, rows: [0] });
   });
 
-  it.each([1, 2, 3, 5, 6, 9, 24, 50, 80, 200])('gives %i nodes places of their own, row by row', (count) => {
+  it.each([1, 2, 3, 5, 6, 9, 24, 50, 80, 200])('gives each of %i nodes its own position, row by row', (count) => {
     const layout = layoutNodes(names(count), wide);
     const places = [...layout.places.values()];
     expect(places).toHaveLength(count);
@@ -24,7 +24,7 @@ describe('layoutNodes', () => {
     }
   });
 
-  it('shows the form it was made for once everything fits', () => {
+  it('shows the planned card size when zoomed to fit', () => {
     for (const count of [3, 9, 24, 50, 80]) {
       const { base, bounds, pitch } = layoutNodes(names(count), wide);
       const zoom = Math.min(1, wide.width / bounds.width, wide.height / bounds.height);
@@ -39,7 +39,7 @@ describe('layoutNodes', () => {
   });
 });
 
-it('keeps what the user moved and forgets nodes that are gone', () => {
+it('keeps the positions of moved nodes and forgets nodes that are gone', () => {
   const layout = layoutNodes(names(2), wide);
   const places = withChosen(layout, { 'node-2': { x: 16, y: 320 }, 'node-9': { x: 0, y: 0 } });
   expect([...places]).toEqual([
@@ -48,7 +48,7 @@ it('keeps what the user moved and forgets nodes that are gone', () => {
   ]);
 });
 
-it('beneath tiles there is room for objects where nothing gives way to it', () => {
+it('reserves room for objects below tiles only if the tiles still fit', () => {
   const names = Array.from({ length: 9 }, (_, index) => `node-${String(index + 1)}`);
   const around = { buses: 1, arcs: false, belowTiles: 148 };
   const low = layoutNodes(names, { width: 727, height: 327 }, 100, around);

@@ -29,7 +29,7 @@ const logical: LogicalView = {
 };
 const layout = layoutNodes(['node-1', 'node-2', 'node-3'], { width: 1096, height: 430 });
 
-it('hangs bound ports under their node and says how many are bound', () => {
+it('draws bound ports under their node and says how many are bound', () => {
   const drawing = logicalDrawing(layout, layout.places, logical);
   expect(drawing.ports.map((pill) => [pill.name, pill.detail, pill.place.x])).toEqual([
     ['vm1', '10.0.0.1', 0],
@@ -43,7 +43,7 @@ it('hangs bound ports under their node and says how many are bound', () => {
   expect(drawing.height).toBe(logicalHeight(logical, true));
 });
 
-it('leaves cards free of what lies beneath them, also where they take a third more of the world than at 100 %', () => {
+it('bars do not overlap cards, even if zooming out makes the cards a third larger', () => {
   const rows = layoutNodes(['node-1', 'node-2', 'node-3', 'node-4'], { width: 640, height: 700 }, 92);
   const [bar] = logicalDrawing(rows, rows.places, logical).bars;
   expect(rows.rows).toHaveLength(2);
@@ -52,7 +52,7 @@ it('leaves cards free of what lies beneath them, also where they take a third mo
   expect((bar?.y ?? 0) - (rows.rows[1] ?? 0)).toBeGreaterThan(((card + tall) / 2) * grown);
 });
 
-it('draws a line from each switch to the router its port leads to, beside one another', () => {
+it('draws a line from each switch to the router its port leads to, without overlaps', () => {
   const routed: LogicalView = {
     ...logical,
     switches: [
@@ -77,12 +77,12 @@ it('draws a line from each switch to the router its port leads to, beside one an
   expect(ends[0]?.[0]).toBeLessThan(ends[1]?.[0] ?? 0);
 });
 
-it('says what it leaves out', () => {
+it('says how many switches are not shown', () => {
   const many = { ...logical, switches: [1, 2, 3, 4, 5].map((index) => ({ name: `ls${String(index)}`, ports: 0 })) };
   expect(logicalDrawing(layout, layout.places, many).more).toBe('2 switches more');
 });
 
-it('finds the address among what OVN writes', () => {
+it('finds the IP address among the addresses of an OVN port', () => {
   expect(ipOf(['00:00:00:00:00:01 10.0.0.1/24'])).toBe('10.0.0.1');
   expect(ipOf(['dynamic'])).toBe('');
 });

@@ -17,7 +17,7 @@ it('walks rows and columns', () => {
   expect(nearestNode(places, 'e', 'up')).toBe('b');
 });
 
-it('goes aside where nothing lies straight ahead, and nowhere at the border', () => {
+it('moves diagonally if no node is straight ahead, and stops at the edge', () => {
   expect(nearestNode(places, 'c', 'down')).toBe('e');
   expect(nearestNode(places, 'a', 'left')).toBeNull();
   expect(nearestNode(places, 'a', 'up')).toBeNull();

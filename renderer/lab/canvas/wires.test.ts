@@ -8,7 +8,7 @@ const three = layoutNodes(['node-1', 'node-2', 'node-3'], wide);
 const numbers = (path: string): number[] => (path.match(/-?\d+(\.\d+)?/g) ?? []).map(Number);
 
 describe('busOf', () => {
-  it('hangs every node from a ring straight above it', () => {
+  it('connects every node to a ring straight above it', () => {
     const bus = busOf(three, three.places);
     expect(bus.drops.map((drop) => [drop.node, drop.ring.x])).toEqual([
       ['node-1', 0],
@@ -46,7 +46,7 @@ describe('tunnelWires', () => {
     { ...up, from: 'node-1', to: 'node-9' },
   ]);
 
-  it('draws what is down last, and nothing to a node that is not on the canvas', () => {
+  it('draws broken tunnels last, and none to a node that is not on the canvas', () => {
     expect(wires.map((wire) => wire.state)).toEqual(['up', 'up', 'down']);
   });
 

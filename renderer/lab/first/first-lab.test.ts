@@ -8,27 +8,27 @@ beforeEach(() => {
   storage = { getItem, setItem: (key: string, value: string) => map.set(key, value) } as unknown as Storage;
 });
 
-it('is the lab of the first deploy, not of a later one', () => {
+it('the first lab is that of the first deploy, not of a later one', () => {
   expect(isFirstLab(storage, 'a')).toBe(false);
   rememberDeploy(storage, 'a', true);
   rememberDeploy(storage, 'b', true);
   expect(['a', 'b'].map((lab) => isFirstLab(storage, lab))).toEqual([true, false]);
 });
 
-it('is none if the user already had labs', () => {
+it('there is no first lab if the user already had labs', () => {
   rememberDeploy(storage, 'a', false);
   rememberDeploy(storage, 'b', true);
   expect(['a', 'b'].map((lab) => isFirstLab(storage, lab))).toEqual([false, false]);
 });
 
-it('is none after it was dismissed, also for a new lab of the same name', () => {
+it('there is no first lab after it was dismissed, also for a new lab of the same name', () => {
   rememberDeploy(storage, 'a', true);
   dismissFirstLab(storage);
   rememberDeploy(storage, 'a', true);
   expect(isFirstLab(storage, 'a')).toBe(false);
 });
 
-it('is none if the browser has no storage', () => {
+it('there is no first lab if the browser has no storage', () => {
   const barred = {
     getItem: () => {
       throw new Error('denied');
