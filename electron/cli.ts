@@ -6,12 +6,12 @@ const unread = new AbortController();
 let unwritten = false;
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    // Whoever read our output has seen enough, as in `quorate events LAB | head -1`: what is under way ends in order.
+    // The reader closed the pipe, as in `quorate events LAB | head -1`, so the command shuts down cleanly.
     unwritten ||= error.code !== 'EPIPE';
     unread.abort();
   });
 
 const code = await runCli(process.argv.slice(2), unread.signal);
-// What was written to a pipe may still be on its way.
+// Output to a pipe may still be buffered.
 await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((done) => stream.write('', done))));
 process.exit(code === 0 && unwritten ? 1 : code);

@@ -9,7 +9,7 @@ export interface LinkDeps {
 }
 
 /**
- * Delays or loses what one node sends to another.
+ * Sets the delay and packet loss from one node to another.
  * @throws LabError 'input/unknown' | 'input/invalid' if the nodes of the lab are not virtual machines
  */
 export async function setLink({ engine, labs }: LinkDeps, input: CallInput<'link.set'>): Promise<void> {

@@ -13,7 +13,7 @@ export function stateFolder({ platform, env, home }: Pick<Host, 'platform' | 'en
   return join(home, '.local', 'state', 'quorate');
 }
 
-/** The folder for what can be made again. */
+/** The cache folder, for files that can be recreated. */
 export function cacheFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
   const cache = env['XDG_CACHE_HOME'] ?? '';
   if (cache !== '') return join(cache, 'quorate');

@@ -30,7 +30,7 @@ afterEach(async () => {
   await workbench.close();
 });
 
-/** A workbench whose search for an engine ends when told to. */
+/** A workbench whose search for an engine is ended by the test. */
 function open() {
   const search = deferred<Detected>();
   workbench = createWorkbench({ watch: new EngineWatch(() => search.promise) });

@@ -20,32 +20,32 @@ import { Terminals } from './terminals/terminals.ts';
 import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
 
 export interface WorkbenchOptions {
-  /** How an engine is looked for; tests give their own. */
+  /** Finds the engine. Tests pass their own. */
   readonly watch?: EngineWatch;
   /** Folder with `images/`, absolute. */
   readonly resources?: string;
-  /** Makes the node images that are not there while nobody needs them yet, so that a first deploy waits less. */
+  /** Builds missing node images in the background, so that the first deploy is faster. */
   readonly makesImages?: boolean;
 }
 
-/** What `npm start` asks of the door it opens, by its environment. */
+/** The options that `npm start` passes in the environment. */
 export const startOptions = (): WorkbenchOptions => ({ makesImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes' });
 
-/** All there is behind a door. */
+/** The whole backend, as the browser, the desktop app and the command line use it. */
 export interface Workbench {
   readonly handlers: Handlers;
-  /** The engines that there are at the moment; calls throw `engine/unreachable` while there is none. */
+  /** The engines that are available now; calls throw `engine/unreachable` while there is none. */
   readonly engine: JoinedEngine;
   /** Ends shells, observers and the search for an engine. Labs stay as they are. */
   close(): Promise<void>;
 }
 
 /**
- * Puts the parts together. It does not wait for an engine: doors open at once, and calls that need one fail with `engine/unreachable`
- * until one answers; topics follow by themselves.
+ * Creates the backend without waiting for an engine. Calls that need one fail with `engine/unreachable`
+ * until one responds. Topics then update automatically.
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
-  // A given engine is the only one.
+  // If the caller passes an engine, no others are used.
   const kept = options.watch === undefined ? new KeptLabs(join(stateFolder(thisHost()), 'engines')) : undefined;
   const places = new EnginePlaces({ main: options.watch, kept });
   const engine = joinEngines(places);
@@ -72,14 +72,14 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     labs.engineReady();
     terminals.engineReady();
   });
-  // What comes of it is told by the health.
+  // Failures are reported in the engine's health.
   places.look().catch(() => undefined);
   const closing = new AbortController();
   const makeAll = async () => {
     await places.whenReady(closing.signal);
     await makeImages(nodeImages(recipes), (name, signal) => images.ensure(name, () => {}, signal), closing.signal);
   };
-  // Why one cannot be made is told by the deploy that needs it.
+  // If a build fails, the deploy that needs the image reports why.
   const making = options.makesImages === true ? makeAll().catch(() => undefined) : Promise.resolve();
   const client = directClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals });

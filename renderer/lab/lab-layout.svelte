@@ -1,7 +1,7 @@
 <script lang="ts" module>
   import type { Snippet } from 'svelte';
 
-  /** What stands at the left of the canvas, over the full height, e.g. the steps of a run. */
+  /** Shown to the left of the canvas, over the full height, e.g. the steps of a run. */
   export interface LeftPlace {
     readonly content: Snippet;
     /** What the splitter beside it changes, e.g. `Width of the steps`. */

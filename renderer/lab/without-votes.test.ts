@@ -7,7 +7,7 @@ import { cardsOf } from './canvas/card.ts';
 import { beliefs, explain } from './side/beliefs.ts';
 import { replicaFacts } from './side/replica-facts.ts';
 
-/** Active-backup on the lab's screens: what each of them says of a copy that nobody elects. */
+/** How the lab's screens show active-backup databases, which have no elections. */
 function lab(database: DatabaseView): LabView {
   const nodes = database.replicas.map(({ node, answers }) => ({
     name: node,
@@ -29,7 +29,7 @@ function lab(database: DatabaseView): LabView {
 const roles = (database: DatabaseView) =>
   [...cardsOf(lab(database)).values()].flatMap((card) => card.roles.map(({ kind, word, tone }) => [kind, word, tone]));
 
-/** Node-2 with so many rows behind. */
+/** node-2 is this many rows behind. */
 function behind(rows: number, conditions: readonly SyncCondition[] = ['active', 'backup', 'backup']): DatabaseView {
   const base = activeBackup(conditions);
   const replicas = base.replicas.map((one) =>

@@ -3,7 +3,7 @@ import { dockWords } from '../lab/dock/words.ts';
 import { labWords } from '../lab/words.ts';
 import { words } from './words.ts';
 
-/** Every text of a dictionary by its path; of a sentence that takes a value what is written around the value. */
+/** Every text of a dictionary, by path. For a sentence with parameters, only its fixed parts. */
 function texts(value: unknown, path: string): readonly (readonly [path: string, text: string])[] {
   if (typeof value === 'string') return [[path, value]];
   if (typeof value === 'function') return written(value.toString()).map((text) => [path, text]);
@@ -11,7 +11,7 @@ function texts(value: unknown, path: string): readonly (readonly [path: string, 
   return Object.entries(value).flatMap(([key, inner]) => texts(inner, `${path}.${key}`));
 }
 
-/** What stands in quotes in a function, without the values put into it. */
+/** The string literals of a function, without interpolated values. */
 function written(source: string): readonly string[] {
   const inner = /\$\{[^{}]*\}/;
   let plain = source;

@@ -19,7 +19,7 @@ afterAll(async () => {
 
 const inspect = () => answer<LabView>('inspect', lab);
 const headline = (view: LabView) => verdictOf(view, Date.now()).text;
-/** By host: nodes that are created at the same time are on any. */
+/** By host, because nodes that are created at the same time can be placed on any host. */
 const states = ({ nodes }: LabView) => nodes.map(({ host, state }) => `${host}: ${state}`).toSorted();
 
 it('a token gives access to the cluster, once', async () => {

@@ -16,7 +16,7 @@ function observation(dialect: Dialect): void {
   const lab = observedLxd(dialect);
   const { name, engine, labs, runs, events, seen, healthy } = lab;
   const { view, database, node, replica, member, currentLeader, inNode } = lab;
-  /** For what is the same code and data in Incus. */
+  /** For tests that would use the same code and data with Incus. */
   const onlyLxd: (title: string, run: () => Promise<void>) => void = kind === 'lxd' ? test : () => undefined;
 
   /** Reads LXD's own list in a node again and again. `listed` resolves with the time when it first contains another leader. */

@@ -15,7 +15,7 @@ export interface NorthboundServer {
   readonly protocol: 'tcp' | 'ssl';
 }
 
-/** How members come and go beside one that is down, and where a server was rebuilt; begins and ends with node-1, node-3 and node-5. */
+/** Tests adding and removing members while one is down, and after a server was rebuilt. Begins and ends with node-1, node-3 and node-5. */
 export function membersChange({ kind, service, file, control, protocol }: NorthboundServer) {
   return (lab: () => OpenLab): void => {
     /** Addresses of the servers that node-1 lists, in their order. */

@@ -3,7 +3,7 @@ import { until } from './until.ts';
 
 /** What the suites of recipes with OVN have in common. */
 export const ovnSuite = {
-  // The product's own 16 s would make each election of a suite as long.
+  // With the product's default, each election would take 16 s.
   settings: { electionTimer: 1000 },
   daemons: ['ovsdb-server', 'ovs-vswitchd', 'ovn-northd', 'ovn-controller'],
   capabilities: '0000000000003000',

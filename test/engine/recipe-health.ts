@@ -6,8 +6,8 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
 
 /**
- * What a lab still lacks in the words of its own recipe, whatever its protocols are: what the last wait of a finish would wait for, or why it
- * would be refused, as while a server does not answer. Null when it lacks nothing.
+ * Why a lab is not healthy according to its recipe: what the last wait of `finish` would wait for, or why `finish`
+ * would be refused, e.g. because a server does not respond. Null if the lab is healthy.
  */
 export function missingByRecipe(recipe: Recipe, found: Found, view: LabView): string | null {
   const roles = recipe.networks(view.request).map(({ role }) => role);

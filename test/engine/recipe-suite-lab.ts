@@ -11,7 +11,7 @@ import type { RunView } from '../../shared/run.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 
-/** The backend without its doors on this machine's engine, and one lab by its name. */
+/** A backend on this machine's engine that tests call directly, with one lab. */
 export interface OpenLab {
   readonly name: string;
   readonly engine: Engine;
@@ -21,14 +21,14 @@ export interface OpenLab {
   done(started: Promise<{ readonly runId: string }>): Promise<RunView>;
   nodes(): Promise<readonly string[]>;
   exec(node: string, ...command: string[]): Promise<ExecResult>;
-  /** Prints the end of each node's log, where one is known: why a run failed. */
+  /** Prints the end of each node's log, if there is one, to show why a run failed. */
   printLogs(): Promise<void>;
-  /** Removes what is left of the lab, and lets the engine go. */
+  /** Removes what is left of the lab, and disconnects from the engine. */
   close(): Promise<void>;
 }
 
 /**
- * @param recipes other than the usual, e.g. with shorter limits
+ * @param recipes replace the built-in ones, e.g. with shorter limits
  * @param log a file in each node whose end is printed when a run fails
  */
 export async function openLab(

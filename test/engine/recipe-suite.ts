@@ -12,14 +12,14 @@ import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { inSample } from '../sample.ts';
 import { until } from './until.ts';
 
-/** A lab under test, for what only its recipe knows. */
+/** The lab under test, as recipe-specific checks see it. */
 export interface SuiteLab {
   /** Names of its nodes now. */
   nodes(): Promise<readonly string[]>;
   exec(node: string, ...command: string[]): Promise<{ exitCode: number; stdout: string; stderr: string }>;
 }
 
-/** What users write into the product, to be found again on every node. */
+/** Rows that a test writes to the product and expects on every node. */
 export interface SuiteRows {
   /** Resolves once it is acknowledged. */
   write(lab: SuiteLab, name: string): Promise<void>;
@@ -39,31 +39,31 @@ export interface RecipeSuite {
   readonly networks: readonly string[];
   /** A database that every node has a part in. */
   readonly database: string;
-  /** Throws while the product itself does not do its work on all nodes. */
+  /** Throws unless the product works on all nodes. */
   readonly works: (lab: SuiteLab) => Promise<void>;
   readonly rows: SuiteRows;
-  /** How a leader dies and comes back; the engine kills and starts its node where nothing is said. */
+  /** How to kill a leader and bring it back. By default, the engine kills and starts its node. */
   readonly leader?: {
     readonly dies: (lab: SuiteLab, node: string) => Promise<void>;
     readonly returns: (lab: SuiteLab, node: string) => Promise<void>;
   };
-  /** Its daemon waits for a quorum to say goodbye to: of a lab that is stopped as a whole the engine ends the last ones. */
+  /** The daemon needs a quorum to shut down, so the engine kills the last nodes when the whole lab is stopped. */
   readonly lingers?: true;
   /** Where each node keeps the log that tells why a run failed. */
   readonly log?: string;
   /** Each node has its data in a volume of its own. */
   readonly data?: true;
-  /** Only what another suite with the same plans does not show: forming, growing, shrinking, the end. */
+  /** Tests only deploy, resize and destroy, because another suite with the same plans covers the rest. */
   readonly short?: true;
-  /** Growing and shrinking are shown by a suite of the recipe's own: three nodes to the end. */
+  /** Keeps three nodes, because the recipe has its own tests for resizing. */
   readonly fixed?: true;
-  /** Nobody becomes leader by itself, and nobody counts who is left. */
+  /** There is no automatic promotion and no quorum. */
   readonly byHand?: true;
   /** Tests of what only this recipe has, on the same lab of three before it is destroyed. */
   readonly more?: (lab: () => OpenLab) => void;
 }
 
-/** What every recipe must stand on a real engine: one lab through its whole life. */
+/** The tests that every recipe must pass on a real engine: one lab from deploy to destroy. */
 export function recipeSuite(suite: RecipeSuite): void {
   const { kind, settings, daemons, database } = suite;
   const lab = `rec-${kind}-${process.pid}`;
@@ -198,7 +198,7 @@ export function recipeSuite(suite: RecipeSuite): void {
       async () => {
         await act('node-2', 'kill');
         await act('node-3', 'kill');
-        // Without votes of their own copies have nobody who may make one active.
+        // Databases without votes depend on the quorum of their cluster manager for an active copy.
         await waitFor((view) => {
           const states = view.databases.map((database) => [hasVotes(database.protocol), quorumOf(database).state]);
           const met = states.every(([votes, state]) => state === (votes === true ? 'lost' : 'no-leader'));
@@ -242,7 +242,7 @@ export function recipeSuite(suite: RecipeSuite): void {
     resized('shrinks, also by a node that is dead', 240_000, async () => {
       await done(runs.removeMember(lab, 'node-2', false));
       await act('node-4', 'kill');
-      // It may have led: nobody is removed while there is no leader.
+      // The node may have been the leader, and a removal needs a leader.
       await waitFor((view) => {
         const unled = view.databases.filter((database) => [null, 'node-4'].includes(quorumOf(database).leader));
         return unled.length === 0 ? null : `without a leader: ${unled.map(({ id }) => id).join(', ')}`;

@@ -23,7 +23,7 @@ interface Lab {
   readonly view: LabView;
 }
 
-/** A lab with one condition for each node; `sb` as `nb` unless said. */
+/** A lab with one condition for each node; `sb` defaults to `nb`. */
 function lab(nb: DatabaseView, sb: DatabaseView = nb, northd = 'node-1'): Lab {
   const up = (node: string) => nb.replicas.find((replica) => replica.node === node)?.kind !== 'gone';
   const names = nb.replicas.map(({ node }) => node);

@@ -34,7 +34,7 @@
   />
   <p class="sub">{words.link[link.state]}</p>
 </Section>
-<!-- Only virtual machines have links that can be made worse. -->
+<!-- Only virtual machines have links that can be degraded. -->
 {#if view.request.on === 'vm'}<LinkQuality {view} ends={link} />{/if}
 
 <style>
