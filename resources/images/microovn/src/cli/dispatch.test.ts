@@ -73,9 +73,7 @@ test('prints the help of every command, also if arguments are missing', async ()
   const help = await runProgram(['cluster', 'add', '--help']);
   expect(help).toMatchObject({ code: 0, stderr: '' });
   expect(help.stdout).toContain('  microovn cluster add NAME [flags]\n');
-  expect(help.stdout).toContain(
-    '--timeout SECONDS   How long the token lives, in SECONDS; 0: for ever (default 10800)',
-  );
+  expect(help.stdout).toContain('--timeout SECONDS   Lifetime of the token in SECONDS; 0 for no limit (default 10800)');
   expect(await runProgram(['help', 'cluster', 'add'])).toEqual(help);
   expect(await runProgram(['-h', 'cluster', 'add'])).toEqual(help);
   const unknown = await runProgram(['help', 'foo', 'bar']);
@@ -100,7 +98,7 @@ test('has no sql command', async () => {
   for (const rest of [[], ['SELECT 1'], ['--help'], ['a', 'b']]) {
     const ran = await runProgram(['cluster', 'sql', ...rest]);
     expect(ran).toMatchObject({ code: 1, stdout: '' });
-    expect(ran.stderr).toMatch(/^Error: cluster sql is left out: /);
+    expect(ran.stderr).toMatch(/^Error: cluster sql is not available: /);
   }
 });
 

@@ -5,8 +5,8 @@ import type { Flag } from './flags.ts';
 export const GLOBAL_FLAGS: readonly Flag[] = [
   { name: 'debug', shorthand: 'd', kind: 'bool', usage: 'Show each request to the daemon and how it ended' },
   { name: 'help', shorthand: 'h', kind: 'bool', usage: 'Print help' },
-  { name: 'state-dir', kind: 'text', usage: 'Where the daemon keeps its state, `PATH` of a directory' },
-  { name: 'verbose', shorthand: 'v', kind: 'bool', usage: 'Say more about what happened' },
+  { name: 'state-dir', kind: 'text', usage: '`PATH` of the state directory of the daemon' },
+  { name: 'verbose', shorthand: 'v', kind: 'bool', usage: 'Show more details' },
   { name: 'version', kind: 'bool', usage: 'Print versions' },
 ];
 

@@ -14,7 +14,7 @@ export const program: Command = {
   short: 'OVN as a cluster',
   long: `OVN as a cluster: members, databases and certificates managed together.
 
-This is Quorate's own microovn for its labs. It speaks like MicroOVN but is not
+This is Quorate's own microovn for its labs. It behaves like MicroOVN but is not
 Canonical's program. Start with "microovn cluster bootstrap" on the first node.`,
   commands: [
     certificates,

@@ -72,7 +72,7 @@ export class ClusterServer {
         const { databaseControl: control, databaseSocket: socket } = this.paths;
         await leaveRaft({ control, socket }, DATABASE_NAME, 5000);
       } catch (error) {
-        log(`database: left without a word of the others: ${wordsOf(error)}`);
+        log(`database: left without confirmation from the other servers: ${wordsOf(error)}`);
       }
     }
     await this.stop();

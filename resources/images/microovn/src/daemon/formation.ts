@@ -113,7 +113,7 @@ export async function join(paths: Paths, request: Join, settings: MemberSettings
     for (const file of [paths.serverCertificate, paths.serverKey, paths.unfinished]) rmSync(file);
     throw error;
   }
-  log(`join: let in with ${answer.services.join(', ')}`);
+  log(`join: accepted with ${answer.services.join(', ')}`);
   let member: NodeMember | null = null;
   try {
     const identity: Identity = { name, address, encapIp, server, cluster: answer.cluster };

@@ -148,7 +148,7 @@ export class Heartbeat {
     const roles = this.#roles(snapshot, answered);
     for (const other of snapshot.members) {
       if (other.role === 'voter' && roles.get(other.name) !== 'voter' && !answered.has(other.name)) {
-        log(`heartbeat: ${other.name} is away and loses its vote`);
+        log(`heartbeat: ${other.name} is offline and loses its vote`);
         await server.kick(other.address);
       }
     }

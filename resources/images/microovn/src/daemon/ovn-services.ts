@@ -214,7 +214,7 @@ export class OvnServices {
             const control = join(this.paths.ovnRun, `ovn${database}_db.ctl`);
             await leaveRaft({ control, socket: this.#socket(database) }, name, 30_000);
           } catch (error) {
-            log(`${name}: left without a word of the others: ${wordsOf(error)}`);
+            log(`${name}: left without confirmation from the other servers: ${wordsOf(error)}`);
           }
         }),
       );
@@ -234,7 +234,7 @@ export class OvnServices {
       await this.#tell(daemon, pidFile, join(pidFile, '..'), ['exit', ...args]);
       await until(`${daemon} to end`, 5000, async () => (existsSync(pidFile) ? null : true));
     } catch (error) {
-      log(`${unit}: ended the hard way: ${wordsOf(error)}`);
+      log(`${unit}: did not exit cleanly: ${wordsOf(error)}`);
     }
     await supervisor.stop(unit);
   }

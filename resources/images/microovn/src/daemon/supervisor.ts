@@ -55,7 +55,7 @@ const letters = { up: 'u', term: 't', once: 'o' } as const;
 async function tell(verb: keyof typeof letters, names: readonly Unit[]): Promise<void> {
   for (const name of names) {
     // Right after the node has started, the supervisor of a service may not be ready.
-    await until(`runit to take ${name}`, 5000, async () => {
+    await until(`runit to supervise ${name}`, 5000, async () => {
       const control = openSync(join(SERVICES, name, 'supervise', 'control'), constants.O_WRONLY | constants.O_NONBLOCK);
       try {
         writeSync(control, letters[verb]);

@@ -67,5 +67,5 @@ export function caText({ issued, hosts, errors }: CaResult): string {
   const trouble = errors.length > 0 || hosts.some(({ services }) => services.some(({ success }) => !success));
   if (!trouble) return text;
   const list = errors.length === 0 ? '' : `\n[Errors]\n${errors.map((error) => `${error}\n`).join('')}`;
-  return `${text}${list}\nOn members that failed, run "microovn certificates reissue all" once their trouble is over.\n`;
+  return `${text}${list}\nOn members that failed, run "microovn certificates reissue all" once the problem is fixed.\n`;
 }

@@ -131,7 +131,7 @@ client: Failed!
 [Errors]
 node-3 did not answer
 
-On members that failed, run "microovn certificates reissue all" once their trouble is over.
+On members that failed, run "microovn certificates reissue all" once the problem is fixed.
 `);
 });
 

@@ -23,7 +23,7 @@ export const certificates: Command = {
     },
     {
       name: 'regenerate-ca',
-      short: 'Make a new CA and issue every certificate of the cluster anew',
+      short: 'Generate a new CA and reissue all certificates in the cluster',
       args: exactly(0),
       run: async ({ daemon, out }) => {
         out(caText(await daemon.call('PUT /1.0/ca', { body: null, timeout: CA_TIMEOUT })));
@@ -32,13 +32,13 @@ export const certificates: Command = {
     {
       name: 'reissue',
       usage: 'CERTIFICATE',
-      short: `Issue a certificate of this member anew: ${CERTIFICATE_NAMES.join(', ')} or all`,
+      short: `Reissue a certificate of this member: ${CERTIFICATE_NAMES.join(', ')} or all`,
       args: oneOf([...CERTIFICATE_NAMES, 'all']),
       run: reissue,
     },
     {
       name: 'set-ca',
-      short: 'Use a CA of your own and issue every certificate of the cluster anew',
+      short: 'Use your own CA and reissue all certificates in the cluster',
       args: exactly(0),
       flags: [
         { name: 'cert', kind: 'text', usage: 'Certificate of the CA, PEM `FILE`' },

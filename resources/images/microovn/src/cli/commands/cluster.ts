@@ -21,13 +21,13 @@ export const cluster: Command = {
     {
       name: 'add',
       usage: 'NAME',
-      short: 'Print a token with which a new member of that name may join',
+      short: 'Generate a join token for a new member',
       args: exactly(1),
       flags: [
         {
           name: 'timeout',
           kind: 'decimal',
-          usage: 'How long the token lives, in `SECONDS`; 0: for ever',
+          usage: 'Lifetime of the token in `SECONDS`; 0 for no limit',
           fallback: String(DEFAULT_TOKEN_SECONDS),
         },
       ],
@@ -42,7 +42,7 @@ export const cluster: Command = {
     {
       name: 'join',
       usage: 'TOKEN',
-      short: 'Join a cluster by a token from one of its members',
+      short: 'Join a cluster with a token from one of its members',
       args: exactly(1),
       run: join,
     },
@@ -70,7 +70,13 @@ export const cluster: Command = {
       ],
       run: remove,
     },
-    { name: 'sql', usage: 'QUERY', short: 'Left out: the cluster database here is not SQL', raw: true, run: sql },
+    {
+      name: 'sql',
+      usage: 'QUERY',
+      short: 'Not available: this cluster database does not support SQL',
+      raw: true,
+      run: sql,
+    },
   ],
 };
 
@@ -170,7 +176,7 @@ function ownAddress(here: Pick<Invocation, 'hostAddress'>): string {
 
 async function sql(): Promise<void> {
   throw new CommandError(
-    'cluster sql is left out: the cluster database of this microovn is an OVSDB database, which knows no SQL. ' +
+    'cluster sql is not available: the cluster database of this microovn is an OVSDB database, which does not support SQL. ' +
       'To read it: ovsdb-client dump unix:/var/snap/microovn/common/run/cluster/db.sock MicroOVN',
   );
 }

@@ -29,7 +29,7 @@ export const config: Command = {
     },
     {
       name: 'list',
-      short: 'List the options there are',
+      short: 'List the available options',
       args: exactly(0),
       run: async ({ out }: Invocation) => {
         out(`Available options:\n${CONFIG_KEYS.join('\n')}\n`);

@@ -82,7 +82,8 @@ test('refuses bgp with a reason', async () => {
   expect(await run('enable', 'bgp', '--config', 'vrf=10')).toEqual({
     code: 1,
     stdout: '',
-    stderr: "Error: failed to enable service 'bgp': 'BGP is not available here, this image carries no BIRD'\n",
+    stderr:
+      "Error: failed to enable service 'bgp': 'BGP is not available here, because this image does not include BIRD'\n",
   });
   expect((await run('disable', 'bgp')).stderr).toContain("'this service is not enabled'");
 });

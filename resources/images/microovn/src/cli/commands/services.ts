@@ -9,7 +9,7 @@ const NAMES = ['bgp', 'chassis', 'central', 'switch'] as const;
 /** Time limit in seconds for changing a service, as in MicroOVN. */
 const TIMEOUT = 30;
 
-const NODE: Flag = { name: 'node', kind: 'text', usage: 'Do it on the member `NAME`; unless given, here' };
+const NODE: Flag = { name: 'node', kind: 'text', usage: '`NAME` of the target member; defaults to this one' };
 
 /** `microovn enable SERVICE` */
 export const enable: Command = {
@@ -19,7 +19,7 @@ export const enable: Command = {
   args: oneOf(NAMES),
   flags: [
     { name: 'config', kind: 'list', usage: 'A `key=value` for the service; may be repeated' },
-    { name: 'manual-bgpd-config', kind: 'bool', usage: 'Leave the configuration of the BGP daemon to you' },
+    { name: 'manual-bgpd-config', kind: 'bool', usage: 'Do not configure the BGP daemon automatically' },
     NODE,
   ],
   run: async (invocation) => {
@@ -41,7 +41,7 @@ export const disable: Command = {
     {
       name: 'allow-disable-last-central',
       kind: 'bool',
-      usage: 'Disable central even where it is the last one; the OVN databases end',
+      usage: 'Disable central even on the last member that runs it; the OVN databases are lost',
     },
     NODE,
   ],
@@ -78,7 +78,7 @@ async function change(invocation: Invocation, verb: 'enable' | 'disable', call: 
 }
 
 const WITHOUT_BGP = {
-  enable: 'BGP is not available here, this image carries no BIRD',
+  enable: 'BGP is not available here, because this image does not include BIRD',
   disable: 'this service is not enabled',
 };
 

@@ -7,7 +7,7 @@ const PERIOD = 0.5;
 /** `microovn waitready` */
 export const waitready: Command = {
   name: 'waitready',
-  short: 'Wait until the daemon answers, member of a cluster or not',
+  short: 'Wait until the daemon responds, with or without a cluster',
   flags: [
     { name: 'timeout', shorthand: 't', kind: 'integer', usage: 'Give up after `SECONDS`; 0: never', fallback: '0' },
   ],
