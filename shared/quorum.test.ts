@@ -3,16 +3,16 @@ import { cluster, database, dqlite, replica, type DqliteCondition, type VoterCon
 import { quorumOf } from './quorum.ts';
 
 /** All combinations of states for `size` voters. */
-function plightsOf(size: number): VoterCondition[][] {
+function combinationsOf(size: number): VoterCondition[][] {
   if (size === 0) return [[]];
-  return plightsOf(size - 1).flatMap((rest) =>
+  return combinationsOf(size - 1).flatMap((rest) =>
     (['up', 'silent', 'cut'] as const).map((condition) => [...rest, condition]),
   );
 }
 
 describe('quorumOf', () => {
   test.each([1, 2, 3, 4, 5, 6])('is correct for all combinations of %i voters', (size) => {
-    for (const conditions of plightsOf(size)) {
+    for (const conditions of combinationsOf(size)) {
       const up = conditions.filter((condition) => condition === 'up').length;
       const answering = Math.max(up, conditions.includes('cut') ? 1 : 0);
       const needed = Math.floor(size / 2) + 1;

@@ -78,12 +78,12 @@ async function undoCommands(
       ...(command.stdin === undefined ? {} : { stdin: ended(known(command.stdin, flow.record.captured).join('')) }),
     });
     if (result.exitCode === 0) continue;
-    const said = result.timedOut
+    const reason = result.timedOut
       ? `did not end within ${commandTimeout / 1000} s`
       : (result.stderr || result.stdout).trim();
-    const failure = `${words.join(' ')}: ${said}`;
+    const failure = `${words.join(' ')}: ${reason}`;
     failures.push(failure);
-    if (nothingToUndo?.(said) === false) real ??= failure;
+    if (nothingToUndo?.(reason) === false) real ??= failure;
   }
   record.note = failures.join('\n');
   if (real !== undefined) throw new LabError('command/failed', real);

@@ -42,8 +42,8 @@ test('ignores servers that the leader has removed, even if a joining server stil
     [false, 3],
   ]);
   expect(membersWithoutContainer(two, view([], [{ ...facts, replicas: known }]))).toEqual([]);
-  const unled = known.map((replica) => ({ ...replica, leads: false }));
-  expect(membersWithoutContainer(two, view([], [{ ...facts, replicas: unled }]))).toEqual(['node-3']);
+  const leaderless = known.map((replica) => ({ ...replica, leads: false }));
+  expect(membersWithoutContainer(two, view([], [{ ...facts, replicas: leaderless }]))).toEqual(['node-3']);
 });
 
 test('finds a server by its address if its node has no container', () => {

@@ -26,11 +26,11 @@ export class PastViews {
   constructor(private readonly limit = pastLimit) {}
 
   keep(view: LabView): void {
-    const essence = JSON.stringify(view, (key, value: unknown) =>
+    const fingerprint = JSON.stringify(view, (key, value: unknown) =>
       ages.has(key) || figures.has(key) ? undefined : value,
     );
-    if (essence === this.#last) return;
-    this.#last = essence;
+    if (fingerprint === this.#last) return;
+    this.#last = fingerprint;
     const text = JSON.stringify(view, (key, value: unknown) => (figures.has(key) ? null : value));
     this.#push({ at: view.at, text });
   }

@@ -44,10 +44,10 @@ export function chooseSubnets(
   for (const { first, last } of ranges.map(toRange).filter((range) => range !== null)) {
     for (let start = first; start + size - 1 <= last; start += size) {
       const end = start + size - 1;
-      const taker = used.find(({ range }) => range !== null && range.first <= end && range.last >= start);
-      if (taker === undefined)
+      const conflict = used.find(({ range }) => range !== null && range.first <= end && range.last >= start);
+      if (conflict === undefined)
         return Object.fromEntries(roles.map((role, index) => [role, prefix(start + index * 256)]));
-      inTheWay.add(`${taker.subnet} (${taker.name})`);
+      inTheWay.add(`${conflict.subnet} (${conflict.name})`);
     }
   }
   const named = [...inTheWay].slice(0, 5).join(', ');

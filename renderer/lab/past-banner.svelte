@@ -11,7 +11,7 @@
 <!-- Shown on the canvas during a past view: a frame, the time, and a button back to live. -->
 {#if lab.past.shown !== null}
   <div class="frame"></div>
-  <div class="said" role="status">
+  <div class="past-label" role="status">
     <b>{(lab.past.why === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>
     <Button small onclick={() => lab.past.live()}>{words.backToLive}</Button>
   </div>
@@ -28,7 +28,7 @@
     border: 2px solid var(--accent);
     pointer-events: none;
   }
-  .said {
+  .past-label {
     position: absolute;
     left: 50%;
     top: 8px;

@@ -31,10 +31,10 @@ export async function startBackend(environment: Readonly<Record<string, string>>
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const exited = once(child, 'exit');
-  const said: string[] = [];
-  createInterface({ input: child.stderr }).on('line', (line) => said.push(line));
+  const logLines: string[] = [];
+  createInterface({ input: child.stderr }).on('line', (line) => logLines.push(line));
   const first = once(createInterface({ input: child.stdout }), 'line') as Promise<[string]>;
-  const ended = exited.then(() => Promise.reject(new Error(`The backend ended at once:\n${said.join('\n')}`)));
+  const ended = exited.then(() => Promise.reject(new Error(`The backend ended at once:\n${logLines.join('\n')}`)));
   const [url] = await Promise.race([first, ended]);
   ended.catch(() => undefined);
   const [, origin = '', token = ''] = /^(http:\/\/127\.0\.0\.1:\d+)\/#token=([\w-]+)$/.exec(url) ?? [];
@@ -45,7 +45,7 @@ export async function startBackend(environment: Readonly<Record<string, string>>
   return {
     address: (route) => `${origin}/#token=${token}&${route}`,
     client,
-    log: () => said.join('\n'),
+    log: () => logLines.join('\n'),
     close: async (signal = 'SIGTERM') => {
       // Only now, so that the backend does not notice a client that leaves before it ends.
       if (signal === 'SIGTERM') client.close();

@@ -1,7 +1,7 @@
 import { expect, freshName, test, useApp } from './app.ts';
 import { docker, watchLeaders } from './docker.ts';
 import { LabPage } from './lab-page.ts';
-import { leaderOf, mend } from './runs.ts';
+import { leaderOf, repairLab } from './runs.ts';
 import { lateness, recordCell, recorded } from './strip-record.ts';
 
 const app = useApp();
@@ -12,7 +12,7 @@ test.beforeAll(async () => {
   name = await app.deploy({ recipe: 'ovn-raft', name: freshName('break') });
 });
 test.beforeEach(async ({ page }) => {
-  await mend(app.client, name);
+  await repairLab(app.client, name);
   await app.open(page, `/lab/${name}`);
   await new LabPage(page).ready();
 });
@@ -57,15 +57,16 @@ test('if the leader is killed, the strip, the cards and the recorder show it, an
   await page.keyboard.press('End');
   await expect(lab.node(leader)).toHaveAccessibleName(new RegExp(`^${leader}, killed`));
 
-  const said = await recorded(page);
-  const shownAt = said.find(({ at, words }) => at > (said[0]?.at ?? 0) && words.includes(`${next} leads`))?.at ?? NaN;
+  const samples = await recorded(page);
+  const shownAt =
+    samples.find(({ at, words }) => at > (samples[0]?.at ?? 0) && words.includes(`${next} leads`))?.at ?? NaN;
   const late = await lateness(page, knownAt, shownAt);
   const description = `${shownAt - knownAt} ms, while a timer of the page was ${late} ms late`;
   test.info().annotations.push({ type: 'leader change to screen', description });
   // Of a crowded machine each hop (node, engine, backend, page) waits for a processor about as long as that timer does.
   const bar = 500 + 4 * late;
   expect(shownAt - knownAt, 'from the response of the new leader to the screen, in ms').toBeLessThanOrEqual(bar);
-  expect(said.some(({ at, words }) => at < shownAt && words.includes('no leader'))).toBe(true);
+  expect(samples.some(({ at, words }) => at < shownAt && words.includes('no leader'))).toBe(true);
 });
 
 test('a paused node is shown as not responding until it is resumed', async ({ page }) => {

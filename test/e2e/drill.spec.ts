@@ -1,6 +1,6 @@
 import { expect, freshName, test, useApp } from './app.ts';
 import { LabPage } from './lab-page.ts';
-import { leaderOf, mend } from './runs.ts';
+import { leaderOf, repairLab } from './runs.ts';
 
 const app = useApp();
 let name = '';
@@ -12,7 +12,7 @@ test.beforeAll(async () => {
 test('a drill that kills the leader shows the election, the failed writes and the new leader, and restarts the node', async ({
   page,
 }) => {
-  await mend(app.client, name);
+  await repairLab(app.client, name);
   await app.open(page, `/lab/${name}`);
   const lab = new LabPage(page);
   await lab.ready();

@@ -7,7 +7,7 @@ import { root, startBackend } from './backend.ts';
 import { docker } from './docker.ts';
 import { currentStep, deployNamed, stepsOf } from './home-page.ts';
 import { LabPage } from './lab-page.ts';
-import { mend, until } from './runs.ts';
+import { repairLab, until } from './runs.ts';
 
 /** Takes pictures of every screen and dialog in both themes and two sizes, and checks them with axe. */
 const app = useApp();
@@ -138,7 +138,7 @@ test('a lab with a paused and a killed node, and one without quorum', async ({ p
   await app.open(page);
   await expect(page.getByRole('listitem').filter({ hasText: name })).toContainText('no quorum');
   await look(page, 'home-no-quorum');
-  await mend(app.client, name);
+  await repairLab(app.client, name);
 });
 
 test('the steps of a failed run, before and after it is undone', async ({ page }) => {

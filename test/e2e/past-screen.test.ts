@@ -99,7 +99,7 @@ test('a lab without responses shows that it is still waiting for the first ones,
 }) => {
   const door = await open(page);
   const silent = labView({ ...now, fate: { 1: 'silent', 2: 'silent', 3: 'silent' } });
-  const unheard = (asking: boolean) => ({
+  const withoutResponses = (asking: boolean) => ({
     ...silent,
     nodes: silent.nodes.map((one) => ({ ...one, answers: never(asking) })),
     databases: silent.databases.map((database) => ({
@@ -107,12 +107,12 @@ test('a lab without responses shows that it is still waiting for the first ones,
       replicas: database.replicas.map((one) => ({ ...one, ...never(asking), kind: 'unknown' as const })),
     })),
   });
-  door.push(unheard(true));
+  door.push(withoutResponses(true));
   await expect(strip(page).getByRole('heading')).toHaveText('Checking…');
   await expect(strip(page)).toContainText('Waiting for Cluster, OVN NB and OVN SB');
   await expect(node(page, 'node-1')).toHaveAccessibleName(/^node-1, asking/);
   await expect(strip(page)).not.toContainText('no response');
-  door.push(unheard(false));
+  door.push(withoutResponses(false));
   await expect(strip(page).getByRole('heading')).toHaveText('No response');
   await expect(strip(page)).toContainText('Cluster, OVN NB and OVN SB');
   await expect(node(page, 'node-1')).toHaveAccessibleName(/^node-1, no response yet/);

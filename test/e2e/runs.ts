@@ -16,7 +16,7 @@ export function finished(client: Client, runId: string): Promise<RunView> {
 }
 
 /** Repairs everything that a test broke, and waits until the lab can lose a node again. @throws with the last view after a minute */
-export async function mend(client: Client, lab: string): Promise<void> {
+export async function repairLab(client: Client, lab: string): Promise<void> {
   const view = await client.call('lab.inspect', { lab });
   for (const { name: node, state, cut } of view.nodes) {
     if (state === 'paused') await client.call('node.act', { lab, node, action: 'resume' });
@@ -32,8 +32,8 @@ export function until(client: Client, lab: string, wanted: (view: LabView) => bo
     let seen: LabView | null = null;
     const timer = setTimeout(() => {
       undo();
-      const said = seen === null ? 'nothing' : verdictOf(seen, seen.at).text;
-      reject(new Error(`${lab} is not as wanted after a minute: ${said}, ${JSON.stringify(seen?.warnings)}`));
+      const headline = seen === null ? 'nothing' : verdictOf(seen, seen.at).text;
+      reject(new Error(`${lab} is not as wanted after a minute: ${headline}, ${JSON.stringify(seen?.warnings)}`));
     }, 60_000);
     const undo = client.subscribe('lab', { lab }, (view) => {
       seen = view;

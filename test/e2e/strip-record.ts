@@ -1,12 +1,12 @@
 import type { Page } from '@playwright/test';
 
 /** The text of a cell in the strip, and when it appeared, in milliseconds since 1970. */
-export interface Said {
+export interface StripSample {
   readonly at: number;
   readonly words: string;
 }
 
-type Recording = typeof globalThis & { said: Said[]; ticks: number[] };
+type Recording = typeof globalThis & { samples: StripSample[]; ticks: number[] };
 
 /** Milliseconds between two ticks of a timer in the page. */
 const tick = 20;
@@ -20,12 +20,12 @@ export async function recordCell(page: Page, title: string): Promise<void> {
   await page.evaluate(({ wanted, tick: every }) => {
     const ticks: number[] = ((globalThis as Recording).ticks = []);
     setInterval(() => ticks.push(Date.now()), every);
-    const said: Said[] = ((globalThis as Recording).said = []);
+    const samples: StripSample[] = ((globalThis as Recording).samples = []);
     const strip = document.querySelector('[data-region="strip"]');
     const note = () => {
       const cell = [...(strip?.querySelectorAll('button') ?? [])].find((one) => one.textContent?.includes(wanted));
       const words = cell?.textContent?.replace(/\s+/g, ' ') ?? '';
-      if (said.at(-1)?.words !== words) said.push({ at: Date.now(), words });
+      if (samples.at(-1)?.words !== words) samples.push({ at: Date.now(), words });
     };
     note();
     if (strip !== null)
@@ -34,8 +34,8 @@ export async function recordCell(page: Page, title: string): Promise<void> {
 }
 
 /** The recorded changes, oldest first. */
-export function recorded(page: Page): Promise<readonly Said[]> {
-  return page.evaluate(() => (globalThis as Recording).said);
+export function recorded(page: Page): Promise<readonly StripSample[]> {
+  return page.evaluate(() => (globalThis as Recording).samples);
 }
 
 /** The longest delay of the page's timer between two times, in milliseconds. */

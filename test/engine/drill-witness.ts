@@ -98,7 +98,7 @@ export class Witness {
  * 1970. The address arrived between the two, even if this program was delayed. (`ip -ts monitor` prints when it was
  * woken, which was up to 381 ms late.)
  */
-const looker = String.raw`
+const addressPoller = String.raw`
 use strict; $| = 1;
 sub up { open my $f, '<', '/proc/uptime'; my ($s) = split ' ', <$f>; $s * 1000 }
 my $zero = 0; for (1..5) { my $wall = qx(date +%s%3N); my $least = $wall - up(); $zero = $least if $least > $zero }
@@ -127,7 +127,7 @@ export class AddressWitness {
   static async in(engine: Engine, nodes: ReadonlyMap<string, string>, address: string): Promise<AddressWitness> {
     const all = [...nodes];
     const attached = await Promise.all(
-      all.map(([, id]) => engine.attach(id, ['perl', '-e', looker, address], { tty: false })),
+      all.map(([, id]) => engine.attach(id, ['perl', '-e', addressPoller, address], { tty: false })),
     );
     const witness = new AddressWitness(attached);
     for (const [index, one] of attached.entries()) {

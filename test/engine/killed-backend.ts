@@ -38,12 +38,12 @@ export async function killedAfter(
   const env = { ...process.env, TMPDIR: folder, XDG_RUNTIME_DIR: folder, [key]: value };
   const child = spawn(process.execPath, [cli, ...words], { stdio: ['ignore', 'ignore', 'pipe'], env });
   const exited = once(child, 'exit') as Promise<[number | null, string | null]>;
-  const said: string[] = [];
+  const printed: string[] = [];
   let steps = 0;
   const kill = () => void child.kill('SIGKILL');
   if (after === 0) void first.then(kill);
   createInterface({ input: child.stderr }).on('line', (line) => {
-    said.push(line);
+    printed.push(line);
     const [, at, of, title = ''] = stepLine.exec(line) ?? [];
     if (at === undefined) return;
     steps = Number(of);
@@ -51,7 +51,7 @@ export async function killedAfter(
   });
   const [code, signal] = await exited;
   if (signal !== 'SIGKILL' && code !== 0)
-    throw new Error(`quorate ${words.join(' ')} failed by itself (${code}):\n${said.join('\n')}`);
+    throw new Error(`quorate ${words.join(' ')} failed by itself (${code}):\n${printed.join('\n')}`);
   let left: readonly string[] = [];
   await until(
     async () => ((left = await marked(mark)).length === 0 ? true : null),
@@ -88,13 +88,14 @@ const strangers = String.raw`for status in /proc/[0-9]*/status; do
 done; true`;
 
 /** Names of the processes in a container that were started from outside, one per line. */
-const insiders = async (container: string) => (await run('docker', ['exec', container, 'sh', '-c', strangers])).stdout;
+const strangersIn = async (container: string) =>
+  (await run('docker', ['exec', container, 'sh', '-c', strangers])).stdout;
 
 /** Waits until no process that a backend started is running in a container. @throws with the names of those that are */
 export async function expectNobodyInside(container: string): Promise<void> {
   let seen = '';
   await until(
-    async () => ((seen = await insiders(container)) === '' ? true : null),
+    async () => ((seen = await strangersIn(container)) === '' ? true : null),
     () => `${container}: ${seen}`,
     30_000,
   );
@@ -104,7 +105,7 @@ export async function expectNobodyInside(container: string): Promise<void> {
 export async function somebodyInside(containers: readonly string[]): Promise<void> {
   for (const container of containers)
     await until(
-      async () => ((await insiders(container)) === '' ? null : true),
+      async () => ((await strangersIn(container)) === '' ? null : true),
       () => `nobody in ${container}`,
       30_000,
     );

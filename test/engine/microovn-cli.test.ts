@@ -7,7 +7,7 @@ let nodes: MicroovnNodes;
 beforeAll(async () => (nodes = await MicroovnNodes.open('10.222', 2)));
 afterAll(() => nodes.close());
 
-const said = async (k: number, ...words: string[]) => {
+const resultOf = async (k: number, ...words: string[]) => {
   const { exitCode, stdout, stderr } = await nodes.run(k, 'microovn', ...words);
   return [exitCode, stdout, stderr];
 };
@@ -29,15 +29,15 @@ test("before bootstrap, commands that need the database fail with MicroOVN's err
     ['certificates regenerate-ca', none],
   ];
   for (const [words, message] of cases) {
-    expect([words, await said(1, ...words.split(' '))]).toEqual([words, [1, '', `Error: ${message}\n`]]);
+    expect([words, await resultOf(1, ...words.split(' '))]).toEqual([words, [1, '', `Error: ${message}\n`]]);
   }
 });
 
 test('commands that need no database work before bootstrap', async () => {
-  expect(await said(1, 'waitready')).toEqual([0, '', '']);
+  expect(await resultOf(1, 'waitready')).toEqual([0, '', '']);
   expect(await nodes.ok(1, 'microovn', '--version')).toMatch(/^microovn: \S+\novn: \d\S+\nopenvswitch: \d\S+$/);
-  expect(await said(1, 'config', 'list')).toEqual([0, 'Available options:\novn.central-ips\n', '']);
-  expect(await said(1, 'statsu')).toEqual([
+  expect(await resultOf(1, 'config', 'list')).toEqual([0, 'Available options:\novn.central-ips\n', '']);
+  expect(await resultOf(1, 'statsu')).toEqual([
     1,
     '',
     `Error: unknown command "statsu" for "microovn"\n\nDid you mean this?\n\tstatus\n\nRun 'microovn --help' for usage.\n`,
@@ -62,7 +62,7 @@ test('join fails with an invalid token', async () => {
 });
 
 test('bootstrap prints nothing, and then the member is listed in every format', async () => {
-  expect(await said(1, 'cluster', 'bootstrap')).toEqual([0, '', '']);
+  expect(await resultOf(1, 'cluster', 'bootstrap')).toEqual([0, '', '']);
   const pem = await nodes.ok(1, 'openssl', 'x509', '-in', `${state}/server.crt`, '-outform', 'PEM');
   const der = Buffer.from(pem.replace(/-----.*-----/g, ''), 'base64');
   const print = createHash('sha256').update(der).digest('hex');
@@ -105,11 +105,11 @@ test("invalid changes of services and members fail with MicroOVN's error message
 
 test('a service can be disabled and enabled, with a warning if there are too few central nodes', async () => {
   const warning = /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d \[central\] Warning: OVN Cluster has critically few members\n$/;
-  const [code, stdout, stderr] = await said(1, 'disable', 'chassis');
+  const [code, stdout, stderr] = await resultOf(1, 'disable', 'chassis');
   expect([code, stdout]).toEqual([0, 'Service chassis disabled\n']);
   expect(stderr).toMatch(warning);
   expect(await nodes.ok(1, 'microovn', 'status')).toContain('  Services: central, switch\n');
-  expect((await said(1, 'enable', 'chassis')).slice(0, 2)).toEqual([0, 'Service chassis enabled\n']);
+  expect((await resultOf(1, 'enable', 'chassis')).slice(0, 2)).toEqual([0, 'Service chassis enabled\n']);
 });
 
 test('an option can be set, read and deleted', async () => {
@@ -118,9 +118,9 @@ test('an option can be set, read and deleted', async () => {
     `Error: failed to set config option '${key}': configuration for key '${key}' not valid: cannot parse IP address '127.0.0'`,
   );
   await nodes.ok(1, 'microovn', 'config', 'set', key, '10.222.1.11');
-  expect(await said(1, 'config', 'get', key)).toEqual([0, '10.222.1.11\n', '']);
-  expect(await said(1, 'config', 'delete', key)).toEqual([0, `Successfully deleted config option '${key}'\n`, '']);
-  expect(await said(1, 'config', 'get', key)).toEqual([0, '', '']);
+  expect(await resultOf(1, 'config', 'get', key)).toEqual([0, '10.222.1.11\n', '']);
+  expect(await resultOf(1, 'config', 'delete', key)).toEqual([0, `Successfully deleted config option '${key}'\n`, '']);
+  expect(await resultOf(1, 'config', 'get', key)).toEqual([0, '', '']);
 });
 
 test("certificates can be listed and reissued, and signed by the user's own CA", async () => {
@@ -208,7 +208,7 @@ test('a log file that is too long is truncated while its service keeps writing t
 });
 
 test('a member can remove itself, and is then ready for another bootstrap or join', async () => {
-  expect(await said(2, 'cluster', 'remove', 'node-2')).toEqual([0, '', '']);
+  expect(await resultOf(2, 'cluster', 'remove', 'node-2')).toEqual([0, '', '']);
   await nodes.ok(2, 'microovn', 'waitready', '-t', '20');
   await nodes.settles(() => nodes.members(2), 'Error: Database is not yet initialized\n');
   await nodes.lists(1, 'node-1 voter ONLINE');

@@ -82,14 +82,14 @@ const everybody = [1, 2, 3, 4];
 
 test('regenerate-ca replaces the certificates on all members, and OVN keeps working', async () => {
   const rest = await Promise.all([1, 2, 3].map((k) => nodes.keepServersAwake(k)));
-  const said = await nodes.ok(4, 'microovn', 'certificates', 'regenerate-ca');
+  const printed = await nodes.ok(4, 'microovn', 'certificates', 'regenerate-ca');
   await Promise.all(rest.map((stop) => stop()));
   const hosts = everybody.map((k) => {
     const names = k === 4 ? [] : ['ovnnb', 'ovnsb', 'ovn-northd'];
     return [`[Host node-${k}]`, ...[...names, 'ovn-controller', 'client'].map((name) => `${name}: Success`)].join('\n');
   });
   const title = 'New CA certificate: Issued\n\nService certificate re-issued for following services:\n';
-  expect(said).toBe(title + hosts.join('\n\n'));
+  expect(printed).toBe(title + hosts.join('\n\n'));
   const authorities = await Promise.all(everybody.map((k) => fileOf(k, 'pki/cacert.pem')));
   expect(new Set(authorities).size).toBe(1);
   const pki = '/var/snap/microovn/common/data/pki';

@@ -68,13 +68,13 @@ const replica = (id: string, name: string): Replica =>
   database(view(), id).replicas.find((one) => one.node === name) ?? expect.fail(`no ${id} on ${name}`);
 const isHealthy = () =>
   seen((now) => {
-    const unwell = now.databases.filter(
+    const unhealthy = now.databases.filter(
       (one) =>
         quorumOf(one).canLose !== 1 ||
         one.replicas.some(({ connected, leader, term }) => connected !== true || leader === null || term === null),
     );
     const tunnels = now.tunnels.filter((tunnel) => tunnel.state === 'up').length;
-    if (unwell.length > 0) return `${unwell.map((one) => one.id).join()} not healthy`;
+    if (unhealthy.length > 0) return `${unhealthy.map((one) => one.id).join()} not healthy`;
     return tunnels === 3 ? null : `${tunnels} tunnels are up`;
   });
 

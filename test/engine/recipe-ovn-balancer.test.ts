@@ -143,8 +143,8 @@ it('shows that clients cannot reach the databases without the balancer', async (
   const view = await look();
   expect(verdictOf(view, view.at).text).toBe('Clients cannot reach the databases');
   expect(trafficTo(view, 'nb')).toEqual([]);
-  const { drill: told } = await open.done(drill);
-  expect(told).toMatchObject({ outcome: 'limit', restored: true, writes: { lost: [] } });
+  const { drill: measured } = await open.done(drill);
+  expect(measured).toMatchObject({ outcome: 'limit', restored: true, writes: { lost: [] } });
   await waitFor((now) => missingHealth(now, two));
   await act('balancer', 'pause');
   await waitFor(away('is paused'));

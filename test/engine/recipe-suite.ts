@@ -244,8 +244,8 @@ export function recipeSuite(suite: RecipeSuite): void {
       await act('node-4', 'kill');
       // The node may have been the leader, and a removal needs a leader.
       await waitFor((view) => {
-        const unled = view.databases.filter((database) => [null, 'node-4'].includes(quorumOf(database).leader));
-        return unled.length === 0 ? null : `without a leader: ${unled.map(({ id }) => id).join(', ')}`;
+        const leaderless = view.databases.filter((database) => [null, 'node-4'].includes(quorumOf(database).leader));
+        return leaderless.length === 0 ? null : `without a leader: ${leaderless.map(({ id }) => id).join(', ')}`;
       }, 60_000);
       await done(runs.removeMember(lab, 'node-4', true));
       expect(await nodes()).toEqual(['node-1', 'node-3', 'node-5']);

@@ -11,7 +11,8 @@ import { join } from 'node:path';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Page } from '@playwright/test';
 
-const told = (event: string, detail: unknown = null) => process.stdout.write(`${JSON.stringify({ event, detail })}\n`);
+const report = (event: string, detail: unknown = null) =>
+  process.stdout.write(`${JSON.stringify({ event, detail })}\n`);
 const setting = (name: string) => process.env[name] ?? '';
 /** The page's address. Chromium does not support our own URL scheme. */
 const pageOrigin = 'https://quorate-app.test';
@@ -49,8 +50,8 @@ export class MessageChannelMain {
 class App extends EventEmitter {
   #ready = false;
   #holdsLock = false;
-  enableSandbox = () => told('sandbox');
-  setAsDefaultProtocolClient = (name: string) => told('deep links', name);
+  enableSandbox = () => report('sandbox');
+  setAsDefaultProtocolClient = (name: string) => report('deep links', name);
   setAboutPanelOptions = () => {};
   showAboutPanel = () => {};
   getVersion = () => '0.0.0';
@@ -64,7 +65,7 @@ class App extends EventEmitter {
       const words = `${lock}-${process.pid}`;
       writeFileSync(words, JSON.stringify(process.argv));
       renameSync(words, join(lock, `${process.pid}`));
-      told('second instance');
+      report('second instance');
       return false;
     }
     watch(lock, (_kind, name) => {
@@ -73,14 +74,14 @@ class App extends EventEmitter {
       this.emit('second-instance', {}, JSON.parse(readFileSync(join(lock, name), 'utf8')));
     }).unref();
     this.#holdsLock = true;
-    told('lock');
+    report('lock');
     return true;
   }
   whenReady(): Promise<void> {
     return new Promise((resolve) => {
       setImmediate(() => {
         this.#ready = true;
-        told('ready');
+        report('ready');
         resolve();
       });
     });
@@ -90,7 +91,7 @@ class App extends EventEmitter {
     this.emit('before-quit', { preventDefault: () => (prevented = true) });
     if (prevented) return;
     if (this.#holdsLock) rmSync(setting('DOUBLE_LOCK'), { recursive: true, force: true });
-    told('quit');
+    report('quit');
     void browser?.close().finally(() => process.exit(0));
     if (browser === null) process.exit(0);
   }
@@ -98,26 +99,26 @@ class App extends EventEmitter {
 export const app = new App();
 
 export const protocol = {
-  registerSchemesAsPrivileged: (schemes: unknown) => told('schemes', schemes),
+  registerSchemesAsPrivileged: (schemes: unknown) => report('schemes', schemes),
   handle: (name: string, handler: typeof serve) => {
     scheme = name;
     serve = handler;
-    told('handle', name);
+    report('handle', name);
   },
 };
 
 export const session = {
   defaultSession: {
-    setPermissionRequestHandler: () => told('permissions'),
+    setPermissionRequestHandler: () => report('permissions'),
     setPermissionCheckHandler: () => {},
     setDevicePermissionHandler: () => {},
   },
 };
 
 export const ipcMain = new EventEmitter();
-export const shell = { openExternal: (url: string) => Promise.resolve(told('external', url)) };
-export const dialog = { showErrorBox: (title: string, text: string) => told('error', [title, text]) };
-export const Menu = { buildFromTemplate: (template: unknown) => template, setApplicationMenu: () => told('menu') };
+export const shell = { openExternal: (url: string) => Promise.resolve(report('external', url)) };
+export const dialog = { showErrorBox: (title: string, text: string) => report('error', [title, text]) };
+export const Menu = { buildFromTemplate: (template: unknown) => template, setApplicationMenu: () => report('menu') };
 
 let browser: { close(): Promise<void> } | null = null;
 
@@ -182,7 +183,7 @@ export class BrowserWindow extends EventEmitter {
   #destroyed = false;
   constructor(options: { webPreferences: { preload: string } }) {
     super();
-    told('window', options.webPreferences);
+    report('window', options.webPreferences);
     this.webContents = new Contents(this.#open(options.webPreferences.preload));
     app.emit('web-contents-created', {}, this.webContents);
   }
@@ -219,13 +220,13 @@ export class BrowserWindow extends EventEmitter {
     return page;
   }
   async loadURL(url: string): Promise<void> {
-    told('load', url);
+    report('load', url);
     const page = await this.webContents.page;
     await page.goto(url.replace(`${scheme}://app`, pageOrigin));
     this.emit('ready-to-show');
   }
-  show = () => told('show');
-  focus = () => told('focus');
+  show = () => report('show');
+  focus = () => report('focus');
   isDestroyed = () => this.#destroyed;
   isMinimized = () => false;
   restore = () => {};
@@ -237,12 +238,12 @@ class Utility extends EventEmitter {
   constructor(script: string) {
     super();
     this.#child = fork(script, { serialization: 'advanced', execArgv: ['--import', setting('DOUBLE_PARENT_PORT')] });
-    told('backend', this.#child.pid);
+    report('backend', this.#child.pid);
     this.#child.on('message', ({ port, data }: { port: number; data: unknown }) =>
       this.#ports[port]?.postMessage(data),
     );
     this.#child.on('exit', (code) => {
-      told('backend ended', code);
+      report('backend ended', code);
       this.emit('exit', code);
     });
   }

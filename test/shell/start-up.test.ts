@@ -13,7 +13,7 @@ import { until } from '../engine/until.ts';
 
 /** Tests the bundled main process and preload script, with a stand-in for Electron that opens real Chromium. */
 const root = join(import.meta.dirname, '..', '..');
-interface Told {
+interface Report {
   readonly event: string;
   readonly detail: unknown;
 }
@@ -22,15 +22,16 @@ let work = '';
 let environment: NodeJS.ProcessEnv = {};
 const children: ChildProcess[] = [];
 
-function start(...words: readonly string[]): { child: ChildProcess; told: Told[]; ended: Promise<number | null> } {
+function start(...words: readonly string[]): { child: ChildProcess; reports: Report[]; ended: Promise<number | null> } {
   const child = spawn(process.execPath, [join(work, 'dist', 'main.js'), ...words], {
     env: environment,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   children.push(child);
-  const told: Told[] = [];
-  if (child.stdout) createInterface({ input: child.stdout }).on('line', (line) => told.push(JSON.parse(line) as Told));
-  return { child, told, ended: once(child, 'exit').then(([code]) => code as number | null) };
+  const reports: Report[] = [];
+  if (child.stdout)
+    createInterface({ input: child.stdout }).on('line', (line) => reports.push(JSON.parse(line) as Report));
+  return { child, reports, ended: once(child, 'exit').then(([code]) => code as number | null) };
 }
 
 async function freePort(): Promise<number> {
@@ -75,7 +76,7 @@ afterAll(async () => {
   await rm(work, { recursive: true, force: true });
 });
 
-const events = (told: readonly Told[]) => told.map(({ event }) => event);
+const events = (reports: readonly Report[]) => reports.map(({ event }) => event);
 const alive = (pid: number) => {
   try {
     process.kill(pid, 0);
@@ -91,11 +92,11 @@ test(
   async () => {
     const first = start();
     await until(
-      () => (events(first.told).includes('backend') ? true : null),
-      () => first.told,
+      () => (events(first.reports).includes('backend') ? true : null),
+      () => first.reports,
       30_000,
     );
-    expect(events(first.told).filter((event) => !['show', 'menu', 'permissions'].includes(event))).toEqual([
+    expect(events(first.reports).filter((event) => !['show', 'menu', 'permissions'].includes(event))).toEqual([
       'sandbox',
       'schemes',
       'lock',
@@ -106,7 +107,7 @@ test(
       'load',
       'backend',
     ]);
-    expect(first.told.find(({ event }) => event === 'schemes')?.detail).toMatchObject([
+    expect(first.reports.find(({ event }) => event === 'schemes')?.detail).toMatchObject([
       { scheme: 'quorate-app', privileges: { standard: true, secure: true } },
     ]);
 
@@ -121,28 +122,28 @@ test(
 
     const second = start('quorate://deploy/ovn-raft?nodes=1');
     expect(await second.ended).toBe(0);
-    expect(events(second.told)).toEqual(['sandbox', 'schemes', 'second instance', 'quit']);
+    expect(events(second.reports)).toEqual(['sandbox', 'schemes', 'second instance', 'quit']);
     const form = page.getByRole('dialog', { name: /OVN on Raft/ });
     await form.waitFor();
     expect(await form.getByLabel('Nodes').inputValue()).toBe('1');
     // The link disappears from the address, so that a reload does not ask again.
     expect(page.url()).not.toContain('link');
-    expect(first.told.filter(({ event }) => event === 'focus')).toHaveLength(1);
+    expect(first.reports.filter(({ event }) => event === 'focus')).toHaveLength(1);
 
-    const backend = first.told.find(({ event }) => event === 'backend')?.detail as number;
+    const backend = first.reports.find(({ event }) => event === 'backend')?.detail as number;
     await page.close();
     expect(await first.ended).toBe(0);
-    expect(events(first.told).slice(-2)).toEqual(['backend ended', 'quit']);
+    expect(events(first.reports).slice(-2)).toEqual(['backend ended', 'quit']);
     expect(alive(backend)).toBe(false);
   },
 );
 
 test('a backend that dies is restarted, and the page reconnects', { timeout: 90_000 }, async () => {
   const shell = start();
-  const backends = () => shell.told.filter(({ event }) => event === 'backend').map(({ detail }) => detail as number);
+  const backends = () => shell.reports.filter(({ event }) => event === 'backend').map(({ detail }) => detail as number);
   const firstBackend = await until(
     () => backends()[0] ?? null,
-    () => shell.told,
+    () => shell.reports,
     30_000,
   );
   const browser = await chromium.connectOverCDP(`http://127.0.0.1:${environment['DOUBLE_PORT'] ?? ''}`);
@@ -154,7 +155,7 @@ test('a backend that dies is restarted, and the page reconnects', { timeout: 90_
   process.kill(firstBackend, 'SIGKILL');
   await until(
     () => backends()[1] ?? null,
-    () => shell.told,
+    () => shell.reports,
     30_000,
   );
   await page

@@ -9,17 +9,17 @@ afterEach(() => void vi.useRealTimers());
 it('a balancer is late for a while before it counts as not responding', async () => {
   let answers = true;
   const open = (): NodeSocket => {
-    let told: (text: string) => void = () => {};
+    let emit: (text: string) => void = () => {};
     let ended: (reason: string) => void = () => {};
     return {
       write: () => {
         if (!answers) return;
         queueMicrotask(() => {
-          told(recorded('show-stat.csv'));
+          emit(recorded('show-stat.csv'));
           ended('end of file');
         });
       },
-      onText: (listener) => (told = listener),
+      onText: (listener) => (emit = listener),
       onClose: (listener) => (ended = listener),
       onAbsent: () => {},
       close: () => {},

@@ -95,14 +95,16 @@ export class BalancerWarnings {
     }
     // The last check can be older than a failover. By the end of this time, there is a newer one.
     const writes = up.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
-    const lastingly = this.#lasting.lasts(`${backend} takes writes ${writes.join(' ')}`, lasts.several);
-    if (writes.length > 1 && (lastingly || writes.filter((name) => promoted?.includes(name)).length > 1)) {
+    const persists = this.#lasting.lasts(`${backend} takes writes ${writes.join(' ')}`, lasts.several);
+    if (writes.length > 1 && (persists || writes.filter((name) => promoted?.includes(name)).length > 1)) {
       const text = `${writes.length === 2 ? 'Both accept' : `${listed(writes)} accept`} writes: the database is split.`;
       return { text, fix: 'Demote one of them.' };
     }
     if (!this.#lasting.lasts(`${backend} several`, lasts.several)) return null;
     const others = up.filter(({ name }) => promoted?.includes(name) !== true);
-    const told = (others.length > 0 ? others : up).map(({ name, status, check }) => `${name} ${words(status, check)}`);
+    const statuses = (others.length > 0 ? others : up).map(
+      ({ name, status, check }) => `${name} ${words(status, check)}`,
+    );
     const by =
       promoted === null
         ? 'It is unknown which of them Pacemaker promoted'
@@ -110,7 +112,7 @@ export class BalancerWarnings {
           ? 'Pacemaker promoted none of them'
           : `Pacemaker promoted ${listed(promoted)}`;
     const late = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
-    return { text: `${by}${late} (${told.join(', ')}).`, fix: 'Compare `pcs status` with `show stat` of HAProxy.' };
+    return { text: `${by}${late} (${statuses.join(', ')}).`, fix: 'Compare `pcs status` with `show stat` of HAProxy.' };
   }
 }
 

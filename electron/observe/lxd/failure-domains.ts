@@ -39,13 +39,13 @@ export function domainWarning({ lab, database, members, nodeAt }: DomainFacts): 
   function fixOf(): string {
     const free = database.replicas.filter(({ answers, votes }) => answers && votes === false).map(({ node }) => node);
     // Moving a vote must not make another domain just as critical.
-    const takers = all.filter(
+    const candidates = all.filter(
       (domain) => votesIn(domain).length + 1 < held.length && free.some((node) => domains.get(node) === domain),
     );
     const mover = held.find((node) => node !== leader) ?? worst;
     const move = `To move a vote out of ${worst}: \`quorate do ${lab} move-role ${mover}\`, then \`quorate do ${lab} start-daemon ${mover}\`.`;
     const lacks = all.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';
-    if (takers.length > 0) return `${move} ${lacks}`.trimEnd();
+    if (candidates.length > 0) return `${move} ${lacks}`.trimEnd();
     return lacks === '' ? 'Add members in other failure domains.' : lacks;
   }
 }

@@ -11,8 +11,8 @@ import { rollingUpgrade } from './rolling-upgrade.ts';
 const nodes = ['node-1', 'node-2', 'node-3'];
 const nodeAt = (address: string) => `node-${Number(/\.\d*(\d):8443$/.exec(address)?.[1])}`;
 const online = { status: 'Online', message: 'Fully operational' };
-const members = (...said: readonly { status: string; message: string }[]): readonly ClusterMember[] =>
-  said.map((one, i) => ({ ...one, address: `172.28.31.1${i + 1}:8443` }) as ClusterMember);
+const members = (...statuses: readonly { status: string; message: string }[]): readonly ClusterMember[] =>
+  statuses.map((one, i) => ({ ...one, address: `172.28.31.1${i + 1}:8443` }) as ClusterMember);
 const lost = (seconds: number) => ({
   status: 'Offline',
   message: `No heartbeat for ${seconds}.198987574s (2026-11-20 12:03:04.420952729 +0000 UTC)`,

@@ -19,7 +19,7 @@ export interface Surroundings {
 }
 
 /** Milliseconds between two questions to each server. The leader is asked more often, see `leader-view.ts`. */
-const pace = { calm: 3000, electing: 150, hopeless: 1000 };
+const pace = { calm: 3000, electing: 150, stalled: 1000 };
 /** Milliseconds after which an election without result is followed at a slower pace. */
 const patience = 30_000;
 
@@ -165,7 +165,7 @@ export class DatabaseWatch {
       this.#electingSince = now();
       this.#setPace(pace.electing);
       this.#stopPatience();
-      this.#stopPatience = nodeTimers.after(patience, () => this.#setPace(pace.hopeless));
+      this.#stopPatience = nodeTimers.after(patience, () => this.#setPace(pace.stalled));
     }
   }
 

@@ -25,7 +25,7 @@ export interface SyncWatchOptions {
 }
 
 /** Milliseconds between two questions to each server: while all is well, for `patience` after a problem started, and later. */
-const pace = { calm: calmPace, news: 100, hopeless: 500 };
+const pace = { calm: calmPace, news: 100, stalled: 500 };
 const patience = 30_000;
 /** Milliseconds for which changes are collected, to compare them together. */
 const comparePace = 150;
@@ -158,7 +158,7 @@ export class SyncWatch {
     this.#hasProblem = hasProblem;
     this.#stopPatience();
     this.#setPace(hasProblem ? pace.news : pace.calm);
-    if (hasProblem) this.#stopPatience = nodeTimers.after(patience, () => this.#setPace(pace.hopeless));
+    if (hasProblem) this.#stopPatience = nodeTimers.after(patience, () => this.#setPace(pace.stalled));
   }
 
   #setPace(ms: number): void {

@@ -22,22 +22,22 @@ describe('corosync.conf', () => {
 });
 
 it('distinguishes a daemon that does not run from one that runs but does not respond', () => {
-  const said = (...parts: readonly string[]) => {
+  const daemonsOf = (...parts: readonly string[]) => {
     const { stopped, silent } = readOpinion(parts.join(''));
     return { stopped, silent };
   };
   const part = (name: string, code: number, text = '') => `=== ${name}\n${text}=== end ${code}\n`;
   const membership = part('corosync-quorumtool', 0, recorded('quorumtool.txt'));
   const refused = 'crm_mon: Connection to cluster failed: Connection refused\n';
-  expect(said()).toEqual({ stopped: ['corosync', 'pacemaker'], silent: [] });
-  expect(said(membership)).toEqual({ stopped: ['pacemaker'], silent: [] });
-  expect(said(membership, part('crm_mon', 0, recorded('crm-mon.xml')))).toEqual({ stopped: [], silent: [] });
-  expect(said(membership, part('crm_mon', 124))).toEqual({ stopped: [], silent: ['pacemaker'] });
-  expect(said(membership, part('crm_mon', 102, refused))).toEqual({ stopped: [], silent: ['pacemaker'] });
-  expect(said(part('corosync-quorumtool', 137))).toEqual({ stopped: ['pacemaker'], silent: ['corosync'] });
+  expect(daemonsOf()).toEqual({ stopped: ['corosync', 'pacemaker'], silent: [] });
+  expect(daemonsOf(membership)).toEqual({ stopped: ['pacemaker'], silent: [] });
+  expect(daemonsOf(membership, part('crm_mon', 0, recorded('crm-mon.xml')))).toEqual({ stopped: [], silent: [] });
+  expect(daemonsOf(membership, part('crm_mon', 124))).toEqual({ stopped: [], silent: ['pacemaker'] });
+  expect(daemonsOf(membership, part('crm_mon', 102, refused))).toEqual({ stopped: [], silent: ['pacemaker'] });
+  expect(daemonsOf(part('corosync-quorumtool', 137))).toEqual({ stopped: ['pacemaker'], silent: ['corosync'] });
   // Older node images also ask daemons that do not run.
   const stopped = part('corosync-quorumtool', 1, 'Cannot initialize QUORUM service\n');
-  expect(said(stopped, part('crm_mon', 102, refused))).toEqual({ stopped: [], silent: [] });
+  expect(daemonsOf(stopped, part('crm_mon', 102, refused))).toEqual({ stopped: [], silent: [] });
 });
 
 it('lists services that were never started on a node', () => {

@@ -13,10 +13,10 @@ export function placementReason(
 ): string | null {
   const clone = cib.resources.find(({ id }) => id === resource)?.clone ?? resource;
   const promotion = scores.promotion.filter((one) => one.resource === resource);
-  const weighed = promotion.length > 0 ? promotion : scores.allocation.filter((one) => one.resource === resource);
-  const own = weighed.find(({ node }) => node === where);
+  const relevant = promotion.length > 0 ? promotion : scores.allocation.filter((one) => one.resource === resource);
+  const own = relevant.find(({ node }) => node === where);
   if (own === undefined) return null;
-  const others = weighed.filter(({ node }) => node !== where);
+  const others = relevant.filter(({ node }) => node !== where);
   const kind = promotion.length > 0 ? 'promotion score' : 'score';
   const isBest = others.every(({ score }) => valueOf(score) < valueOf(own.score));
   const rest = others.map(({ node, score }) => `${node} ${score}`).join(', ');

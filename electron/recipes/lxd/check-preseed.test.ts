@@ -10,7 +10,7 @@ const byPassword = joinTemplate('password');
 
 type Case = readonly [what: string, text: string, line: number, message: string, fix: string];
 
-const said = (key: 'bootstrapPreseed' | 'joinPreseed', text: string, dialect = lxdDialect) =>
+const mistakesIn = (key: 'bootstrapPreseed' | 'joinPreseed', text: string, dialect = lxdDialect) =>
   checkPreseed(key, text, { dialect, separate: false, instances: false }).map(({ at, message, fix }) => [
     at?.line,
     message,
@@ -25,7 +25,7 @@ describe('a preseed for the first node', () => {
       'all addresses for clients',
       `config: { core.https_address: ":8443", cluster.https_address: "$ADDRESS:8443" }\n${cluster}`,
     ],
-  ])('is accepted with %s', (_what, text) => expect(said('bootstrapPreseed', text)).toEqual([]));
+  ])('is accepted with %s', (_what, text) => expect(mistakesIn('bootstrapPreseed', text)).toEqual([]));
 
   it.each<Case>([
     ['a single machine', `${config}\n`, 1, 'for a single machine', 'cluster:\n  server_name: $NODE\n  enabled: true'],
@@ -84,7 +84,7 @@ describe('a preseed for the first node', () => {
     ['a mistyped key', `${config}\n${cluster}\nstorage_pool: []`, 3, 'no `storage_pool`', '`storage_pools`'],
     ['no YAML', 'config: {{ config }}', 1, 'not valid YAML', ''],
   ])('with %s is refused', (_what, text, line, message, fix) => {
-    const all = said('bootstrapPreseed', text);
+    const all = mistakesIn('bootstrapPreseed', text);
     expect(all).toEqual([
       [line, expect.stringContaining(message), fix === '' ? undefined : expect.stringContaining(fix)],
     ]);
@@ -114,7 +114,7 @@ describe('a preseed for the other nodes', () => {
     ['a token, which contains the name', join.replace('  server_name: $NODE\n', '')],
     ['the password', byPassword],
     ['its address in `config`', `${config}\n${join.replace('  server_address: $ADDRESS:8443\n', '')}`],
-  ])('is accepted with %s', (_what, text) => expect(said('joinPreseed', text)).toEqual([]));
+  ])('is accepted with %s', (_what, text) => expect(mistakesIn('joinPreseed', text)).toEqual([]));
 
   it.each<Case>([
     ['one name for all', byPassword.replace('$NODE', 'node-2'), 3, 'its own name', '$NODE'],
@@ -137,11 +137,13 @@ describe('a preseed for the other nodes', () => {
     ],
     ['no cluster', config, 1, 'does not join a cluster', 'cluster_token: $TOKEN'],
   ])('with %s is refused', (_what, text, line, message, fix) => {
-    expect(said('joinPreseed', text)).toEqual([[line, expect.stringContaining(message), expect.stringContaining(fix)]]);
+    expect(mistakesIn('joinPreseed', text)).toEqual([
+      [line, expect.stringContaining(message), expect.stringContaining(fix)],
+    ]);
   });
 
   it('cannot use a password with Incus', () => {
-    expect(said('joinPreseed', byPassword, incusDialect)).toEqual([
+    expect(mistakesIn('joinPreseed', byPassword, incusDialect)).toEqual([
       [7, 'Incus has no `cluster_password` here.', expect.any(String)],
     ]);
   });

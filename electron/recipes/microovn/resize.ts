@@ -132,13 +132,13 @@ function peerOf({ found, view }: LabNow, node: string): string {
   const rank = (name: string) => {
     const seen = view?.nodes.find((one) => one.name === name);
     const member = view?.members.find((one) => one.name === name);
-    const merits = [
+    const criteria = [
       member?.status === 'ONLINE',
       seen?.cut !== true,
       member?.role === 'voter' || member?.role === 'stand-by',
       seen?.services.includes('central') === true,
     ];
-    return merits.reduce((sum, merit) => sum * 2 + Number(merit), 0);
+    return criteria.reduce((sum, isMet) => sum * 2 + Number(isMet), 0);
   };
   const running = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
   const [peer] = running.toSorted((a, b) => rank(b) - rank(a));

@@ -28,17 +28,17 @@ export const canary: Canary = {
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
   startServer: startWithSavedOptions,
   promote: (drill) => {
-    const found = heirOf(drill);
+    const found = promotionOf(drill);
     return found === null ? [] : takeOver(drill, found);
   },
   rejoin: (drill, typed) => {
-    const found = heirOf(drill);
+    const found = promotionOf(drill);
     return found === null ? [] : follow(drill, found, typed);
   },
 };
 
-interface Heir {
-  readonly heir: string;
+interface Promotion {
+  readonly successor: string;
   /** Databases that it takes over. */
   readonly which: readonly OvnDatabase[];
 }
@@ -47,19 +47,19 @@ interface Heir {
  * The backup that takes over the databases for which the lost node was active. Null if it was active for none, or if no backup is in sync. If only
  * the Northbound server was killed, the Southbound stays on its node.
  */
-function heirOf({ view, target, fault }: DrillRequest): Heir | null {
+function promotionOf({ view, target, fault }: DrillRequest): Promotion | null {
   const which = databases.filter(
     (database) => activeNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
   );
-  const heir = which.map((database) => following(view, database)[0]).find((node) => node !== undefined);
-  return heir === undefined ? null : { heir, which };
+  const successor = which.map((database) => following(view, database)[0]).find((node) => node !== undefined);
+  return successor === undefined ? null : { successor, which };
 }
 
 /** Where northd runs after the promotion, and the options with which each node keeps its role. @param source null if the node is active */
-function afterwards(drill: DrillRequest, { heir, which }: Heir) {
-  const there = placeFor(drill, heir);
+function afterwards(drill: DrillRequest, { successor, which }: Promotion) {
+  const there = placeFor(drill, successor);
   const active = activeAfter(drill, drill.view, which, there);
-  const northd = active?.nb.node === heir ? active : null;
+  const northd = active?.nb.node === successor ? active : null;
   const roles = (node: string, source: Place | null) => {
     const changed = Object.fromEntries(which.map(({ id }) => [id, source]));
     return saveRoles(node, { ...sourcesNow(drill, drill.view, node), ...changed }, source === null ? northd : null);
@@ -67,18 +67,18 @@ function afterwards(drill: DrillRequest, { heir, which }: Heir) {
   return { there, northd, roles };
 }
 
-function takeOver(drill: DrillRequest, { heir, which }: Heir): readonly NodeCommand[] {
+function takeOver(drill: DrillRequest, { successor, which }: Promotion): readonly NodeCommand[] {
   const { view, nodes, target: lost, fault } = drill;
-  const { there, northd, roles } = afterwards(drill, { heir, which });
+  const { there, northd, roles } = afterwards(drill, { successor, which });
   // Commands cannot run on a node that is not available.
-  const others = nodes.filter((node) => node !== heir && node !== lost && reaches(view, node));
+  const others = nodes.filter((node) => node !== successor && node !== lost && reaches(view, node));
   return [
-    ...which.map((database) => promote(heir, database)),
+    ...which.map((database) => promote(successor, database)),
     ...others.flatMap((node) => which.flatMap((database) => repoint(view, node, database, there))),
     ...(northd === null
       ? []
-      : [...(fault === 'process' ? [stopNorthd(lost)] : []), startNorthd(heir, northd.nb, northd.sb)]),
-    roles(heir, null),
+      : [...(fault === 'process' ? [stopNorthd(lost)] : []), startNorthd(successor, northd.nb, northd.sb)]),
+    roles(successor, null),
     ...others.map((node) => roles(node, there)),
     // The node itself is still running, so the role in which its server starts next can be set now.
     ...(fault === 'process' ? [roles(lost, there)] : []),
@@ -86,15 +86,22 @@ function takeOver(drill: DrillRequest, { heir, which }: Heir): readonly NodeComm
 }
 
 /** Makes the lost node a backup for the databases that were promoted, and repeats the commands that an interrupted promotion left out. */
-function follow(drill: DrillRequest, { heir, which }: Heir, typed: readonly NodeCommand[]): readonly NodeCommand[] {
+function follow(
+  drill: DrillRequest,
+  { successor, which }: Promotion,
+  typed: readonly NodeCommand[],
+): readonly NodeCommand[] {
   const { target: lost, fault } = drill;
   const done = new Set(typed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
-  const promoted = which.filter((database) => isDone(promote(heir, database)));
-  const { there, northd, roles } = afterwards(drill, { heir, which: promoted });
+  const promoted = which.filter((database) => isDone(promote(successor, database)));
+  const { there, northd, roles } = afterwards(drill, { successor, which: promoted });
   // If its options were already changed, its server started as a backup.
   if (promoted.length === 0 || (fault === 'process' && isDone(roles(lost, there)))) return [];
-  const onHeir = [...(northd === null ? [] : [startNorthd(heir, northd.nb, northd.sb)]), roles(heir, null)];
+  const onSuccessor = [
+    ...(northd === null ? [] : [startNorthd(successor, northd.nb, northd.sb)]),
+    roles(successor, null),
+  ];
   return [
     // The node is still starting. northd can only be stopped once it runs.
     ...(fault === 'process'
@@ -103,7 +110,7 @@ function follow(drill: DrillRequest, { heir, which }: Heir, typed: readonly Node
     ...(northd === null ? [] : [stopNorthd(lost)]),
     ...promoted.map((database) => demote(lost, database, there)),
     roles(lost, there),
-    ...onHeir.filter((command) => !isDone(command)),
+    ...onSuccessor.filter((command) => !isDone(command)),
   ];
 }
 

@@ -67,7 +67,7 @@ export function prepareSteps(
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
     ...(there(resource)
-      ? mendSteps(step, says(resource, 'Clone', clone))
+      ? repairSteps(step, says(resource, 'Clone', clone))
       : step(
           false,
           'resource',
@@ -96,7 +96,7 @@ export const pushStep = (by: string): Step =>
   );
 
 /** In an incomplete lab of an older Quorate, the resource may be disabled and not promotable. */
-const mendSteps = (
+const repairSteps = (
   step: (done: boolean, id: string, title: string, line: string, note: string) => readonly Step[],
   promotable: boolean,
 ): readonly Step[] => [

@@ -57,8 +57,8 @@ describe('forecast', () => {
   });
 
   it('warns of a lost quorum, counting voters that are already down', () => {
-    const hurt = view(database('OVN NB', 'gone', 'leader', 'voter'));
-    expect(forecast(hurt, ['node-3'])).toEqual(['OVN NB loses quorum: 1 of 3 responds, 2 are needed']);
+    const degraded = view(database('OVN NB', 'gone', 'leader', 'voter'));
+    expect(forecast(degraded, ['node-3'])).toEqual(['OVN NB loses quorum: 1 of 3 responds, 2 are needed']);
     expect(forecast(three, ['node-1', 'node-2'])).toEqual([
       'OVN NB and OVN SB lose quorum: 1 of 3 responds, 2 are needed',
     ]);

@@ -53,26 +53,26 @@ export function leadersOf(view: LabView): readonly { readonly short: string; rea
  */
 export function forecast(view: LabView, nodes: readonly string[]): readonly string[] {
   if (isOnlyWay(view, nodes)) return [words.noClient];
-  const fates = view.databases.flatMap((database) => {
-    const fate = fateOf(database, nodes);
-    return fate === null ? [] : [{ short: database.short, fate }];
+  const outcomes = view.databases.flatMap((database) => {
+    const outcome = outcomeOf(database, nodes);
+    return outcome === null ? [] : [{ short: database.short, outcome }];
   });
-  const different = [...new Set(fates.map(({ fate }) => fate(1)))];
-  return different.map((said) => {
-    const alike = fates.filter(({ fate }) => fate(1) === said);
-    return `${listed(alike.map(({ short }) => short))} ${alike[0]?.fate(alike.length) ?? said}`;
+  const different = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
+  return different.map((singular) => {
+    const alike = outcomes.filter(({ outcome }) => outcome(1) === singular);
+    return `${listed(alike.map(({ short }) => short))} ${alike[0]?.outcome(alike.length) ?? singular}`;
   });
 }
 
 /** The sentence without its subject. The verb depends on the number of databases. */
-type Fate = (databases: number) => string;
+type Outcome = (databases: number) => string;
 
 /** A load balancer has no vote, and all clients go through it. */
 const isOnlyWay = ({ nodes }: LabView, names: readonly string[]): boolean =>
   nodes.some(({ name, aside }) => aside !== undefined && names.includes(name));
 
 /** Null if the nodes have no vote in the database. */
-function fateOf(database: DatabaseView, nodes: readonly string[]): Fate | null {
+function outcomeOf(database: DatabaseView, nodes: readonly string[]): Outcome | null {
   const { state, voters, needed, answering, voting, leader } = quorumOf(database);
   const lost = voting.filter((node) => nodes.includes(node)).length;
   if (lost === 0) return null;

@@ -44,13 +44,13 @@ describe('cardsOf', () => {
     const members = [
       { name: 'node-1', address: '172.28.31.11:6686', answers: true },
     ] as unknown as readonly MemberView[];
-    const said = (number: number, listed = members) => {
+    const statusOf = (number: number, listed = members) => {
       const one = node(number, { answers: { ...silent, observedAt: null } });
       return cardsOf({ ...view([one]), members: listed }).get(one.name)?.incident?.words;
     };
-    expect(said(4)).toBe('not a member');
-    expect(said(1)).toBe('no response yet');
-    expect(said(4, [])).toBe('no response yet');
+    expect(statusOf(4)).toBe('not a member');
+    expect(statusOf(1)).toBe('no response yet');
+    expect(statusOf(4, [])).toBe('no response yet');
   });
 
   it('shows roles as the product names them, services and resource usage', () => {
@@ -135,17 +135,17 @@ describe('cardsOf', () => {
   it('shows the member status next to a single database, and whether an Offline node still responds', () => {
     const member = (status: string, facts: Partial<MemberView> = {}) =>
       ({ name: 'node-1', status, message: 'No heartbeat', answers: true, ...facts }) as MemberView;
-    const said = (one: MemberView, facts: Partial<NodeView> = {}) =>
+    const statusOf = (one: MemberView, facts: Partial<NodeView> = {}) =>
       cardsOf({ ...view([node(1, facts)]), members: [one] }).get('node-1')?.member;
-    expect(said(member('Online'))).toMatchObject({ status: 'Online', odd: false });
-    expect(said(member('Offline'))).toEqual({
+    expect(statusOf(member('Online'))).toMatchObject({ status: 'Online', odd: false });
+    expect(statusOf(member('Offline'))).toEqual({
       status: 'Offline',
       odd: true,
       butAnswers: true,
       label: 'Status of node-1 in the cluster: Offline, No heartbeat',
     });
-    expect(said(member('Offline'), { answers: silent })?.butAnswers).toBe(false);
-    expect(said(member('Online', { answers: false }))).toBeNull();
+    expect(statusOf(member('Offline'), { answers: silent })?.butAnswers).toBe(false);
+    expect(statusOf(member('Online', { answers: false }))).toBeNull();
     const two = [database([replica(1, {})]), database([replica(1, {})], { id: 'sb' })];
     expect(cardsOf({ ...view([node(1)], two), members: [member('Online')] }).get('node-1')?.member).toBeNull();
   });

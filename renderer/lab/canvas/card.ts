@@ -100,7 +100,7 @@ function stateOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Car
   return outside ? 'waiting' : 'running';
 }
 
-function befellOf(node: NodeView, state: CardState): Card['incident'] {
+function incidentOf(node: NodeView, state: CardState): Card['incident'] {
   switch (state) {
     case 'running':
       return null;
@@ -158,7 +158,7 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
   const mgmt = view.networks.find((network) => network.role === 'mgmt')?.name;
   const address = (node.addresses.find((entry) => entry.network === mgmt) ?? node.addresses[0])?.address ?? '';
   const state = stateOf(view, node, roles);
-  const incident = befellOf(node, state);
+  const incident = incidentOf(node, state);
   const ended = state === 'dead' || state === 'stopped';
   const seen = node.answers.observedAt;
   const usage = node.usage;

@@ -45,9 +45,9 @@
       {:else}<b>{words.none}</b> {words.noneText}{/if}
     </BeneathNote>
   {:else}
-    {@const said = [drawing.more, old && entities.observedAt !== null ? words.asOf(entities.observedAt) : '']}
+    {@const notes = [drawing.more, old && entities.observedAt !== null ? words.asOf(entities.observedAt) : '']}
     <BeneathNote x={canvas.center} y={canvas.floor + drawing.height - 10} plain
-      >{said.filter((part) => part !== '').join(' · ')}</BeneathNote
+      >{notes.filter((part) => part !== '').join(' · ')}</BeneathNote
     >
   {/if}
 {/if}

@@ -51,12 +51,12 @@ export interface EntityDrawing {
 const room = { pills: 42, firstBar: 36, bar: 36, more: 22, none: 56 };
 
 /** One object, or with `group` all objects of a kind that are on one node each. Then `on` has their descriptions instead of states. */
-type Barred = EntityView & { readonly group?: true };
+type BarEntity = EntityView & { readonly group?: true };
 
 /** Objects under their own node, and objects below all nodes. */
 export interface Sorted {
   readonly own: readonly EntityView[];
-  readonly shared: readonly Barred[];
+  readonly shared: readonly BarEntity[];
 }
 
 /** With more nodes, there is no room under each one. */
@@ -81,8 +81,8 @@ export function sorted(entities: readonly EntityView[], nodes: number): Sorted {
   return { own: [], shared: [...failed, ...waiting, ...grouped(well), ...first.filter((one) => urgent(one) === 2)] };
 }
 
-function grouped(own: readonly EntityView[]): readonly Barred[] {
-  return [...new Set(own.map(({ kind }) => kind))].flatMap((kind): readonly Barred[] => {
+function grouped(own: readonly EntityView[]): readonly BarEntity[] {
+  return [...new Set(own.map(({ kind }) => kind))].flatMap((kind): readonly BarEntity[] => {
     const all = own.filter((one) => one.kind === kind);
     const [first] = all;
     if (first === undefined || all.length === 1) return all;
@@ -190,7 +190,7 @@ export function countKinds(entities: readonly EntityView[]): string {
   return kinds.map((kind) => count(entities.filter((one) => one.kind === kind).length, kind)).join(', ');
 }
 
-function moreWords(hidden: readonly Barred[]): string {
+function moreWords(hidden: readonly BarEntity[]): string {
   const single = hidden.filter(({ group }) => group === undefined);
   const groups = hidden.flatMap(({ group, name }) => (group === undefined ? [] : [name]));
   return hidden.length === 0
@@ -199,7 +199,7 @@ function moreWords(hidden: readonly Barred[]): string {
 }
 
 /** `storage pool · Created · all 3 nodes`. If its state differs between nodes, each node is listed with its state. */
-export function detailOf(entity: Barred, nodes: number): string {
+export function detailOf(entity: BarEntity, nodes: number): string {
   if (entity.group) return entity.on.map(({ state }) => state ?? '').join(', ');
   const differ = new Set(entity.on.map(({ state }) => state ?? entity.state)).size > 1;
   const where = differ

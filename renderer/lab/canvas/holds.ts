@@ -24,11 +24,11 @@ export function holdsOf(kept: EntitiesView | null, node: string, nodes: number):
   const own = here.filter((one) => one.on.length < nodes || nodes === 1 || one.pending || hasFailed(one, node));
   if (own.length === 0 || kept === null) return null;
   const odd = own.filter((one) => one.pending || hasFailed(one, node));
-  const said = odd.map((one) => {
+  const problems = odd.map((one) => {
     const state = one.on.find((at) => at.node === node)?.state ?? one.state ?? '';
     return `${one.kind} ${one.name} ${state}`.trim();
   });
-  const parts = [countKinds(own), ...said];
+  const parts = [countKinds(own), ...problems];
   return {
     count: own.length,
     pending: own.some(({ pending }) => pending),

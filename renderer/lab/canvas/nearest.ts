@@ -15,9 +15,9 @@ export function nearestNode(places: ReadonlyMap<string, Place>, from: string, di
     const dx = at.x - origin.x;
     const dy = at.y - origin.y;
     const ahead = direction === 'left' ? -dx : direction === 'right' ? dx : direction === 'up' ? -dy : dy;
-    const aside = Math.abs(direction === 'left' || direction === 'right' ? dy : dx);
+    const sideways = Math.abs(direction === 'left' || direction === 'right' ? dy : dx);
     if (ahead <= 0) continue;
-    const cost = ahead + 2 * aside + (aside > ahead ? 1e6 : 0);
+    const cost = ahead + 2 * sideways + (sideways > ahead ? 1e6 : 0);
     if (best === null || cost < best.cost) best = { name, cost };
   }
   return best?.name ?? null;

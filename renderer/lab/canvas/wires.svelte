@@ -21,7 +21,7 @@
         })),
   );
   /** Addresses that no node has now. Otherwise they are on the card of their node. */
-  const homeless = $derived(
+  const unassigned = $derived(
     lab.view === null ? [] : movingAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
@@ -98,8 +98,8 @@
     <b>{bus.network.title}</b>
     {#if !isBetween || canvas.form === 'card'}<code>{bus.network.subnet}</code>{/if}
     {#if bus.network.role === 'mgmt'}
-      {#each homeless as { name, address, isKnown } (name)}
-        <span class="homeless" class:unknown={!isKnown}>
+      {#each unassigned as { name, address, isKnown } (name)}
+        <span class="unassigned" class:unknown={!isKnown}>
           <Glyph kind={isKnown ? 'gone' : 'unknown'} size={12} />{name} <code>{address}</code>
           {isKnown ? labWords.entities.onNone : labWords.entities.notKnown}
         </span>
@@ -205,7 +205,7 @@
     font-size: 12px;
     line-height: 16px;
   }
-  .homeless {
+  .unassigned {
     display: inline-flex;
     gap: 4px;
     align-items: center;
@@ -216,7 +216,7 @@
     background: var(--warn-soft);
     color: var(--warn);
   }
-  .homeless.unknown {
+  .unassigned.unknown {
     border-color: var(--edge);
     background: var(--sunken);
     color: var(--ink-2);

@@ -23,8 +23,8 @@
 <div
   class="axis"
   role="img"
-  aria-label={words.ticksSaid(drill.writes.acknowledged, drill.writes.failed)}
-  title={words.ticksSaid(drill.writes.acknowledged, drill.writes.failed)}
+  aria-label={words.ticksLabel(drill.writes.acknowledged, drill.writes.failed)}
+  title={words.ticksLabel(drill.writes.acknowledged, drill.writes.failed)}
 >
   {#if drill.at !== null}<i class="fault" style="left:{percent(0)}"></i>{/if}
   {#each ticks as tick, index (index)}<i class={kind(tick)} style="left:{percent(tick.ms)}"></i>{/each}

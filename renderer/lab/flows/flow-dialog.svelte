@@ -32,8 +32,8 @@
   let safe = $state<HTMLButtonElement | null>(null);
 
   const wrong = $derived(fieldAmong(error, ['node', ...flow.parameters.map(({ key }) => key)]));
-  const said = $derived(error === null ? '' : inTitles(error.message, titlesOf(flow.parameters)));
-  const errorAt = (key: string) => (wrong === key ? said : undefined);
+  const errorText = $derived(error === null ? '' : inTitles(error.message, titlesOf(flow.parameters)));
+  const errorAt = (key: string) => (wrong === key ? errorText : undefined);
   const fixAt = (key: string) => (wrong === key ? error?.fix : undefined);
   const asksNothing = $derived(flow.parameters.length === 0 && flow.on === 'lab');
 
@@ -95,7 +95,7 @@
     {/each}
     {#if flow.loses !== undefined}<Notice kind="warn" title={words.loses} text={flow.loses} />{/if}
     {#if error !== null && wrong === null}
-      <Notice kind="danger" urgent title={words.notStarted} text="{said} {error.fix ?? ''}" />
+      <Notice kind="danger" urgent title={words.notStarted} text="{errorText} {error.fix ?? ''}" />
     {/if}
   </form>
   {#snippet actions()}

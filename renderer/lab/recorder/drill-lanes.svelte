@@ -17,7 +17,10 @@
         if (at === null || ok === null || at + ms < view.from || at + ms > view.to) return [];
         return [{ at: at + ms, ok }];
       });
-    const written = { title: labWords.drill.ticksSaid(writes.acknowledged, writes.failed), ticks: shown(canary.ticks) };
+    const written = {
+      title: labWords.drill.ticksLabel(writes.acknowledged, writes.failed),
+      ticks: shown(canary.ticks),
+    };
     if (path === null) return [written];
     const { from, to, answered, sent } = path;
     return [written, { title: labWords.drill.pings(from, to, answered, sent), ticks: shown(path.ticks) }];

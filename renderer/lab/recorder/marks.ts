@@ -52,21 +52,21 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
   const parts = partsOfSnapshotRuns(events, together);
   for (const [index, event] of events.entries()) {
     if (parts.has(event)) continue;
-    const said = isStop(events, index) ? words.nodeDid(event.actor_name, words.stopped) : eventWords(event);
-    if (said === null) continue;
+    const label = isStop(events, index) ? words.nodeDid(event.actor_name, words.stopped) : eventWords(event);
+    if (label === null) continue;
     const at = time(event);
     if (event.type === 'node' && ['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(event.action)) {
       const before = ended.get(event.actor_name);
       const isSilence = event.action === 'silent';
       if (before !== undefined && at - before.at < 1000) {
         if (!before.isSilence || isSilence) continue;
-        marks[before.index] = { at: before.at, words: said, danger: true };
+        marks[before.index] = { at: before.at, words: label, danger: true };
         ended.set(event.actor_name, { ...before, isSilence });
         continue;
       }
       ended.set(event.actor_name, { at, index: marks.length, isSilence });
     }
-    marks.push({ at, words: said, danger: bad.has(event.action) });
+    marks.push({ at, words: label, danger: bad.has(event.action) });
   }
   return marks;
 }

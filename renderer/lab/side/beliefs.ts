@@ -56,10 +56,10 @@ function nameOf(named: string, replica: Replica): string | null {
 /** One cell for each replica, in the same order. */
 export function beliefs(database: DatabaseView): readonly Belief[] {
   const votes = hasVotes(database.protocol);
-  const { leaders, leader: weighed } = quorumOf(database);
+  const { leaders, leader: quorumLeader } = quorumOf(database);
   // Terms do not always decide, e.g. between Corosync's DCs on both sides of a cut. Then the reachable one counts.
   const leader =
-    database.replicas.find((replica) => replica.node === weighed && answering(replica)) ?? claimant(database);
+    database.replicas.find((replica) => replica.node === quorumLeader && answering(replica)) ?? claimant(database);
   return database.replicas.map((replica) => {
     const answers = answering(replica);
     const names = believed(replica);

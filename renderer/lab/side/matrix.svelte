@@ -56,11 +56,11 @@
             {#each row.cells as cell, index (databases[index]?.id)}
               {#if cell === null || cell.state === 'none'}<td class="dim">{words.cell.none}</td>
               {:else if cell.state !== 'answers'}<td class="off">{words.cell[cell.state]}</td>
-              {:else if cell.names === null}<td class="dim">{words.copyless}</td>
+              {:else if cell.names === null}<td class="dim">{words.nonVotingCopy}</td>
               {:else}
                 <td class:warn={cell.disagrees}>
                   <b>{cell.names}</b>
-                  <span class="said">
+                  <span class="named-leader">
                     {#if cell.term !== null}<span
                         >{databases[index]?.protocol === 'postgres-stream'
                           ? words.timeline(cell.term)
@@ -82,7 +82,7 @@
   <p>
     {#if sentences.length > 0}{sentences.join(
         ' ',
-      )}{:else if rows.some( (row) => isAsked(row.cells) )}{words.asking}{:else if rows.length === 0}{words.nobodyHeard}{:else}{words.agree}{/if}
+      )}{:else if rows.some( (row) => isAsked(row.cells) )}{words.asking}{:else if rows.length === 0}{words.noCopyResponds}{:else}{words.agree}{/if}
   </p>
 {/if}
 
@@ -133,7 +133,7 @@
     display: block;
   }
   /* Side by side if there is room, without line breaks inside. */
-  .said {
+  .named-leader {
     display: flex;
     flex-wrap: wrap;
     column-gap: 6px;
@@ -148,7 +148,7 @@
   .warn b {
     color: var(--warn);
   }
-  .warn .said {
+  .warn .named-leader {
     color: var(--ink-2);
   }
   .off {

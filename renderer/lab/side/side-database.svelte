@@ -49,9 +49,10 @@
       const { from, node, exclude } = replica.sync;
       const behind = behindWords(replica.sync);
       const rows = behind === null ? sync.notMeasured : sync.behindWords(behind);
-      const said = following.state === 'outOfSync' ? sync.outOfSync(following.why) : sync.follows(node ?? from, rows);
+      const syncText =
+        following.state === 'outOfSync' ? sync.outOfSync(following.why) : sync.follows(node ?? from, rows);
       const without = exclude.length === 0 ? '' : `; ${sync.without(exclude.join(', '))}`;
-      return [{ name: replica.node, value: `${said}${without}`, plain: true }];
+      return [{ name: replica.node, value: `${syncText}${without}`, plain: true }];
     }),
   );
 </script>

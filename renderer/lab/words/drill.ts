@@ -69,7 +69,7 @@ export const drillWords = {
     unacknowledged: (number: number) => `${count(number, 'write')} stored without acknowledgement`,
     canary: (database: string, node: string, every: number) => `${database}, from ${node} every ${every} ms`,
     ticks: 'Canary',
-    ticksSaid: (acknowledged: number, failed: number) => `${acknowledged} acknowledged, ${failed} failed`,
+    ticksLabel: (acknowledged: number, failed: number) => `${acknowledged} acknowledged, ${failed} failed`,
     earlier: 'Previous drills',
     kept: 'of all labs',
     columns: { lab: 'lab, fault', leader: 'leader', write: 'write' },

@@ -66,9 +66,9 @@ export const sideWords = {
     term: (term: number) => `term ${String(term)}`,
     timeline: (timeline: number) => `timeline ${String(timeline)}`,
     votesItself: 'votes itself',
-    nobodyHeard: 'No copy of the database responds.',
+    noCopyResponds: 'No copy of the database responds.',
     agree: 'All responding nodes name the same leader.',
-    copyless: 'a copy without a vote',
+    nonVotingCopy: 'a copy without a vote',
   },
 
   node: {

@@ -66,11 +66,11 @@ describe('settings', () => {
     ['max-standby', "cannot set 'cluster.max_standby' to '6': Value must be between 0 and 5"],
     ['offline-threshold', "cannot set 'cluster.offline_threshold' to '10': Value must be greater than '10'"],
     ['images-replica', "cannot set 'cluster.images_minimal_replica' to '0': Invalid value for image replica count"],
-  ])('that LXD rejects show its message and the allowed values: %s', (id, said) => {
+  ])('that LXD rejects show its message and the allowed values: %s', (id, rejection) => {
     const [set] = plan(id, { set: { value: 'x' } }) as readonly StepOf<'commands'>[];
     const command = { node: 'node-1', words: [] };
     const allowed = flowOf(id).info.parameters[0]?.help;
-    expect(set?.explain?.(`Error: ${said}\n`, command, false)).toEqual({ message: said, fix: allowed });
+    expect(set?.explain?.(`Error: ${rejection}\n`, command, false)).toEqual({ message: rejection, fix: allowed });
     expect(set?.explain?.('Error: Failed to begin transaction: EOF\n', command, false)).toBeNull();
   });
 
