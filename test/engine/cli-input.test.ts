@@ -155,7 +155,7 @@ it('validate prints every mistake of a file with its line, and deploy refuses th
   writeFileSync(path, `\ufeff${preseed.replace('$NODE', 'alpha')}${pool}`, 'utf16le');
   const { exitCode, stdout } = await withoutEngine('validate', path);
   const [name, driver] = [
-    'boot.yaml:2:25: The nodes have other names',
+    'boot.yaml:2:25: The first node is not named',
     'boot.yaml:4:22: The nodes do not have the programs',
   ];
   expect([exitCode, stdout]).toEqual([2, expect.stringContaining(name)]);

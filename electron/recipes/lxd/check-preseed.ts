@@ -88,7 +88,7 @@ function refuseSingle(preseed: PreseedText, message: string, ...lines: readonly 
 }
 
 const nameMessage = (name: string) =>
-  name === '' ? 'The name of the node is missing.' : `No node is named "${name}".`;
+  name === '' ? 'The name of the node is missing.' : `The first node is not named "${name}".`;
 
 function checkEnabled(preseed: PreseedText): void {
   // The words of YAML 1.1, which both products read.

@@ -79,7 +79,7 @@ it('draws a line from each switch to the router its port leads to, without overl
 
 it('says how many switches are not shown', () => {
   const many = { ...logical, switches: [1, 2, 3, 4, 5].map((index) => ({ name: `ls${String(index)}`, ports: 0 })) };
-  expect(logicalDrawing(layout, layout.places, many).more).toBe('2 switches more');
+  expect(logicalDrawing(layout, layout.places, many).more).toBe('2 more switches');
 });
 
 it('finds the IP address among the addresses of an OVN port', () => {

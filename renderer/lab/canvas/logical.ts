@@ -110,8 +110,8 @@ export function logicalDrawing(
     y += perRouter;
   }
   const hidden = [
-    logical.switches.length > most ? `${count(logical.switches.length - most, 'switch', 'switches')} more` : '',
-    logical.routers.length > most ? `${count(logical.routers.length - most, 'router')} more` : '',
+    logical.switches.length > most ? count(logical.switches.length - most, 'more switch', 'more switches') : '',
+    logical.routers.length > most ? count(logical.routers.length - most, 'more router') : '',
   ].filter((words) => words !== '');
   return {
     ports,
