@@ -1,5 +1,6 @@
 import { expect, test as base } from '@playwright/test';
 import { LabError } from '../../shared/errors.ts';
+import { labView } from './lab/views.ts';
 import { chooseFile } from './shell/screen.ts';
 import { lab, missing, ready, run, setScene, type Scene } from './shell/stage.ts';
 
@@ -197,3 +198,20 @@ test('a problem of a working engine is shown with its fix, and does not prevent 
   await expect(page.getByRole('button', { name: 'Deploy OVN on Raft' })).toBeEnabled();
   await expect(page.getByText('No labs yet')).toBeVisible();
 });
+
+for (const [names, title] of [
+  [['a'], 'after the first deploy, the lab replaces the steps and suggests what to try'],
+  [['a', 'b'], 'after a deploy next to another lab, the lab replaces the steps and suggests nothing'],
+] as const)
+  test(title, async ({ page, show }) => {
+    await show({
+      labs: names.map((name) => lab(name, ['running', 'running', 'running'])),
+      runs: [run('done', ['done', 'done'], { endedAt: 3000 })],
+      view: labView({ name: 'a', nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 } }),
+      calls: { 'lab.deploy': () => Promise.resolve({ lab: 'a', runId: 'run-1' }) },
+    });
+    await page.getByRole('button', { name: 'Deploy OVN on Raft', exact: true }).click();
+    await expect(page.getByRole('button', { name: 'Break a node' })).toBeVisible();
+    await expect(page.getByText('Join node-1')).toHaveCount(0);
+    await expect(page.getByRole('region', { name: 'First steps' })).toHaveCount(names.length === 1 ? 1 : 0);
+  });
