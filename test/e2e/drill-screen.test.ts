@@ -65,7 +65,7 @@ test('a drill is started from the Break menu, and shown beside the lab until it 
     /First good write\s*–/,
   ]);
   await expect(panel(page)).toContainText('stale, from node-2 and node-3; no response from node-1');
-  await expect(panel(page)).toContainText(/fail since \d\d:\d\d:\d\d/);
+  await expect(panel(page)).toContainText(/failing since \d\d:\d\d:\d\d/);
   await expect(panel(page)).toContainText('not checked yet');
   await expect(panel(page).getByRole('button', { name: 'Close the drill' })).toHaveCount(0);
 

@@ -46,7 +46,7 @@ test('Home says that there is no engine and what to do, and does not claim that 
   await expect(page.getByRole('button', { name: 'Deploy MicroOVN', exact: true })).toBeDisabled();
 });
 
-test('checking again finds a new engine, and Home notices when it stops', async ({ page }) => {
+test('"Look again" finds a new engine, and Home notices when it stops', async ({ page }) => {
   await app.open(page);
   const again = page.getByRole('button', { name: 'Look again' });
   await expect(again).toBeVisible();

@@ -79,7 +79,7 @@ test('the results say which servers respond to reads, since when writes fail, an
   );
   expect(writesText(drill())).toMatchObject({
     fails: true,
-    text: expect.stringMatching(/^fail since \d\d:\d\d:\d\d$/),
+    text: expect.stringMatching(/^failing since \d\d:\d\d:\d\d$/),
   });
   const recovered = { canary: { ...drill().canary, ticks: [tick(180, false), tick(380, true), tick(580, null)] } };
   expect(writesText(drill(recovered))).toEqual({ fails: false, text: '1 of 3 acknowledged' });

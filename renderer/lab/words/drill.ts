@@ -61,7 +61,7 @@ export const drillWords = {
     lost: 'Lost',
     read: reads,
     unread: 'not asked yet',
-    failing: (at: number) => `fail since ${clockTime(at)}`,
+    failing: (at: number) => `failing since ${clockTime(at)}`,
     acknowledged: (acknowledged: number, attempted: number) => `${acknowledged} of ${attempted} acknowledged`,
     notLooked: 'not checked yet',
     noneLost: (acknowledged: number) => `none of ${acknowledged} acknowledged`,

@@ -65,7 +65,7 @@ export const sideWords = {
     cell: { none: 'none', gone: 'gone', silent: 'unknown', asking: 'asking' },
     term: (term: number) => `term ${String(term)}`,
     timeline: (timeline: number) => `timeline ${String(timeline)}`,
-    votesItself: 'votes itself',
+    votesItself: 'self-vote',
     noCopyResponds: 'No copy of the database responds.',
     agree: 'All responding nodes name the same leader.',
     nonVotingCopy: 'a copy without a vote',

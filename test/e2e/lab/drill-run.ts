@@ -22,7 +22,7 @@ export function drillRun(ms: number, ended: boolean, facts: Partial<DrillView> =
     { id: 'candidate', title: 'node-2 asks for votes, term 4', ms: 910 },
     { id: 'leader', title: 'node-2 leads', ms: 1310 },
     { id: 'first-write', title: 'First good write', ms: 1340 },
-    { id: 'settled', title: 'Roles settled', ms: 1350 },
+    { id: 'settled', title: 'Cluster stable', ms: 1350 },
   ].filter((lap) => lap.ms <= ms);
   const all = ticks(0, 1340, ms);
   const failed = all.filter(({ ok }) => ok === false).length;
