@@ -1,22 +1,16 @@
-import { Option, type Command } from 'commander';
-import type { Runner } from './program.ts';
+import type { Command } from 'commander';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './snapshot.ts';
 
 const snapshotHelp = `
 All nodes are paused for about a second and saved with their disks and data volumes. Virtual machines are saved with their memory, and
-continue in the middle of what they did. The memory of containers is not saved: a restored lab starts as after a power failure, with
+resume where they left off. The memory of containers is not saved: a restored lab starts as after a power failure, with
 everything that was written to disk.
 
 Examples:
   quorate snapshot take demo before-upgrade
   quorate snapshot restore demo before-upgrade
   quorate destroy demo --keep-snapshots          restore the lab later`;
-
-type Options<T> = T & { readonly json?: true };
-
-const json = () => new Option('--json', 'print JSON');
-const yes = () => new Option('-y, --yes', 'do not ask');
-const asked = (options: { readonly json?: true }) => options.json === true;
 
 /** Adds `quorate snapshot` with its subcommands. */
 export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
@@ -31,7 +25,7 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .argument('[name]', 'lower-case letters, digits and hyphens; default: snapshot-1, snapshot-2 …')
     .addOption(json())
     .action((lab: string, name: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => takeSnapshot(cli, lab, name)),
+      runner.withWorkbench(wantsJson(options), (cli) => takeSnapshot(cli, lab, name)),
     );
   snapshot
     .command('list')
@@ -39,7 +33,7 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .argument('[lab]')
     .addOption(json())
     .action((lab: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(asked(options), (cli) => listSnapshots(cli, lab)),
+      runner.withWorkbench(wantsJson(options), (cli) => listSnapshots(cli, lab)),
     );
   const ofOne = (verb: string, description: string) =>
     snapshot
@@ -52,9 +46,9 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
   type Given = Options<{ yes?: true }>;
   ofOne('restore', 'restore a lab to a snapshot; also works for destroyed labs').action(
     (lab: string, name: string, options: Given) =>
-      runner.withWorkbench(asked(options), (cli) => restoreSnapshot(cli, lab, name, options)),
+      runner.withWorkbench(wantsJson(options), (cli) => restoreSnapshot(cli, lab, name, options)),
   );
   ofOne('remove', 'remove a snapshot; the lab does not change').action((lab: string, name: string, options: Given) =>
-    runner.withWorkbench(asked(options), (cli) => removeSnapshot(cli, lab, name, options)),
+    runner.withWorkbench(wantsJson(options), (cli) => removeSnapshot(cli, lab, name, options)),
   );
 }

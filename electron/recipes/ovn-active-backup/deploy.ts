@@ -68,7 +68,7 @@ export function formChain(place: Place, active: Active): readonly NodeCommand[] 
 const isSource = (place: Place, active: Active) => Object.values(sourcesOf(place, active)).every((one) => one === null);
 
 /** From which nodes the servers of this node replicate. */
-export function sourcesOf(place: Place, active: Active): Sources {
+function sourcesOf(place: Place, active: Active): Sources {
   const source = ({ id }: OvnDatabase) => (active[id].node === place.node ? null : active[id]);
   const [nb, sb] = databases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
@@ -91,7 +91,7 @@ function northdChain(active: Active, places: readonly Place[], demo: boolean): r
  */
 function activeFor(places: readonly Place[], { view }: LabNow): Active {
   const [first] = places;
-  if (first === undefined) throw new LabError('internal', 'A lab without nodes.');
+  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const of = (database: OvnDatabase) => {
     const [node, other] = activeNodes(view, database);
     if (other !== undefined) {

@@ -40,7 +40,7 @@ export const sideWords = {
   link: {
     title: 'Quality',
     by: 'set by you',
-    normal: 'Nothing is delayed or lost.',
+    normal: 'No delay or packet loss.',
     inNetwork: (link: string, network: string) => `${link} (${network})`,
     repair: 'Repair',
     delay: 'Delay',
@@ -65,10 +65,10 @@ export const sideWords = {
     cell: { none: 'none', gone: 'gone', silent: 'unknown', asking: 'asking' },
     term: (term: number) => `term ${String(term)}`,
     timeline: (timeline: number) => `timeline ${String(timeline)}`,
-    votesItself: 'votes itself',
-    nobodyHeard: 'No copy of the database responds.',
+    votesItself: 'self-vote',
+    noCopyResponds: 'No copy of the database responds.',
     agree: 'All responding nodes name the same leader.',
-    copyless: 'a copy without a vote',
+    nonVotingCopy: 'a copy without a vote',
   },
 
   node: {
