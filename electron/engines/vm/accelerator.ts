@@ -8,6 +8,8 @@ export interface Accelerator {
   readonly kind: 'kvm' | 'emulated';
   /** Arguments of QEMU that choose it. */
   readonly words: readonly string[];
+  /** Words for the kernel's command line. */
+  readonly kernelWords: string;
   /** Argument of QEMU's `-cpu`. */
   readonly cpu: string;
   /** MiB that QEMU itself uses for each machine. */
@@ -18,7 +20,15 @@ export interface Accelerator {
   readonly why: string;
 }
 
-const kvm: Accelerator = { kind: 'kvm', words: ['-accel', 'kvm'], cpu: 'host', memoryMiB: 40, patience: 1.5, why: '' };
+const kvm: Accelerator = {
+  kind: 'kvm',
+  words: ['-accel', 'kvm'],
+  kernelWords: '',
+  cpu: 'host',
+  memoryMiB: 40,
+  patience: 1.5,
+  why: '',
+};
 
 /**
  * QEMU's own emulation. `tb-size` limits the cache for translated code, in MiB: without it, each machine can use up to 1 GB. A deploy of ovn-raft
@@ -27,7 +37,10 @@ const kvm: Accelerator = { kind: 'kvm', words: ['-accel', 'kvm'], cpu: 'host', m
 const emulated = {
   kind: 'emulated',
   words: ['-accel', 'tcg,tb-size=192', '-icount', 'shift=0,sleep=on'],
-  cpu: 'Haswell-noTSX-IBRS',
+  // Each instruction counts as a nanosecond, so the loops in which a kernel measures its clocks would take two thirds of its start.
+  kernelWords: 'nolapic_timer tsc_early_khz=1000000 cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
+  // With newer models, programs copy memory by `rep movsb`, which QEMU emulates byte by byte.
+  cpu: 'Westmere',
   memoryMiB: 240,
   patience: 5,
 } as const;

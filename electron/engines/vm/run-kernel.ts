@@ -6,7 +6,7 @@ import type { Accelerator } from './accelerator.ts';
 export interface KernelRun {
   /** Folder with the kernel. */
   readonly kit: string;
-  readonly accelerator: Pick<Accelerator, 'words' | 'cpu'>;
+  readonly accelerator: Pick<Accelerator, 'words' | 'kernelWords' | 'cpu'>;
   /** A word for the kernel's command line that tells `resources/vm/boot` what to do. */
   readonly task: string;
   /** Further arguments for QEMU. */
@@ -23,9 +23,13 @@ export async function runKernel(run: KernelRun): Promise<string> {
     'qemu-system-x86_64',
     [
       ...['-nodefaults', '-no-user-config', '-display', 'none', '-no-reboot', '-serial', 'stdio', '-m', '512'],
-      ...['-machine', 'q35', ...accelerator.words, '-cpu', accelerator.cpu],
+      ...['-machine', 'q35', '-bios', 'qboot.rom', ...accelerator.words, '-cpu', accelerator.cpu],
       ...['-kernel', join(kit, 'vmlinuz'), '-initrd', join(kit, 'boot.cpio')],
-      ...['-append', `console=ttyS0 quiet panic=-1 mitigations=off ${task}`, ...words],
+      ...[
+        '-append',
+        `console=ttyS0 quiet panic=-1 mitigations=off no_timer_check ${accelerator.kernelWords} ${task}`,
+        ...words,
+      ],
     ],
     { stdio: ['ignore', 'pipe', 'pipe'], timeout, killSignal: 'SIGKILL', ...(signal === undefined ? {} : { signal }) },
   );

@@ -40,6 +40,7 @@ export function machineWords(
   resumes: boolean,
 ): readonly string[] {
   const { control, agent, network, end, settings, console } = machineFiles;
+  const { quickStart = false } = node.hardware;
   const socket = (id: string, path: string) => ['-chardev', `socket,id=${id},path=${path},server=on,wait=off`];
   const disk = (name: string, file: string) => [
     ...['-blockdev', JSON.stringify(blockDevice(name, relative(folder, file)))],
@@ -48,10 +49,19 @@ export function machineWords(
   return [
     ...['-name', node.name, '-uuid', node.id, '-nodefaults', '-no-user-config', '-display', 'none', '-no-reboot'],
     ...['-sandbox', 'on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecontrol=deny'],
-    ...['-machine', `${node.hardware.machine},usb=off,vmport=off,hpet=off`, '-cpu', node.hardware.cpu],
+    ...[
+      '-machine',
+      `${node.hardware.machine},usb=off,vmport=off,hpet=${quickStart ? 'on' : 'off'}`,
+      '-cpu',
+      node.hardware.cpu,
+    ],
+    ...(quickStart ? ['-bios', 'qboot.rom'] : []),
     ...[...accelerator.words, '-m', `${node.memoryMiB + kernelMemoryMiB}`],
     ...['-kernel', 'kit/vmlinuz', '-initrd', 'kit/boot.cpio'],
-    ...['-append', 'console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable no_timer_check'],
+    ...[
+      '-append',
+      `console=ttyS0 quiet panic=-1 mitigations=off tsc=reliable no_timer_check ${accelerator.kernelWords}`,
+    ],
     ...['-fw_cfg', `name=opt/quorate/node,file=${settings}`],
     ...disk('root', disks.root),
     ...[
