@@ -36,9 +36,23 @@ jobs:
             release/*.exe
           if-no-files-found: error
 
+  kit:
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - run: apt-get update && apt-get install --yes --no-install-recommends e2fsprogs qemu-utils xz-utils
+      - run: sh electron/setup/pack-kit.sh release
+      - uses: actions/upload-artifact@v7
+        with:
+          name: kit
+          path: release/*.tar.gz
+          if-no-files-found: error
+
   publish:
     if: github.ref_type == 'tag'
-    needs: package
+    needs: [package, kit]
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -47,6 +61,8 @@ jobs:
         with:
           merge-multiple: true
           path: release
+      - run: sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .
+        working-directory: release
       - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes release/*
         env:
           GH_TOKEN: ${{ github.token }}

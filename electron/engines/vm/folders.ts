@@ -28,7 +28,7 @@ export const imageFolder = ({ cache }: VmFolders, tag: string) => join(cache, 'i
 /** Tags of the images that have a disk. */
 export async function imagesWithDisks({ cache }: VmFolders): Promise<readonly string[]> {
   const names = await readdir(join(cache, 'images')).catch(() => []);
-  // A disk that is being made has a suffix after its tag, as `mkdtemp` adds it.
+  // Leaves out disks that are being made.
   return names.filter((name) => !name.includes('.next-')).map(decodeURIComponent);
 }
 

@@ -1,8 +1,9 @@
 import { createWriteStream } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdir, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
+import { makeProcessFolder } from '../process-folder.ts';
 import { findAccelerator } from './accelerator.ts';
 import { imageFolder, imagesWithDisks, type VmFolders } from './folders.ts';
 import { ensureKit } from './kit.ts';
@@ -33,7 +34,7 @@ export async function ensureImageDisk(
   const kit = await ensureKit(folders, signal);
   if (known?.imageId === image.id) return;
   await mkdir(dirname(folder), { recursive: true });
-  const next = await mkdtemp(`${folder}.next-`);
+  const next = await makeProcessFolder(dirname(folder), '.next-', (left) => rm(left, { recursive: true, force: true }));
   try {
     await image.writeTo(createWriteStream(`${next}/files.tar`), signal);
     await copyFile(`${kit}/empty.qcow2`, `${next}/disk.qcow2`);

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
+import { makeProcessFolder } from '../process-folder.ts';
 import { kitFolder, kitSources, type VmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';
 
@@ -20,7 +20,9 @@ export async function ensureKit(folders: VmFolders, signal: AbortSignal): Promis
   if (await exists(kit)) return kit;
   await mkdir(folders.cache, { recursive: true });
   // The sources can be in the archive of the packaged app, which only this process can read.
-  const sources = await mkdtemp(join(tmpdir(), 'quorate-kit-'));
+  const sources = await makeProcessFolder(folders.cache, 'sources-', (left) =>
+    rm(left, { recursive: true, force: true }),
+  );
   try {
     for (const name of await readdir(kitSources))
       await writeFile(join(sources, name), await readFile(join(kitSources, name)));

@@ -1,14 +1,20 @@
 import { execFile } from 'node:child_process';
 import { cpus, totalmem } from 'node:os';
+import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { EngineHealth } from '../../../shared/engine.ts';
+import { shellLine } from '../../flows/shell-words.ts';
 import { hasProgram, type Host } from '../host.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { kitFolder, vmFolders } from './folders.ts';
+import { exists } from './owner/json-file.ts';
 
 /** What has to be installed. `flock` belongs to util-linux, which every distribution has. */
 const programs = ['qemu-system-x86_64', 'qemu-img', 'flock'];
-const install = 'sudo apt-get install --no-install-recommends qemu-system-x86 qemu-utils';
+const install = {
+  apt: 'sudo apt-get install --no-install-recommends qemu-system-x86 qemu-utils',
+  dnf: 'sudo dnf install qemu-system-x86-core qemu-img',
+};
 
 /** Whether virtual machines can run on this computer, and how fast. `accelerator` is null if they cannot. */
 export async function lookForQemu(
@@ -23,9 +29,24 @@ export async function lookForQemu(
   const missing = programs.filter((_, index) => found[index] !== true);
   if (missing.length > 0) {
     const message = `Virtual machines need QEMU. Not found: ${missing.join(', ')}.`;
-    return { health: { ...unknown, state: 'missing', message, fix: install }, accelerator: null };
+    return {
+      health: {
+        ...unknown,
+        state: 'missing',
+        message,
+        fix: (await hasProgram(host, 'dnf')) ? install.dnf : install.apt,
+      },
+      accelerator: null,
+    };
   }
-  const accelerator = await findAccelerator(kitFolder(vmFolders(host)));
+  const kit = kitFolder(vmFolders(host));
+  if (!(await exists(kit)) && !(await hasProgram(host, 'apt-get'))) {
+    const archive = `quorate-${basename(kit)}.tar.gz`;
+    const message = `Virtual machines need a kernel. Download ${archive} from the release of this version of Quorate.`;
+    const fix = `${shellLine(['mkdir', '-p', dirname(kit)])} && ${shellLine(['tar', '-xzf', archive, '-C', dirname(kit)])}`;
+    return { health: { ...unknown, state: 'missing', message, fix }, accelerator: null };
+  }
+  const accelerator = await findAccelerator(kit);
   const { stdout } = await promisify(execFile)('qemu-system-x86_64', ['--version']);
   const version = /version (\S+)/.exec(stdout)?.[1] ?? null;
   const health: EngineHealth = {
