@@ -14,11 +14,15 @@ export class LabSockets {
     return known;
   }
 
+  /** Gives slow nodes more time. To be called before their sources ask the first question. */
+  setPatience(nodes: readonly Pick<FoundNode, 'id' | 'patience'>[]): void {
+    for (const { id, patience } of nodes) if (patience !== undefined) this.of(id).patience = patience;
+  }
+
   /** Closes the sockets of all other nodes, and of those that are gone. */
-  keep(nodes: readonly Pick<FoundNode, 'id' | 'state' | 'patience'>[]): void {
+  keep(nodes: readonly Pick<FoundNode, 'id' | 'state'>[]): void {
     for (const [id, sockets] of this.#byId) {
       const node = nodes.find((one) => one.id === id && one.state !== 'gone');
-      sockets.patience = node?.patience ?? 1;
       if (node !== undefined) continue;
       sockets.close();
       this.#byId.delete(id);

@@ -18,7 +18,8 @@ export interface Question {
  * message if it refuses, or if the response has another format
  */
 export async function askDaemon(sockets: NodeSockets, socket: string, question: Question): Promise<unknown> {
-  const { path, body, timeout } = question;
+  const { path, body } = question;
+  const timeout = question.timeout * sockets.patience;
   const answer = await new Promise<string>((resolve, reject) => {
     const sent = request(
       {

@@ -113,6 +113,7 @@ class LxdObserver implements Observer {
   #begin(node: FoundNode): Open {
     const { engine, now } = this.context;
     const sockets = new NodeSockets(engine, node.id);
+    sockets.patience = node.patience ?? 1;
     const daemon = new DaemonSource({
       engine,
       sockets,

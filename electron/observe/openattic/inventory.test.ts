@@ -14,7 +14,7 @@ const agent = (n: number, error: string | null): AgentFacts => ({
 it('shows each object on the host that owns it, and hosts that lost the database', () => {
   const all = [agent(1, null), agent(2, 'Connection refused')];
   expect(readMembers(all, nodeAt).map(({ name, status }) => `${name} ${status}`)).toEqual([
-    'node-1 uses the database',
+    'node-1 online',
     'node-2 no database',
   ]);
   expect(readEntities(all, nodeAt).entities.map(({ name, on }) => [name, on[0]?.node])).toEqual([['data', 'node-2']]);

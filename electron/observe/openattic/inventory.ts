@@ -40,7 +40,7 @@ export function readMembers(
     const node = nodeAt(address);
     if (node === null) return [];
     const own = all.find((one) => one.node === node && one.answers)?.status;
-    const status = own == null ? 'no response' : own.error === null ? 'uses the database' : 'no database';
+    const status = own == null ? 'no response' : own.error === null ? 'online' : 'no database';
     const facts = [{ label: 'Version', value: version }];
     return [{ ...sourceOf(best), name: node, address: name, role: 'host', status, facts }];
   });

@@ -35,6 +35,7 @@ class OpenatticObserver implements Observer {
   }
 
   nodes(nodes: readonly FoundNode[]): void {
+    this.#sockets.setPatience(nodes);
     this.#found = nodes;
     // Report all of this as one change, or a view in between would show a node in two states at once.
     this.#isQuiet = true;
@@ -56,6 +57,7 @@ class OpenatticObserver implements Observer {
     return {
       ...database,
       members,
+      clients: members.map(({ name }) => name),
       entities: { ...objects, entities: [...objects.entities, ...mirrorEntities(facts)] },
       services: new Map(
         facts.map(({ node, answers, status }) => [

@@ -132,6 +132,7 @@ class OvnObserver implements Observer {
   }
 
   nodes(nodes: readonly FoundNode[]): void {
+    this.#sockets.setPatience(nodes);
     this.#nodes.set(nodes);
     const watched = watchedNodes(nodes);
     // Reported as one change, since a view in between would show a node in two states at once.

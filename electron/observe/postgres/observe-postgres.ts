@@ -44,6 +44,7 @@ class PostgresObserver implements Observer {
   }
 
   nodes(nodes: readonly FoundNode[]): void {
+    this.#sockets.setPatience(nodes);
     this.#found = nodes;
     // Report all of this as one change, or a view in between would show a node in two states at once.
     this.#isQuiet = true;

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import type { AgentFacts } from './inventory.ts';
+import { mirrorEntities } from './mirrors.ts';
+
+const host = (node: string, role: string, answers: boolean): AgentFacts => ({
+  ...{ node, answers, lastAnswerAt: 1 },
+  status: {
+    ...{ name: node, isSetUp: true, database: null, error: null, inventory: null },
+    mirrors: [{ name: 'data', minor: 10, connection: 'Connected', role, disk: 'UpToDate' }],
+  },
+});
+
+it('shows a mirror as connected only while both hosts say so', () => {
+  const seen = (answers: boolean) =>
+    mirrorEntities([host('node-1', 'Primary', true), host('node-2', 'Secondary', answers)]);
+  expect(seen(true)).toMatchObject([
+    { state: 'Connected', on: [{ state: 'Primary, UpToDate' }, { state: 'Secondary, UpToDate' }] },
+  ]);
+  expect(seen(false)).toMatchObject([{ state: null, on: [{ state: 'Primary, UpToDate' }, { state: null }] }]);
+});
