@@ -45,6 +45,8 @@ export interface NodeView {
   readonly name: string;
   /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
   readonly aside?: string;
+  /** It belongs to the cluster even without a database server, e.g. as a chassis. */
+  readonly client?: true;
   /** Engine id of the container. */
   readonly id: string;
   /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */

@@ -87,7 +87,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .description('deploy a lab, wait until it is healthy, and print its name')
     .argument('<recipe>', 'a recipe, or a lab file (*.quorate.yaml)')
     .option('--name <name>', 'name of the lab')
-    .option('--nodes <count>', 'number of nodes, 1 to 9')
+    .option('--nodes <count>', 'number of nodes: up to 9, with ovn-raft up to 50')
     .option('--memory <MiB>', 'memory limit of each node')
     .option('--on <engine>', 'where the lab runs: docker, podman, a Docker context, or incus:NAME')
     .option('--set <key=value>', 'a setting of the recipe; can be repeated', collect, [])

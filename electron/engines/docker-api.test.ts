@@ -133,3 +133,8 @@ it('starts an engine of its own again, and repeats what did not reach it', async
   expect(starts).toBe(2);
   own.close();
 });
+
+it('refuses a call with an empty id before it is sent', async () => {
+  const call = { method: 'GET', path: '/containers//json', what: 'inspect the node' } as const;
+  await expect(new DockerApi({ socketPath: 'unused' }).json(call)).rejects.toMatchObject({ code: 'engine/not-found' });
+});

@@ -92,6 +92,8 @@ export class DockerApi {
 
   async #call(call: EngineCall, kind: CallKind): Promise<unknown> {
     const { revive } = this.service;
+    // The engine would redirect this, and dockerode then throws outside of the call, which ends the process.
+    if (call.path.includes('//')) throw new LabError('engine/not-found', `Cannot ${call.what}: its id is empty.`);
     try {
       return await this.#attempt(call, kind);
     } catch (error) {

@@ -123,6 +123,7 @@ function nodeView(node: FoundNode, parts: ViewParts): NodeView {
   return {
     name: node.node,
     ...(aside === null ? {} : { aside }),
+    ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
     state: node.state,

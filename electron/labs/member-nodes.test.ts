@@ -37,6 +37,7 @@ it.each([
   ['is still joining', {}, { members: [member(1), { ...member(4), role: 'PENDING' }] }],
   ['already has such a warning', {}, { warnings: [{ code: 'node/not-a-member', message: '', node: 'node-4' }] }],
   ['was removed from a database', {}, { warnings: [{ code: 'replica/kicked', message: '', node: 'node-4' }] }],
+  ['was removed by force', {}, { warnings: [{ code: 'node/removed', message: '', node: 'node-4' }] }],
   ['may be a member, because no member responds', {}, { members: [member(1, false)] }],
   ['is in a lab that was never formed', {}, { members: [], databases: [database([replica(1, { kind: 'none' })])] }],
 ])('does not warn about a node that %s', (_, facts, seen) => {

@@ -57,5 +57,5 @@ export function nonMemberWarnings(
 
 /** Whether a warning of an observer is about a node that is not a member, or not any more. */
 function isAboutStranger(code: string): boolean {
-  return code === 'node/not-a-member' || code === 'replica/kicked';
+  return ['node/not-a-member', 'node/removed', 'replica/kicked'].includes(code);
 }

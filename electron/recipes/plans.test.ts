@@ -40,7 +40,7 @@ describe('the plan of a deploy', () => {
   it("uses the kernel's datapath only in virtual machines", () => {
     const recipe = recipes.get('ovn-raft');
     const lab = labOf('ovn-raft', emptyLab, { datapath: 'kernel' });
-    expect(() => recipe?.deploy(lab)).toThrow("The kernel's datapath needs virtual machines");
+    expect(() => recipe?.check?.(lab.request)).toThrow("The kernel's datapath needs virtual machines");
     const steps = recipe?.deploy({ ...lab, request: { ...lab.request, on: 'vm' } }) ?? [];
     expect(typed(steps).filter((line) => line.includes('datapath_type=system'))).toHaveLength(3);
     expect(typed(steps).join('\n')).not.toContain('datapath_type=netdev');

@@ -73,8 +73,8 @@ describe('readRequest', () => {
     ['no nodes', { nodes: 0 }, 'nodes', 'Use 1'],
     ['-1 nodes', { nodes: -1 }, 'nodes', 'Use 1'],
     ['1.5 nodes', { nodes: 1.5 }, 'nodes'],
-    ['10 nodes', { nodes: 10 }, 'nodes', 'Use 9'],
-    ['1e9 nodes', { nodes: 1e9 }, 'nodes', 'Use 9'],
+    ['51 nodes', { nodes: 51 }, 'nodes', 'Use 50'],
+    ['1e9 nodes', { nodes: 1e9 }, 'nodes', 'Use 50'],
     ['"1e9" nodes', { nodes: '1e9' }, 'nodes'],
     ['NaN nodes', { nodes: Number.NaN }, 'nodes'],
     ['endless nodes', { nodes: Number.POSITIVE_INFINITY }, 'nodes'],
@@ -104,7 +104,7 @@ describe('readRequest', () => {
 
   it('reports all invalid values at once', () => {
     const settings = { electionTimer: 5, transport: 'udp', demo: true };
-    const error = refusal({ name: 'mine', nodes: 10, memoryMiB: 5, settings });
+    const error = refusal({ name: 'mine', nodes: 51, memoryMiB: 5, settings });
     expect([error.field, ...(error.others ?? []).map(({ field }) => field)]).toEqual([
       'name',
       'nodes',
@@ -112,8 +112,8 @@ describe('readRequest', () => {
       'settings.transport',
       'settings.electionTimer',
     ]);
-    expect(error.others?.[0]).toMatchObject({ code: 'input/invalid', fix: 'Use 9' });
-    expect(refusal({ nodes: 10 }).others).toBeUndefined();
+    expect(error.others?.[0]).toMatchObject({ code: 'input/invalid', fix: 'Use 50' });
+    expect(refusal({ nodes: 51 }).others).toBeUndefined();
   });
 
   it('refuses unknown recipes and settings, and lists the available ones', () => {

@@ -5,6 +5,7 @@ import type { FollowUp, LabRequest, RequestInput } from '../../shared/request.ts
 import type { RunKind, RunView } from '../../shared/run.ts';
 import { takeTitle, type Snapshot } from '../../shared/snapshot.ts';
 import type { Engine, JoinedEngine } from '../engines/engine.ts';
+import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
 import { readRequest } from '../requests/request.ts';
 import { clearInterrupted, findSnapshot, forgetRestore, listSnapshots, nameOfNew } from '../snapshots/kept.ts';
@@ -77,7 +78,7 @@ export class Runs {
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.#refuseBusy(lab);
     const { found, view } = await inspectLab(this.deps, lab);
-    const max = this.deps.recipes.get(view.request.recipe)?.info.maxNodes;
+    const max = this.deps.recipes.get(labelledRequest(lab, found).recipe)?.info.maxNodes;
     const node = freeNode(found, membersWithoutContainer(found, view), max);
     const runId = await this.#change('add-node', lab, `Add ${node} to ${lab}`, (plans) => plans.addMember(lab, node));
     return { runId, node };

@@ -14,7 +14,7 @@ test.each([
   'quorate://deploy/',
   'quorate://deploy/a/b',
   'quorate://deploy/a%20b',
-  'quorate://deploy/microovn?nodes=10',
+  'quorate://deploy/microovn?nodes=100',
   'quorate://deploy/microovn?nodes=3&nodes=x',
   'quorate://deploy/microovn?name=$(reboot)',
   'quorate://deploy/microovn?extra=1',

@@ -174,10 +174,10 @@ async function refuseTaken(engine: Engine, saved: readonly NetworkSpec[], { foun
     ({ name }) => !found.networks.some((network) => network.name === name),
   );
   for (const { subnet } of saved) {
-    const taker = others.find((other) => overlaps(subnet, [other.subnet]));
-    if (taker === undefined) continue;
-    throw new LabError('engine/subnet-taken', `The network ${subnet} is used by ${taker.name}. Nothing was changed.`, {
-      fix: `The lab can only be restored with its original addresses. Remove ${taker.name}, then restore again.`,
+    const user = others.find((other) => overlaps(subnet, [other.subnet]));
+    if (user === undefined) continue;
+    throw new LabError('engine/subnet-taken', `The network ${subnet} is used by ${user.name}. Nothing was changed.`, {
+      fix: `The lab can only be restored with its original addresses. Remove ${user.name}, then restore again.`,
     });
   }
 }

@@ -4,22 +4,26 @@ import type { LabView, MemberView, NodeView } from '../../shared/lab.ts';
 import { askView } from './ask-view.ts';
 import { readCondition } from './conditions.ts';
 
-const told = { source: 'test', observedAt: 1, answers: true };
-const node = (name: string, facts: Partial<NodeView> = {}) => ({ name, state: 'running', answers: told, ...facts });
+const observed = { source: 'test', observedAt: 1, answers: true };
+const node = (name: string, facts: Partial<NodeView> = {}) => ({ name, state: 'running', answers: observed, ...facts });
 const member = (name: string, facts: Partial<MemberView> = {}) => ({
   name,
   status: 'ONLINE',
   role: 'voter',
-  ...told,
+  ...observed,
   ...facts,
 });
 
 const view = {
   observed: true,
-  nodes: [node('node-1'), node('node-2'), node('node-3', { state: 'stopped', answers: { ...told, answers: false } })],
+  nodes: [
+    node('node-1'),
+    node('node-2'),
+    node('node-3', { state: 'stopped', answers: { ...observed, answers: false } }),
+  ],
   members: [member('node-1'), member('node-2', { status: 'PENDING' })],
   databases: [cluster(['up', 'up', 'silent'])],
-  logical: { switches: [{ name: 'web', ports: 2 }], nb: told, sb: told },
+  logical: { switches: [{ name: 'web', ports: 2 }], nb: observed, sb: observed },
   entities: null,
   config: { 'cluster.max_voters': '3' },
 } as unknown as LabView;
@@ -57,7 +61,7 @@ it('does not know what a silent server said earlier', () => {
 });
 
 it('knows nothing about members if no node responds, and still knows the nodes', () => {
-  const silent = { ...view, nodes: view.nodes.map((one) => ({ ...one, answers: { ...told, answers: false } })) };
+  const silent = { ...view, nodes: view.nodes.map((one) => ({ ...one, answers: { ...observed, answers: false } })) };
   expect(ask('members.node-3', silent)).toBe('unknown: No node responds.');
   expect(ask('nodes.node-3.state = stopped', silent)).toBe('done: node-3: state is stopped.');
 });

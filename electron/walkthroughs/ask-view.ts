@@ -27,11 +27,11 @@ export function askView({ path, compare, not }: ViewCondition, view: LabView): A
     };
   }
   const open = values.filter(({ value }) => !holds(value, compare.operator, compare.value));
-  const [told] = open.length > 0 ? open : values;
-  if (told === undefined) return { state: 'open', message: 'There are none yet.' };
-  const wanted = open.length === 0 || told.words !== null ? '' : `, expected ${wantedWords(compare)}`;
+  const [example] = open.length > 0 ? open : values;
+  if (example === undefined) return { state: 'open', message: 'There are none yet.' };
+  const wanted = open.length === 0 || example.words !== null ? '' : `, expected ${wantedWords(compare)}`;
   const others = open.length > 1 ? ` (and ${open.length - 1} more)` : '';
-  return { state: open.length === 0 ? 'done' : 'open', message: `${sentenceOf(told)}${wanted}${others}.` };
+  return { state: open.length === 0 ? 'done' : 'open', message: `${sentenceOf(example)}${wanted}${others}.` };
 }
 
 function wantedWords({ operator, value }: NonNullable<ViewCondition['compare']>): string {
@@ -48,8 +48,8 @@ const operatorWords: Readonly<Record<Exclude<Operator, '!='>, string>> = {
 
 function sentenceOf({ who, label, value, words }: Value): string {
   if (words !== null && typeof value === 'boolean') return `${who} ${value ? words[0] : words[1]}`;
-  const said = value === null || value === '' ? 'not known yet' : String(value);
-  return `${who}: ${label} is ${said}`;
+  const shown = value === null || value === '' ? 'not known yet' : String(value);
+  return `${who}: ${label} is ${shown}`;
 }
 
 /** A field without a value only equals `none`: while there is no leader, it is not true that another node leads. */

@@ -22,7 +22,7 @@ it('keeps the progress of each walkthrough for the next start', async () => {
 
 it('tells other instances of a change', async () => {
   const { file, kept } = await open();
-  const told = new Promise((resolve) => {
+  const notified = new Promise((resolve) => {
     const unwatch = new KeptProgress(file).watch((all) => {
       if (all['first'] !== undefined) resolve(all);
     });
@@ -30,7 +30,7 @@ it('tells other instances of a change', async () => {
   });
   await kept.keep('second', progress);
   await kept.keep('first', progress);
-  expect(await told).toHaveProperty('first');
+  expect(await notified).toHaveProperty('first');
 });
 
 it('leaves nothing behind but the whole file', async () => {

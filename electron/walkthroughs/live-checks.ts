@@ -55,7 +55,7 @@ export class LiveChecks {
       deps.client,
       lab,
       (view) => this.#onView(view),
-      () => this.#tellAll({ state: 'unknown', message: `There is no lab ${lab}.` }),
+      () => this.#answerAll({ state: 'unknown', message: `There is no lab ${lab}.` }),
     );
     for (const one of this.#asked) if (one.condition.kind === 'command' && isAllowed(one)) this.#askCommand(one);
   }
@@ -88,9 +88,12 @@ export class LiveChecks {
       .then(({ exitCode, stdout, stderr, timedOut }): Answer => {
         if (timedOut)
           return { state: 'unknown', message: `The command did not end within ${commandTimeout / 1000} s.` };
-        const said = shell.mask(lastLine(`${stdout}\n${stderr}`));
-        if (exitCode === 0) return { state: 'done', message: said };
-        return { state: 'open', message: said === '' ? `Not yet: the command ends with exit code ${exitCode}.` : said };
+        const output = shell.mask(lastLine(`${stdout}\n${stderr}`));
+        if (exitCode === 0) return { state: 'done', message: output };
+        return {
+          state: 'open',
+          message: output === '' ? `Not yet: the command ends with exit code ${exitCode}.` : output,
+        };
       })
       .catch((thrown: unknown): Answer => ({ state: 'unknown', message: toWireError(thrown).message }))
       .then((answer) => {
@@ -108,7 +111,7 @@ export class LiveChecks {
       });
   }
 
-  #tellAll(answer: Answer): void {
+  #answerAll(answer: Answer): void {
     this.#tell(this.#asked.map(({ check }) => [check.id, answer]));
   }
 

@@ -85,7 +85,7 @@ function faultsOf(checks: readonly Check[], views: CheckViews, kind: CheckFault[
 }
 
 /** Checks that can be waited for. */
-export function watchChecks(checks: readonly Check[], shell: LabShell, client: Pick<Client, 'subscribe'>) {
+function watchChecks(checks: readonly Check[], shell: LabShell, client: Pick<Client, 'subscribe'>) {
   let listener: (views: CheckViews) => void = () => undefined;
   const live = new LiveChecks({ mayRun: () => true, shell, client, checks, onChange: (views) => listener(views) });
   return {

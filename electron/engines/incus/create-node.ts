@@ -27,11 +27,7 @@ const createTimeout = 300_000;
 export type InstanceConfig = Readonly<Record<string, string>>;
 
 /** Limits and variables. Nodes are unprivileged, so root has all capabilities there, but none outside. */
-export function instanceConfig(
-  spec: NodeSpec,
-  image: InstanceConfig,
-  prefixes: ReadonlyMap<string, string>,
-): InstanceConfig {
+function instanceConfig(spec: NodeSpec, image: InstanceConfig, prefixes: ReadonlyMap<string, string>): InstanceConfig {
   const interfaces = spec.networks.map(({ name, address }, index) => `eth${index}=${address}/${prefixes.get(name)}`);
   const environment = {
     ...{ ...image, ...spec.environment },

@@ -54,7 +54,7 @@ function awayNotes(hosts: readonly ClusterHost[]): readonly EngineNote[] {
 }
 
 /** What is missing in the configuration of the project. */
-export function projectNotes(project: string, config: Readonly<Record<string, string>>): readonly EngineNote[] {
+function projectNotes(project: string, config: Readonly<Record<string, string>>): readonly EngineNote[] {
   const bridges = (config['restricted.networks.access'] ?? '').split(',').filter((name) => name.trim() !== '');
   const isRestricted = config['restricted'] === 'true';
   const set = (key: string, value: string) => `incus project set ${project} ${key}=${value}`;

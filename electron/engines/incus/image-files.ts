@@ -16,7 +16,7 @@ interface ImageConfig {
 }
 
 /** The variables of an image. Incus sets the same PATH as container engines do by default. */
-export function imageEnvironment({ Env: variables }: ImageConfig): Readonly<Record<string, string>> {
+function imageEnvironment({ Env: variables }: ImageConfig): Readonly<Record<string, string>> {
   const entries = (variables ?? []).map((one) => [one.slice(0, one.indexOf('=')), one.slice(one.indexOf('=') + 1)]);
   return Object.fromEntries(entries.filter(([name]) => name !== 'PATH')) as Record<string, string>;
 }

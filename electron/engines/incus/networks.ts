@@ -12,7 +12,7 @@ const staleClaim = 60_000;
 const claimName = (bridge: string) => `quorate-uses-${bridge}`;
 
 /** The bridges that an administrator made for this project: they span all hosts, and nodes have no other network. */
-export async function labBridges(api: IncusApi): Promise<readonly string[]> {
+async function labBridges(api: IncusApi): Promise<readonly string[]> {
   const { config } = await api.json<{ readonly config: Readonly<Record<string, string>> }>({
     ...{ method: 'GET', path: `/projects/${encodeURIComponent(api.project)}`, what: 'read the project' },
   });
@@ -28,11 +28,11 @@ export async function labBridges(api: IncusApi): Promise<readonly string[]> {
 export async function createNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   const [records, bridges] = await Promise.all([listRecords(api), labBridges(api)]);
-  const taker = records.find(({ facts, kind }) => kind === 'network' && overlaps(spec.subnet, [facts['subnet'] ?? '']));
-  if (taker !== undefined && taker.name !== spec.name)
+  const user = records.find(({ facts, kind }) => kind === 'network' && overlaps(spec.subnet, [facts['subnet'] ?? '']));
+  if (user !== undefined && user.name !== spec.name)
     throw new LabError(
       'engine/subnet-taken',
-      `Subnet ${spec.subnet} is already used by ${taker.name}. Nothing was created.`,
+      `Subnet ${spec.subnet} is already used by ${user.name}. Nothing was created.`,
     );
   const bridge = await claimBridge(api, spec.name, bridges, records, signal);
   const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };

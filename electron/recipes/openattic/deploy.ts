@@ -89,11 +89,11 @@ export function healthStep(nodes: readonly string[]): StepOf<'wait'> {
   };
 }
 
-export function missingHosts({ members }: LabView, nodes: readonly string[]): string | null {
+function missingHosts({ members }: LabView, nodes: readonly string[]): string | null {
   for (const node of nodes) {
     const member = members.find(({ name }) => name === node);
     if (member === undefined) return `${node} is not registered yet`;
-    if (!member.answers || member.status !== 'uses the database') return `${node}: ${member.status ?? 'no response'}`;
+    if (!member.answers || member.status !== 'online') return `${node}: ${member.status ?? 'no response'}`;
   }
   return null;
 }

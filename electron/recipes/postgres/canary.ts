@@ -34,30 +34,30 @@ export const canaryOf = (
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
   promote: (drill) => {
-    const heir = heirOf(drill);
-    if (heir === null) return [];
-    const others = standbysOf(drill).filter((node) => node !== heir);
+    const successor = heirOf(drill);
+    if (successor === null) return [];
+    const others = standbysOf(drill).filter((node) => node !== successor);
     const waits = others.length === 0 && drill.view.databases.some(isSynchronous);
     return [
-      promoteServer(heir),
+      promoteServer(successor),
       // Nobody is left to confirm its commits.
-      ...(waits ? [setSynchronous(heir, '')] : []),
-      ...others.map((node) => follow(node, hostOf(drill, heir))),
-      ...moved(drill, reachable(drill), heir),
+      ...(waits ? [setSynchronous(successor, '')] : []),
+      ...others.map((node) => follow(node, hostOf(drill, successor))),
+      ...moved(drill, reachable(drill), successor),
     ];
   },
   rejoin: (drill, typed) => {
-    const heir = heirOf(drill);
-    if (heir === null || !typed.some((command) => isSame(command, promoteServer(heir)))) return [];
+    const successor = heirOf(drill);
+    if (successor === null || !typed.some((command) => isSame(command, promoteServer(successor)))) return [];
     const { target } = drill;
-    const reset = typed.filter((command) => isSame(command, setSynchronous(heir, '')));
+    const reset = typed.filter((command) => isSame(command, setSynchronous(successor, '')));
     return [
       awaitServer(target),
       stopServer(target),
-      rewindTo(target, hostOf(drill, heir)),
+      rewindTo(target, hostOf(drill, successor)),
       startServer(target),
-      ...reset.map(() => setSynchronous(heir, anyStandby)),
-      ...moved(drill, [target], heir),
+      ...reset.map(() => setSynchronous(successor, anyStandby)),
+      ...moved(drill, [target], successor),
     ];
   },
 });

@@ -9,7 +9,7 @@ export type Place = NodePlace<'mgmt'>;
 /** Debian's folders of the cluster `17/main`. */
 const programs = '/usr/lib/postgresql/17/bin';
 export const settingsFolder = '/etc/postgresql/17/main';
-export const dataFolder = '/var/lib/postgresql/17/main';
+const dataFolder = '/var/lib/postgresql/17/main';
 const logFile = '/var/log/postgresql/postgresql-17-main.log';
 export const pidFile = '/var/run/postgresql/17-main.pid';
 

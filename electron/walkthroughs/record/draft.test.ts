@@ -7,7 +7,7 @@ import { draftOf } from './draft.ts';
 import { readHistory } from './history.ts';
 import { Recording } from './recording.ts';
 
-const told = { source: 'test', observedAt: 1, answers: true };
+const observed = { source: 'test', observedAt: 1, answers: true };
 
 /** A view of a lab of three nodes, of which some are members, and `down` are killed. */
 function view(at: number, members: readonly string[], down: readonly string[] = []): LabView {
@@ -19,10 +19,10 @@ function view(at: number, members: readonly string[], down: readonly string[] = 
     nodes: names.map((name) => ({
       name,
       cut: false,
-      answers: told,
+      answers: observed,
       ...(isDown(name) ? { state: 'stopped', ended: 'killed' } : { state: 'running', ended: null }),
     })),
-    members: members.map((name) => ({ name, role: 'voter', status: 'ONLINE', ...told })),
+    members: members.map((name) => ({ name, role: 'voter', status: 'ONLINE', ...observed })),
     databases: [cluster(names.map((name) => (isDown(name) ? 'silent' : 'up')))],
   } as unknown as LabView;
 }

@@ -97,7 +97,7 @@ function stateOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Car
   if (node.cut) return 'cut';
   if (!node.answers.answers) return node.aside === undefined && isOutside(view, node) ? 'waiting' : 'silent';
   const outside = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
-  return outside ? 'waiting' : 'running';
+  return outside && node.client !== true ? 'waiting' : 'running';
 }
 
 function incidentOf(node: NodeView, state: CardState): Card['incident'] {

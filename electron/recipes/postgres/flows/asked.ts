@@ -5,7 +5,7 @@ import { databaseOf, replicaOn, responds } from '../present.ts';
 
 /** The node of a flow for one node. */
 export function nodeOf({ node }: FlowRequest): string {
-  if (node === null) throw new LabError('internal', 'A flow of a node has none.');
+  if (node === null) throw new LabError('internal', 'This action needs a node.');
   return node;
 }
 
