@@ -4,6 +4,7 @@ import { Images } from '../../electron/images/images.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 import { deployActiveBackup } from './reference-active-backup.ts';
 import { removeLab } from './reference-container.ts';
+import { deployOpenattic } from './reference-openattic.ts';
 import { deployPostgres } from './reference-postgres.ts';
 import { openSubject, stepTimes, type Timed } from './subject.ts';
 
@@ -17,6 +18,10 @@ export const benchActiveBackup = (): Promise<Result[]> =>
 /** (r) The same for PostgreSQL with two standbys. */
 export const benchPostgres = (): Promise<Result[]> =>
   benchDeploy('(r) postgres deploy', 'postgres', {}, deployPostgres);
+
+/** (x) The same for two hosts with one database. */
+export const benchOpenattic = (): Promise<Result[]> =>
+  benchDeploy('(x) openattic deploy', 'openattic', {}, deployOpenattic);
 
 async function benchDeploy(
   name: string,

@@ -6,6 +6,7 @@ import { openSubject, stepTimes, type Timed } from './subject.ts';
 
 const place = 'incus:bench';
 const image = 'quorate/bench:hosts';
+const stopped = 100;
 const { signal } = new AbortController();
 
 /**
@@ -51,7 +52,7 @@ async function benchSpread(): Promise<Result[]> {
   }
 }
 
-/** Milliseconds for each node, for 3, 10 and 30 nodes that only sleep. */
+/** Milliseconds for each node, for 3, 10 and 30 nodes that only sleep, and for 100 that do not run. */
 async function benchGrowth(engine: Engine): Promise<Result[]> {
   await buildImage(engine, image);
   const lab = 'bench-many';
@@ -79,13 +80,20 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
     );
     await Promise.all(ids.map((id) => engine.removeNode(id)));
   }
-  await engine.removeNetwork(network.name);
+  // They end with the cluster.
+  for (let number = 1; number <= stopped; number += 2)
+    await Promise.all([number, number + 1].map((one) => engine.createNode(spec(one), signal)));
+  const asked = performance.now();
+  await engine.list(lab);
+  const took = performance.now() - asked;
+  lists.push(took / stopped);
+  where.push(`${stopped} stopped nodes: listed in ${Math.round(took)} ms`);
   engine.close();
   return [
     {
       ...limit({ name: '(u) start of a node, of up to 30', unit: 'ms', judged: 'worst', bar: 2500, samples: starts }),
       where,
     },
-    limit({ name: '(u) list, for each of up to 30 nodes', unit: 'ms', judged: 'worst', bar: 40, samples: lists }),
+    limit({ name: '(u) list, for each of up to 100 nodes', unit: 'ms', judged: 'worst', bar: 40, samples: lists }),
   ];
 }

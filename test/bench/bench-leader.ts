@@ -31,26 +31,26 @@ export async function benchLeader(): Promise<Result[]> {
   try {
     await subject.deploy({ recipe: 'ovn-raft', name: lab });
     const { nodes } = await engine.list(lab);
-    const said: Sight[] = [];
+    const reported: Sight[] = [];
     const shown: Sight[] = [];
     for (const { id, node } of nodes)
-      sessions.push(await monitor(engine, id, () => said.push({ node, at: Date.now() })));
+      sessions.push(await monitor(engine, id, () => reported.push({ node, at: Date.now() })));
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     await watchPage(page, `${door.url}&/lab/${lab}`, (sight) => shown.push(sight));
-    await until(() => shown.length > 0 && said.length > 0, 'the page shows no leader');
+    await until(() => shown.length > 0 && reported.length > 0, 'the page shows no leader');
     const samples: number[] = [];
     for (let round = 0; round < roundsOr(12); round++) {
-      const leader = said.at(-1)?.node;
+      const leader = reported.at(-1)?.node;
       const id = nodes.find(({ node }) => node === leader)?.id ?? '';
-      const before = said.length;
+      const before = reported.length;
       await engine.exec(id, ['ovs-appctl', '-t', control, 'cluster/failure-test', 'transfer-leadership'], {
         timeout: 5000,
       });
-      await until(() => said.length > before, `${leader} still leads`);
-      const push = said[before];
+      await until(() => reported.length > before, `${leader} still leads`);
+      const push = reported[before];
       const sight = () => shown.find(({ node, at }) => node === push?.node && at >= (push?.at ?? 0) - 50);
       // On a busy machine, a leader may be replaced before the page has shown it. This round is then skipped.
-      const isOvertaken = () => said.length > before + 1 && shown.at(-1)?.node === said.at(-1)?.node;
+      const isOvertaken = () => reported.length > before + 1 && shown.at(-1)?.node === reported.at(-1)?.node;
       await until(() => sight() !== undefined || isOvertaken(), `the page does not show ${push?.node}`);
       if (sight() === undefined) continue;
       samples.push((sight()?.at ?? Number.NaN) - (push?.at ?? Number.NaN));

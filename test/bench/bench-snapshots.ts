@@ -21,7 +21,7 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
     if (parts.has('m')) {
       const samples: number[] = [];
       for (let round = 1; round <= rounds; round++) {
-        samples.push(await frozenFor(subject, () => take(`round-${round}`)));
+        samples.push(await frozenFor(subject, lab, () => take(`round-${round}`)));
         await client.call('snapshot.remove', { lab, name: `round-${round}` });
       }
       results.push(limit({ name: '(m) freeze of a snapshot', unit: 'ms', judged: 'median', bar: 1000, samples }));
@@ -51,12 +51,12 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
 }
 
 /** Milliseconds from the first pause of a node to the last resume. */
-async function frozenFor({ workbench }: Subject, act: () => Promise<unknown>): Promise<number> {
+export async function frozenFor({ workbench }: Subject, lab: string, act: () => Promise<unknown>): Promise<number> {
   const abort = new AbortController();
   const times: number[] = [];
   let resumed = 0;
   let all: () => void = () => {};
-  const told = new Promise<void>((resolve) => (all = resolve));
+  const allResumed = new Promise<void>((resolve) => (all = resolve));
   await workbench.engine.events(
     (event) => {
       if (event.lab !== lab || !['pause', 'unpause'].includes(event.action)) return;
@@ -67,7 +67,7 @@ async function frozenFor({ workbench }: Subject, act: () => Promise<unknown>): P
     abort.signal,
   );
   await act();
-  await told;
+  await allResumed;
   abort.abort();
   return Math.max(...times) - Math.min(...times);
 }

@@ -102,11 +102,11 @@ async function interrupts(door: WatchedDoor, shell: Shell): Promise<Result> {
     screen.close();
   }
   await door.peak();
-  const said = (of: readonly number[]) => `${format(spread(of).median)} (at most ${format(Math.max(...of))})`;
+  const describe = (of: readonly number[]) => `${format(spread(of).median)} (at most ${format(Math.max(...of))})`;
   return {
     ...limit({ name: '(d) Ctrl-C under a flood', unit: 'ms', judged: 'worst', bar: 500, samples }),
     where: [
-      `${said(underWay)} kB came after the key, the last of them ${said(arrived)} ms after it; the rest is drawing`,
+      `${describe(underWay)} kB came after the key, the last of them ${describe(arrived)} ms after it; the rest is drawing`,
     ],
   };
 }
@@ -157,7 +157,7 @@ async function echoes(ours: Shell, theirs: Shell): Promise<Result> {
     }
   }
   const added = percentile(samples.ours, 0.95) - percentile(samples.theirs, 0.95);
-  const said = (of: readonly number[]) =>
+  const describe = (of: readonly number[]) =>
     `p95 ${format(percentile(of, 0.95))} ms, median ${format(spread(of).median)} ms`;
   return {
     ...limit({
@@ -167,6 +167,8 @@ async function echoes(ours: Shell, theirs: Shell): Promise<Result> {
       bar: 16,
       samples: [added],
     }),
-    where: [`the product ${said(samples.ours)}; the engine ${said(samples.theirs)}; ${samples.ours.length} keys each`],
+    where: [
+      `the product ${describe(samples.ours)}; the engine ${describe(samples.theirs)}; ${samples.ours.length} keys each`,
+    ],
   };
 }

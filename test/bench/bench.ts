@@ -1,10 +1,11 @@
 import { loadavg } from 'node:os';
-import { benchActiveBackup, benchPostgres } from './bench-by-hand.ts';
+import { benchActiveBackup, benchOpenattic, benchPostgres } from './bench-by-hand.ts';
 import { benchDeploy } from './bench-deploy.ts';
 import { benchIdle } from './bench-backend.ts';
 import { benchCanvas } from './bench-canvas.ts';
 import { benchHosts } from './bench-hosts.ts';
 import { benchLxd } from './bench-lxd.ts';
+import { benchMachines } from './bench-machines.ts';
 import { benchPacemaker } from './bench-pacemaker.ts';
 import { benchParsers } from './bench-parsers.ts';
 import { benchLeader } from './bench-leader.ts';
@@ -15,34 +16,12 @@ import { benchTerminal } from './bench-terminal.ts';
 import { benchWalkthrough } from './bench-walkthrough.ts';
 import { line, table, type Result } from './measure.ts';
 
-const all = [
-  'a',
-  'b',
-  'c',
-  'd',
-  'e',
-  'f',
-  'g',
-  'h',
-  'i',
-  'j',
-  'k',
-  'l',
-  'm',
-  'n',
-  'o',
-  'p',
-  'q',
-  'r',
-  's',
-  't',
-  'u',
-  'w',
-];
+const all = [...'abcdefghijklmnopqrstuvwx'];
 /**
  * The parts to run, or all if none is given. `a` to `c`: deploy and destroy of OVN, `d`: terminals, `e`: the canvas, `f`: time until a new leader is
  * shown, `g`: the idle backend, `h`: start of the page, `i` and `j`: LXD, `k`: active-backup, `l`: Pacemaker, `m` and `n`: snapshots, `o` and `p`:
- * walkthroughs, `q`: parsers, `r`: PostgreSQL, `s`: sizes, `t` and `u`: an Incus cluster, `w`: cost of observing a lab.
+ * walkthroughs, `q`: parsers, `r`: PostgreSQL, `s`: sizes, `t` and `u`: an Incus cluster, `v`: virtual machines, `w`: cost of observing a lab,
+ * `x`: openATTIC.
  */
 const wanted = new Set(process.argv.slice(2).length > 0 ? process.argv.slice(2) : all);
 const load = () => `load average of the last minute: ${(loadavg()[0] ?? 0).toFixed(2)}`;
@@ -78,6 +57,8 @@ await part(wants('m', 'n'), () => benchSnapshots(wanted));
 await part(wants('o', 'p'), () => benchWalkthrough(wanted));
 await part(wants('q'), benchParsers);
 await part(wants('r'), benchPostgres);
+await part(wants('x'), benchOpenattic);
+await part(wants('v'), benchMachines);
 await part(wants('t', 'u'), () => benchHosts(wanted));
 await part(wants('s', 'w'), () => benchSizes(wanted));
 process.stdout.write(`End, ${load()}\n\n${table(results)}\n`);

@@ -13,21 +13,24 @@ export interface ReferenceNode {
   readonly k: number;
   /** Its first process. */
   readonly script: string;
+  /** Host names of all nodes, if they are not `node-K`. */
+  readonly names?: readonly string[];
   readonly capabilities?: readonly string[];
 }
 
 /** Creates a container with the same limits as Quorate's nodes, because they also take the engine some time. */
 export function createContainer(
   docker: Docker,
-  { image, name, mgmt, k, script, capabilities = [] }: ReferenceNode,
+  { image, name, mgmt, k, script, names = [], capabilities = [] }: ReferenceNode,
 ): Promise<Docker.Container> {
   return docker.createContainer({
     name: `${name}-node-${k}`,
     Image: image,
-    Hostname: `node-${k}`,
+    Hostname: names[k - 1] ?? `node-${k}`,
     Entrypoint: ['sh', '-c', script],
     HostConfig: {
       Init: true,
+      ExtraHosts: names.map((host, index) => `${host}:${mgmt}.${11 + index}`),
       CapDrop: ['ALL'],
       CapAdd: [...capabilities],
       SecurityOpt: ['no-new-privileges'],
@@ -47,6 +50,7 @@ export function createContainer(
 
 /** Forced removal with engine calls. */
 export async function removeLab(docker: Docker, name: string): Promise<void> {
-  await Promise.all(members.map((k) => docker.getContainer(`${name}-node-${k}`).remove({ force: true, v: true })));
+  const all = await docker.listContainers({ all: true, filters: { name: [`^/${name}-node-`] } });
+  await Promise.all(all.map(({ Id: id }) => docker.getContainer(id).remove({ force: true, v: true })));
   await docker.getNetwork(`${name}-mgmt`).remove();
 }

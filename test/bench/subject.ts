@@ -66,15 +66,15 @@ export function stepTimes(all: readonly Timed[]): readonly string[] {
     const { startedAt = null, endedAt = null } = one.run.steps[index] ?? {};
     return startedAt === null || endedAt === null ? 0 : endedAt - startedAt;
   };
-  const said = (ms: readonly number[], what: string) => `${Math.round(spread(ms).median)} ms ${what}`;
+  const describe = (ms: readonly number[], what: string) => `${Math.round(spread(ms).median)} ms ${what}`;
   return [
     ...steps.map((step, index) =>
-      said(
+      describe(
         all.map((one) => took(one, index)),
         step.title,
       ),
     ),
-    said(
+    describe(
       all.map((one) => one.ms - covered(one)),
       'before, between and after the steps',
     ),
