@@ -1,8 +1,16 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { engineFiles } from './engine-files.ts';
 
-/** Of `test/endurance/`; those of Pacemaker and the rounds take minutes. */
-const endurance = ['kill-pacemaker', 'rounds', 'kill-microovn', 'kill-lxd-upgrade', 'kill-lxd'];
+/** Of `test/endurance/`. */
+const endurance = [
+  'on-machines',
+  'walkthroughs',
+  'kill-pacemaker',
+  'rounds',
+  'kill-microovn',
+  'kill-lxd-upgrade',
+  'kill-lxd',
+];
 
 /** Vitest would begin with the biggest file. The longest ones are small, so one of them would run alone at the end. */
 const longest = [...endurance, ...Object.keys(engineFiles)];

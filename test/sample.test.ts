@@ -12,21 +12,20 @@ it('draws the same for the same words, and all over time', () => {
   expect(new Set(commits.map((commit) => picked(['a', 'b', 'c'], commit))).size).toBe(3);
 });
 
-it('has Pacemaker in about one of four samples', () => {
-  const without = commits.filter((commit) => leftOut(commit).includes('kill-pacemaker.test.ts')).length;
-  expect(without / commits.length).toBeGreaterThan(0.65);
-  expect(without / commits.length).toBeLessThan(0.85);
-});
-
-it('has the faults of one recipe in each sample', () => {
-  const faults = readdirSync(new URL('endurance', import.meta.url)).filter((file) =>
-    /^faults-.*\.test\.ts$/.test(file),
-  );
-  const chosen = commits.map((commit) => faults.filter((file) => !leftOut(commit).includes(file)));
-  expect(new Set(chosen.map(({ length }) => length))).toEqual(new Set([1]));
-  expect([...new Set(chosen.flat())].toSorted()).toEqual(
-    faults.filter((file) => !/pacemaker|balancer/.test(file)).toSorted(),
-  );
+it('has three endurance files in each sample, and over time all but the longest', () => {
+  const files = readdirSync(new URL('endurance', import.meta.url)).filter((file) => file.endsWith('.test.ts'));
+  const samples = commits.map((commit) => {
+    const left = leftOut(commit);
+    return files.filter((file) => !left.includes(file));
+  });
+  for (const sample of samples)
+    expect(sample).toEqual([expect.stringMatching(/^faults-/), expect.any(String), 'walkthroughs.test.ts']);
+  const sampled = new Set(samples.flat());
+  expect(files.filter((file) => !sampled.has(file))).toEqual([
+    'large-lab.test.ts',
+    'on-hosts.test.ts',
+    'on-machines.test.ts',
+  ]);
 });
 
 it('has every recipe and, over time, every engine file in samples that take about equally long', () => {

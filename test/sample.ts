@@ -6,9 +6,6 @@ import { always, engineFiles, pacemakerFiles, type EngineFile } from './engine-f
  */
 export const seed = process.env['TEST_SEED'];
 
-/** One in so many samples has what takes a minute by itself. */
-const rare = 4;
-
 /** A number from 0 to less than 1, evenly spread, and always the same for the same words. */
 export function drawn(...words: readonly string[]): number {
   return createHash('sha256').update(words.join(' ')).digest().readUInt32BE() / 2 ** 32;
@@ -53,18 +50,30 @@ export function leftOutOfEngine(sample = seed): readonly string[] {
   return all.filter((name) => !chosen.includes(name)).map((name) => `${name}.test.ts`);
 }
 
-/** A sample has one of these: each forms a lab of its own. */
-const faults = ['ovn-raft', 'microovn', 'lxd', 'incus', 'ovn-active-backup'] as const;
-/** With Pacemaker, each fault takes minutes. */
-const slowFaults = ['ovn-pacemaker', 'ovn-balancer'] as const;
+/** Files of `test/endurance/` that kill the backend, and accept `KILL_POINT`. */
+const kills = ['ovn-raft', 'microovn', 'lxd', 'active-backup', 'pacemaker', 'postgres', 'openattic'].map(
+  (recipe) => `kill-${recipe}`,
+);
+const faults = [
+  'ovn-raft',
+  'microovn',
+  'lxd',
+  'incus',
+  'ovn-active-backup',
+  'ovn-pacemaker',
+  'ovn-balancer',
+  'postgres',
+].map((recipe) => `faults-${recipe}`);
+const repeats = ['rounds', 'kill-lxd-upgrade', 'kill-machines', 'microovn-failure'];
+/** No sample has time for these. */
+const tooLong = ['on-machines', 'on-hosts', 'large-lab'];
 
-/** Files below `test/endurance/` that do not run: none without a sample and without a point of `kill-point.ts`, which is of the other files. */
+/** Files below `test/endurance/` that do not run. A sample has walkthroughs, the faults of one recipe, and one file that kills or repeats. */
 export function leftOut(sample = seed, point = process.env['KILL_POINT']): readonly string[] {
-  const long = ['kill-lxd-upgrade.test.ts', 'microovn-failure.test.ts'];
-  const faultFiles = [...faults, ...slowFaults].map((recipe) => `faults-${recipe}.test.ts`);
-  if (point !== undefined) return [...long, ...faultFiles, 'rounds.test.ts', 'walkthroughs.test.ts'];
+  const files = (names: readonly string[]) => names.map((name) => `${name}.test.ts`);
+  if (point !== undefined) return files([...faults, ...repeats, ...tooLong, 'walkthroughs']);
   if (sample === undefined) return [];
-  const chosen = `faults-${picked(faults, sample, 'faults')}.test.ts`;
-  long.push(...faultFiles.filter((file) => file !== chosen));
-  return drawn(sample, 'pacemaker') < 1 / rare ? long : [...long, 'kill-pacemaker.test.ts'];
+  const allButOne = (names: readonly string[]) =>
+    names.toSorted((a, b) => drawn(sample, a) - drawn(sample, b)).slice(1);
+  return files([...allButOne(faults), ...allButOne([...kills, ...repeats]), ...tooLong]);
 }

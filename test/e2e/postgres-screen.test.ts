@@ -47,7 +47,7 @@ test('hosts that share one database show what each of them owns, and that it has
     answers: true,
     address: '',
     role: '',
-    status: 'uses the database',
+    status: 'online',
   };
   const members = ['node-1', 'node-2'].map((name) => ({ ...member, name }));
   await openView(page, postgresView([primary('node-1', []), empty], { entities, members }));

@@ -37,6 +37,8 @@ export interface Fault {
   readonly canLose: CanLose;
   /** Code of the expected warning. If it is not set, there must be no warning about a server. */
   readonly warning?: string;
+  /** Other {@link causes} that are true, at least for a moment. */
+  readonly also?: readonly string[];
   /** Where a person promotes: number of backups that are said to be in sync. */
   readonly inSync?: number;
 }
@@ -57,8 +59,14 @@ export interface FaultSuite {
   readonly faults: readonly Fault[];
 }
 
-/** Number of faults in a sample. */
-const sampled = 2;
+/** Warnings that name a particular cause. Other faults must never show them. */
+const causes = [
+  ...['replica/cannot-write', 'replica/damaged', 'replica/leftover', 'replica/kicked'],
+  ...['database/leftover', 'database/one-domain', 'node/removed', 'resource/disabled'],
+];
+
+/** Number of faults in a sample. With Pacemaker, each takes a minute. */
+const sampled = (recipe: string) => (recipe === 'ovn-pacemaker' ? 1 : 2);
 
 /**
  * Breaks a lab in each of these ways and checks Quorate's headline: it kills one more node, and a write must succeed or fail as the headline
@@ -69,7 +77,7 @@ export function faultSuite(suite: FaultSuite): void {
   const name = `fault-${kind}-${process.pid}`;
   const recipe = recipes.get(kind) ?? expect.fail(`no recipe ${kind}`);
   const by = (fault: Fault) => drawn(seed ?? '', kind, fault.title);
-  const chosen = seed === undefined ? faults : faults.toSorted((a, b) => by(a) - by(b)).slice(0, sampled);
+  const chosen = seed === undefined ? faults : faults.toSorted((a, b) => by(a) - by(b)).slice(0, sampled(kind));
   let open: OpenLab;
 
   beforeAll(async () => {
@@ -92,74 +100,101 @@ export function faultSuite(suite: FaultSuite): void {
   };
 
   describe(`Quorate knows which nodes a lab of ${kind} can lose`, () => {
-    test.each(chosen)('$title', { timeout: 1_200_000 }, async (fault) => {
-      const found = await open.labs.find(name);
-      let latest: LabView | null = null;
-      const unwatch = open.labs.watch(
-        name,
-        (view) => (latest = view),
-        () => {},
-      );
-      const seen = () => databaseIn(latest ?? expect.fail('nothing was seen'), database);
-      const shown = (left: readonly string[]) =>
-        open.labs.waitFor(name, (view) => unmet(view, database, fault, left), { timeout: 120_000, signal });
-      let row = 0;
-      const accepted = (witness: string, kept?: string, timeout = 90_000) =>
-        until(
-          async () => ((await write(open, witness, `truth-${row++}`, kept)) ? true : null),
-          () => `no write from ${witness}`,
-          timeout,
+    test.each(chosen.map((fault) => [fault.title, fault] as const))(
+      '%s',
+      { timeout: 1_200_000 },
+      async (_title, fault) => {
+        const found = await open.labs.find(name);
+        let latest: LabView | null = null;
+        let onView: (view: LabView) => void = () => {};
+        const unwatch = open.labs.watch(
+          name,
+          (view) => {
+            latest = view;
+            onView(view);
+          },
+          () => {},
         );
-      const refused = (witness: string, kept?: string) =>
-        expect(accepted(witness, kept, refusal)).rejects.toThrow('Timed out');
-      try {
-        await open.labs.waitFor(name, (view) => missingByRecipe(recipe, found, view), { timeout: 300_000, signal });
-        const { leader, members } = quorumOf(seen());
-        const [first, second] = members.filter((node) => node !== leader);
-        if (leader === null || first === undefined || second === undefined) throw new Error('The lab is not healthy.');
-        const lab: FaultLab = { leader, followers: [first, second], sh, act };
-        const lost = await fault.strike(lab);
-        const left = [leader, first, second].filter((node) => !lost.includes(node));
-        const struck = Date.now();
-        await shown(left);
-        console.info(`${kind}, ${fault.title}: shown after ${Date.now() - struck} ms`);
-        if (fault.canLose === 'broken') {
-          await refused(left[0] ?? leader);
-          return;
-        }
+        const seen = () => databaseIn(latest ?? expect.fail('nothing was seen'), database);
+        const shown = (left: readonly string[]) =>
+          open.labs.waitFor(name, (view) => unmet(view, database, fault, left), { timeout: 120_000, signal });
+        let row = 0;
+        const accepted = (witness: string, kept?: string, timeout = 90_000) =>
+          until(
+            async () => ((await write(open, witness, `truth-${row++}`, kept)) ? true : null),
+            () => `no write from ${witness}`,
+            timeout,
+          );
+        const refused = (witness: string, kept?: string) =>
+          expect(accepted(witness, kept, refusal)).rejects.toThrow('Timed out');
+        try {
+          await open.labs.waitFor(name, (view) => missingByRecipe(recipe, found, view), { timeout: 300_000, signal });
+          const { leader, members } = quorumOf(seen());
+          const [first, second] = members.filter((node) => node !== leader);
+          if (leader === null || first === undefined || second === undefined)
+            throw new Error('The lab is not healthy.');
+          const lab: FaultLab = { leader, followers: [first, second], sh, act };
+          const healthy = summaryOf(latest ?? expect.fail('nothing was seen'), database);
+          let changedAt: number | null = null;
+          const warned = new Set<string>();
+          onView = (view) => {
+            changedAt = summaryOf(view, database) === healthy ? null : (changedAt ?? Date.now());
+            for (const { code } of view.warnings) warned.add(code);
+          };
+          const lost = await fault.strike(lab);
+          const left = [leader, first, second].filter((node) => !lost.includes(node));
+          const struck = Date.now();
+          await shown(left);
+          const noticed = Math.max(0, (changedAt ?? struck) - struck);
+          console.info(
+            `${kind}, ${fault.title}: noticed after ${noticed} ms, explained after ${Date.now() - struck} ms`,
+          );
+          const { warning, also = [] } = fault;
+          expect(causes.filter((code) => warned.has(code) && code !== warning && !also.includes(code))).toEqual([]);
+          if (fault.canLose === 'broken') {
+            await refused(left[0] ?? leader);
+            return;
+          }
 
-        const kept = `truth-${row}`;
-        await accepted(left[0] ?? leader);
-        // A copy that does not get this row is known only now.
-        await shown(left);
-        const active = quorumOf(seen()).leader ?? leader;
-        const ready = followers(seen());
-        const others = left
-          .filter((node) => node !== active)
-          .toSorted((a, b) => Number(ready.includes(a)) - Number(ready.includes(b)));
-        // A cluster that votes would then lose its quorum with the active node, whatever the fault is.
-        if (promote !== undefined && fault.canLose === 'backups' && others.length > 1) {
-          await act(others.shift() ?? '', 'kill');
-          await accepted(active, kept);
+          const kept = `truth-${row}`;
+          await accepted(left[0] ?? leader);
+          // A copy that does not get this row is known only now.
+          await shown(left);
+          const active = quorumOf(seen()).leader ?? leader;
+          const ready = followers(seen());
+          const others = left
+            .filter((node) => node !== active)
+            .toSorted((a, b) => Number(ready.includes(a)) - Number(ready.includes(b)));
+          // A cluster that votes would then lose its quorum with the active node, whatever the fault is.
+          if (promote !== undefined && fault.canLose === 'backups' && others.length > 1) {
+            await act(others.shift() ?? '', 'kill');
+            await accepted(active, kept);
+          }
+          const [witness] = others;
+          // If only one node is left, it is certain that the lab cannot lose it.
+          if (witness === undefined) return;
+          await act(active, 'kill');
+          if (fault.canLose === 1) await accepted(witness, kept);
+          else await refused(witness, kept);
+          const [successor] = others.filter((node) => ready.includes(node));
+          if (promote === undefined || successor === undefined) return;
+          await promote(lab, successor);
+          await accepted(successor, kept);
+        } finally {
+          unwatch();
+          await open.done(open.runs.restoreSnapshot(name, 'healthy'));
         }
-        await act(active, 'kill');
-        const [witness = ''] = others;
-        if (fault.canLose === 1) await accepted(witness, kept);
-        else await refused(witness, kept);
-        const [heir] = others.filter((node) => ready.includes(node));
-        if (promote === undefined || heir === undefined) return;
-        await promote(lab, heir);
-        await accepted(heir, kept);
-      } finally {
-        unwatch();
-        await open.done(open.runs.restoreSnapshot(name, 'healthy'));
-      }
-    });
+      },
+    );
   });
 }
 
 const databaseIn = (view: LabView, id: string): DatabaseView =>
   view.databases.find((one) => one.id === id) ?? expect.fail(`no database ${id}`);
+
+/** What a user sees at a glance. A fault is noticed when this changes. */
+const summaryOf = (view: LabView, id: string): string =>
+  `${verdictOf(view, view.at).text} ${followers(databaseIn(view, id)).length}`;
 
 /** What is still shown incorrectly, in words. Null if everything is correct. @param left nodes that the fault left usable */
 function unmet(view: LabView, id: string, { canLose, warning, inSync }: Fault, left: readonly string[]): string | null {

@@ -9,6 +9,7 @@ faultSuite({
   database: 'nb',
   write: writes('microovn.ovn-nbctl'),
   faults: raftFaults({
+    nbctl: 'microovn.ovn-nbctl',
     service: 'ovn-ovsdb-server-nb',
     pidFile: `${common}/run/ovn/ovnnb_db.pid`,
     file: `${common}/data/central/db/ovnnb_db.db`,

@@ -30,11 +30,18 @@ const faults: readonly Fault[] = [
     warning: 'balancer/away',
   })),
   onBalancer('HAProxy was stopped, its node runs', 'sv down haproxy', 'balancer/away'),
-  onBalancer(
-    'HAProxy also sends clients to backups, because its check only connects',
-    "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy",
-    'balancer/several-servers',
-  ),
+  {
+    title: 'HAProxy also sends clients to backups, because its check only connects',
+    strike: async ({ sh, followers }) => {
+      // Whether a backup listens depends on the order in which the servers were started.
+      for (const node of followers)
+        await sh(node, 'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/add-remote ptcp:6641');
+      await sh('balancer', "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy");
+      return [];
+    },
+    canLose: 'broken',
+    warning: 'balancer/several-servers',
+  },
   {
     title: 'HAProxy does not use the active server',
     strike: async ({ sh, leader }) => {

@@ -15,7 +15,7 @@ const makeSynchronous = ({ sh, leader }: FaultLab) =>
 const onStandby = (title: string, line: string, more: Partial<Fault> = {}): Fault => ({
   ...{ title, canLose: 'backups', inSync: 1, ...more },
   strike: async (lab) => {
-    await lab.sh(lab.followers[0], line);
+    await lab.sh(lab.followers[1], line);
     await writeAhead(lab);
     return [];
   },

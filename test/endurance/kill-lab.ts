@@ -8,10 +8,8 @@ import type { LabSummary, LabView } from '../../shared/lab.ts';
 import { expectNobodyInside } from '../engine/killed-backend.ts';
 import { answer, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
+import { inNode, rowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
-
-/** A file that is created after the snapshot. */
-const later = '/etc/written-later';
 
 /** A lab whose backend is killed repeatedly. The test checks it with the command line, and directly in the engine. */
 export class KillLab {
@@ -98,19 +96,20 @@ export class KillLab {
     return ['deploy', this.recipe.info.kind, '--name', this.name, '--nodes', String(nodes)];
   }
 
-  /** Takes a snapshot, then creates a file on each node. `expectAsSaved` checks that these files are gone. */
+  /** Writes a row, takes a snapshot, and writes another row. */
   async saved(name: string): Promise<void> {
+    const { write } = rowCommands(this.recipe.info.kind);
+    await inNode(this.name, 'node-1', write('earlier'));
     await done('snapshot', 'take', this.name, name);
-    for (const { id } of (await this.engine.list(this.name)).nodes)
-      await this.engine.copyInto(id, [{ path: later, content: '', mode: 0o600 }]);
+    await inNode(this.name, 'node-1', write('later'));
   }
 
+  /** Checks that every node reads the first row of `saved`, and not the second. */
   async expectAsSaved(): Promise<void> {
-    const { nodes } = await this.engine.list(this.name);
-    const found = await Promise.all(
-      nodes.map(async ({ id, node }) => ({ node, file: await this.engine.copyFrom(id, later) })),
-    );
-    expect(found.filter(({ file }) => file !== null)).toEqual([]);
+    for (const node of await this.nodes()) {
+      const rows = await inNode(this.name, node, rowCommands(this.recipe.info.kind).read);
+      expect(rows.match(/earlier|later/g), node).toEqual(['earlier']);
+    }
   }
 
   inspect(): Promise<LabView> {

@@ -163,7 +163,9 @@ async function killDrill(lab: KillLab, database: string, nodes: number): Promise
   const { name } = lab;
   const replicas = (await lab.inspect()).databases.find(({ id }) => id === database)?.replicas ?? [];
   // Not the leader, because this test does not check failovers.
-  const target = replicas.find(({ leads }) => leads === false)?.node ?? '';
+  const target = replicas.find(({ leads }) => leads === false)?.node;
+  // With a single copy, there is nothing to drill.
+  if (target === undefined) return;
   const drill = ['drill', name, '--fault', 'pause', '--target', target];
   expect(await killedAfter((title) => title === `Pause ${target}`, never, ...drill)).toMatchObject({
     over: false,

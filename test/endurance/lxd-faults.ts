@@ -17,6 +17,27 @@ export function lxdFaults({ kind, client, admin, daemon, service }: Dialect): vo
       canLose: 0,
     },
     {
+      title: 'a daemon that was killed and stays down',
+      strike: async ({ sh, followers: [node] }) => {
+        await sh(node, `sv once ${service} && pkill -KILL -x ${daemon}`);
+        return [node];
+      },
+      canLose: 0,
+    },
+    {
+      title: 'a member that was removed while it was off, and started again',
+      strike: async ({ sh, act, leader, followers: [node] }) => {
+        await act(node, 'kill');
+        await sh(leader, `${client} cluster remove ${node} --force --yes`);
+        await act(node, 'start');
+        return [node];
+      },
+      // Of two members, only the leader votes.
+      canLose: 'backups',
+      warning: 'node/removed',
+      also: ['database/leftover'],
+    },
+    {
       title: 'a daemon that hangs',
       strike: async ({ sh, followers: [node] }) => {
         await sh(node, `pkill -STOP -x ${daemon}`);

@@ -164,6 +164,7 @@ export const resourceFaults: readonly Fault[] = [
       return [];
     },
     // The server calls itself active, so Pacemaker restarts it, which fails: the backup is blocked.
+    also: ['replica/cannot-write'],
     canLose: 1,
     warning: 'resource/failed',
   },

@@ -178,13 +178,23 @@ describe.each(someOf(labs, ([recipe]) => recipe, 'cli'))('a lab of %s', (recipe,
     expect(await complete('inspect', lab.slice(0, 9))).toBe(lab);
     expect(await complete('shell', lab, '')).toBe('node-1');
     expect(await complete('member', 'a')).toBe('add');
-    expect(await complete('destroy', '--')).toBe('--all --keep-snapshots --yes --json');
+    expect(await complete('destroy', '--')).toBe('--mine --all --keep-snapshots --yes --json');
   });
 
   it('lists the actions of its recipe', async () => {
     const { stdout } = await quorate('do', lab);
     const [flow] = recipes.get(recipe)?.info.flows ?? [];
     expect(stdout).toContain(flow === undefined ? `The recipe of ${lab} has no actions.\n` : flow.id);
+  });
+
+  it('comes back from a snapshot that was kept when it was destroyed', async () => {
+    await answer('snapshot', 'take', lab, 'kept');
+    await answer('destroy', lab, '--keep-snapshots');
+    expect(await answer('snapshot', 'list', lab)).toMatchObject([{ lab, name: 'kept', complete: true }]);
+    await answer('snapshot', 'restore', lab, 'kept');
+    expect((await answer<LabView>('inspect', lab)).nodes).toMatchObject([{ name: 'node-1', state: 'running' }]);
+    await answer('snapshot', 'remove', lab, 'kept');
+    expect(await answer('snapshot', 'list', lab)).toEqual([]);
   });
 
   it('is destroyed with a receipt, and leaves nothing behind', async () => {

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { LabView } from '../../shared/lab.ts';
 import { quorumOf } from '../../shared/quorum.ts';
 import type { Receipt } from '../../shared/run.ts';
+import { processes } from './processes.ts';
 import { answer, buildCli, ownState, quorate, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
 
@@ -12,13 +13,6 @@ import { until } from './until.ts';
 const lab = `vm-${process.pid}`;
 const nodes = ['node-1', 'node-2', 'node-3'];
 const folder = join(ownState.XDG_STATE_HOME, 'quorate', 'machines');
-
-/** Process ids of programs with this word in their command line. */
-async function processes(word: string): Promise<readonly number[]> {
-  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
-  const lines = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')));
-  return pids.filter((_pid, index) => lines[index]?.split('\0').includes(word)).map(Number);
-}
 
 async function run(...words: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await quorate(...words);

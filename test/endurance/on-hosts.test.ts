@@ -1,0 +1,24 @@
+import { afterAll, beforeAll } from 'vitest';
+import { recipes } from '../../electron/recipes/index.ts';
+import { IncusCluster } from '../engine/incus-cluster.ts';
+import { buildCli, quorate } from '../engine/quorate.ts';
+import { run, testLabsOn } from './place-suite.ts';
+
+const remote = `recipes-${process.pid}`;
+let cluster: IncusCluster;
+
+beforeAll(async () => {
+  [cluster] = await Promise.all([IncusCluster.open('10.218.9'), buildCli()]);
+  await run('remote', 'add', remote, await cluster.token('recipes'));
+}, 240_000);
+afterAll(async () => {
+  await quorate('remote', 'remove', remote);
+  await cluster.close();
+});
+
+// `test/engine/hosts.test.ts` has ovn-raft.
+const others = [...recipes.keys()].filter((recipe) => recipe !== 'ovn-raft');
+testLabsOn(
+  `incus:${remote}`,
+  others.map((recipe) => ({ recipe, nodes: 2 })),
+);

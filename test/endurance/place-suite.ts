@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import type { LabView } from '../../shared/lab.ts';
+import { answer, quorate, startQuorate } from '../engine/quorate.ts';
+import { inNode, rowCommands } from '../engine/recipe-rows.ts';
+import { until } from '../engine/until.ts';
+
+/** A lab for another engine than the container engine. */
+export interface PlacedLab {
+  readonly recipe: string;
+  readonly nodes: number;
+  /** `KEY=VALUE` */
+  readonly settings?: readonly string[];
+  /** Tests what is special about this lab. */
+  readonly more?: (lab: string) => Promise<void>;
+}
+
+/** Runs the command line for as long as its own limits allow. */
+export async function run(...words: readonly string[]): Promise<void> {
+  const { exitCode, stderr } = await startQuorate(words).ended;
+  expect(exitCode, `quorate ${words.join(' ')}\n${stderr}`).toBe(0);
+}
+
+/** Repeats `inspect` until the view is as expected. */
+export function seen(lab: string, isExpected: (view: LabView) => boolean): Promise<LabView> {
+  let last: LabView | null = null;
+  return until(
+    async () => (isExpected((last = await answer<LabView>('inspect', lab))) ? last : null),
+    () => ({ state: last?.state, warnings: last?.warnings, entities: last?.entities }),
+    120_000,
+  );
+}
+
+/** Deploys each lab with `--on`, writes on one node, reads on another, and destroys it. */
+export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
+  for (const { recipe, nodes, settings = [], more } of labs) {
+    const lab = `${place.replace(/:.*/, '')}-${recipe}-${process.pid % 1000}`;
+    test(
+      `${[recipe, ...settings].join(' ')} works with ${nodes} nodes`,
+      { timeout: 1_800_000 },
+      async ({ onTestFailed }) => {
+        onTestFailed(async () => void (process.env['KEEP'] ?? (await quorate('destroy', lab, '--yes'))));
+        const options = ['--on', place, '--name', lab, '--nodes', String(nodes), '--keep'];
+        await run('deploy', recipe, ...options, ...settings.flatMap((setting) => ['--set', setting]));
+        await seen(lab, ({ state }) => state === 'complete');
+        const { write, read } = rowCommands(recipe);
+        await inNode(lab, 'node-1', write('written'));
+        expect(await inNode(lab, `node-${nodes}`, `${read} | grep -o written`)).toBe('written');
+        await more?.(lab);
+        expect(await answer('destroy', lab, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
+      },
+    );
+  }
+}

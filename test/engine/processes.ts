@@ -1,0 +1,8 @@
+import { readdir, readFile } from 'node:fs/promises';
+
+/** Process ids of programs with this word in their command line. */
+export async function processes(word: string): Promise<readonly number[]> {
+  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
+  const lines = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')));
+  return pids.filter((_pid, index) => lines[index]?.split('\0').includes(word)).map(Number);
+}

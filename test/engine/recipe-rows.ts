@@ -1,0 +1,45 @@
+import { quorate, type Ended } from './quorate.ts';
+import { until } from './until.ts';
+
+/** Shell commands that write a row to the database of a lab, and print all rows. They work on every member. */
+export interface RowCommands {
+  readonly write: (row: string) => string;
+  readonly read: string;
+}
+
+const switches = (nbctl: string): RowCommands => ({
+  write: (row) => `${nbctl} --timeout=30 --may-exist ls-add ${row}`,
+  read: `${nbctl} --timeout=30 ls-list`,
+});
+
+const profiles = (client: string): RowCommands => ({
+  write: (row) => `${client} profile set default user.${row}=true`,
+  read: `${client} profile show default`,
+});
+
+const commands: Readonly<Record<string, RowCommands>> = {
+  microovn: switches('microovn.ovn-nbctl'),
+  lxd: profiles('lxc'),
+  incus: profiles('incus'),
+  postgres: {
+    write: (row) => `psql -h node-1 -U app -c 'CREATE TABLE IF NOT EXISTS ${row} ()'`,
+    read: "psql app -c '\\dt'",
+  },
+  openattic: { write: (row) => `oaconfig pools create ${row} 100 "$(hostname)"`, read: 'oaconfig pools' },
+};
+
+/** All other recipes have plain OVN. */
+export const rowCommands = (recipe: string): RowCommands => commands[recipe] ?? switches('ovn-nbctl');
+
+/** Runs a shell command in a node until it succeeds, since clients fail during an election. Returns its output. */
+export function inNode(lab: string, node: string, line: string): Promise<string> {
+  let last: Ended | null = null;
+  return until(
+    async () => {
+      last = await quorate('exec', lab, node, '--', 'sh', '-c', line);
+      return last.exitCode === 0 ? last.stdout.trim() : null;
+    },
+    () => ({ line, last }),
+    60_000,
+  );
+}
