@@ -1,6 +1,10 @@
+import pLimit from 'p-limit';
 import { LabError } from '../../shared/errors.ts';
 import type { Engine } from './engine.ts';
 import type { EngineWatch } from './engine-watch.ts';
+
+/** Nodes that are created, started, stopped or removed at the same time. With fifty at once, each call would miss its time limit. */
+const nodesAtOnce = 10;
 
 /**
  * An Engine that passes each call to the engine found at that moment, so that everything else can be set up before one is found. Without an
@@ -9,6 +13,7 @@ import type { EngineWatch } from './engine-watch.ts';
  */
 export function currentEngine(watch: EngineWatch): Engine {
   const now = () => watch.engine();
+  const inTurn = pLimit(nodesAtOnce);
   return {
     get traits() {
       return now().traits;
@@ -31,13 +36,13 @@ export function currentEngine(watch: EngineWatch): Engine {
     removeNetwork: async (name) => now().removeNetwork(name),
     subnets: async () => now().subnets(),
 
-    createNode: async (spec, signal) => now().createNode(spec, signal),
-    start: async (id) => now().start(id),
-    stop: async (id, graceSeconds) => now().stop(id, graceSeconds),
+    createNode: (spec, signal) => inTurn(() => now().createNode(spec, signal)),
+    start: (id) => inTurn(() => now().start(id)),
+    stop: (id, graceSeconds) => inTurn(() => now().stop(id, graceSeconds)),
     kill: async (id) => now().kill(id),
     pause: async (id) => now().pause(id),
     unpause: async (id) => now().unpause(id),
-    removeNode: async (id, options) => now().removeNode(id, options),
+    removeNode: (id, options) => inTurn(() => now().removeNode(id, options)),
     connect: async (id, network, address) => now().connect(id, network, address),
     disconnect: async (id, network) => now().disconnect(id, network),
     setLink: async (network, link) => {

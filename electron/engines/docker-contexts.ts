@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { compareNames } from '../../shared/name-order.ts';
 import type { Host } from './host.ts';
 
 /** A context of Docker's command line: a name for an engine. */
@@ -24,9 +25,7 @@ export async function readContexts(host: Host): Promise<readonly DockerContext[]
   const folder = join(folderOf(host), 'contexts', 'meta');
   const ids = await readdir(folder).catch(() => []);
   const contexts = await Promise.all(ids.map((id) => readContext(folderOf(host), id)));
-  return contexts
-    .filter((context) => context !== null)
-    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return contexts.filter((context) => context !== null).toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 async function readContext(folder: string, id: string): Promise<DockerContext | null> {

@@ -1,3 +1,4 @@
+import { compareNames } from '../../shared/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { NodeState } from '../../shared/lab.ts';
 import type { Found, FoundNode } from './engine.ts';
@@ -59,7 +60,7 @@ async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNo
     what: 'list nodes',
   });
   const nodes = await Promise.all(listed.map((one) => inspectListed(api, one)));
-  return nodes.filter((node) => node !== null).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
 }
 
 /** Docker can hang for a single container. That node is unreachable then, and does not hide all others. */

@@ -1,3 +1,4 @@
+import { compareNames } from '../../shared/name-order.ts';
 import type { DockerApi } from './docker-api.ts';
 import { inspectNode } from './docker-list.ts';
 import type { NodeSpec } from './engine.ts';
@@ -12,9 +13,7 @@ export async function volumes(api: DockerApi, lab: string): Promise<readonly str
     query: { filters: { label: [`${label.lab}=${lab}`] } },
     what: 'list volumes',
   });
-  return (answer.Volumes ?? [])
-    .map(({ Name: name }) => name)
-    .toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return (answer.Volumes ?? []).map(({ Name: name }) => name).toSorted(compareNames);
 }
 
 /** Succeeds if there is no such volume. */

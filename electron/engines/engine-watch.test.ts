@@ -131,3 +131,20 @@ describe('currentEngine', () => {
     await expect(following).rejects.toMatchObject({ code: 'cancelled' });
   });
 });
+
+it('starts at most ten nodes at the same time', async () => {
+  const { state, watch } = machine();
+  state.engine = new FakeEngine();
+  const counts: number[] = [];
+  let starting = 0;
+  state.engine.start = async () => {
+    counts.push(++starting);
+    await new Promise(setImmediate);
+    starting--;
+  };
+  await watch.look();
+  const engine = currentEngine(watch);
+  await Promise.all(Array.from({ length: 50 }, (_, index) => engine.start(String(index))));
+  expect([counts.length, Math.max(...counts)]).toEqual([50, 10]);
+  await watch.close();
+});

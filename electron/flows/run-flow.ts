@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Found } from '../engines/engine.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import { deferred } from '../deferred.ts';
@@ -120,6 +121,8 @@ async function openFlow(
       detail: found.missing.join('\n'),
     });
   }
+  // The calls for all nodes listen to it, and Node warns about more than ten.
+  setMaxListeners(Infinity, options.signal);
   return {
     ...deps,
     lab: record.lab,

@@ -1,3 +1,4 @@
+import { compareNames } from '../../shared/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Engine, EngineEvent, Found, FoundNode } from '../engines/engine.ts';
 import { NewestAnswers } from './newest-answers.ts';
@@ -216,5 +217,5 @@ export class Inventory {
 }
 
 function byName(nodes: readonly FoundNode[]): readonly FoundNode[] {
-  return nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return nodes.toSorted((a, b) => compareNames(a.name, b.name));
 }

@@ -126,3 +126,15 @@ test('measures the usage of nodes for a viewer, but not for a run', async () => 
   expect(lab.engine.calls).toContain('stats a-node-1');
   release();
 });
+
+test('combines changes even if one view takes longer than a frame', async ({ onTestFinished }) => {
+  await lab.labs.summaries();
+  let clock = performance.now() + 1000;
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => clock);
+  onTestFinished(() => now.mockRestore());
+  const onView = vi.fn(() => void (clock += 50));
+  lab.labs.watch('a', onView, () => {});
+  onView.mockClear();
+  for (let run = 1; run <= 10; run++) lab.labs.setRun('a', `run-${run}`);
+  expect(onView.mock.calls.length).toBeLessThanOrEqual(1);
+});

@@ -39,6 +39,8 @@ export interface LastSeen {
 
 /** Milliseconds, one frame of a screen. The first of several changes is sent immediately, the others together after this time. */
 const frame = 16;
+/** Most milliseconds that the next view waits after a slow one. */
+const longestRest = 200;
 /** Milliseconds that observers stay open without a watcher, so that switching between two pages of a lab does not restart them. */
 const linger = 5000;
 
@@ -54,7 +56,8 @@ export class LabWatch {
   #firstWrites = new FirstWrites();
   #timer: NodeJS.Timeout | null = null;
   #closeTimer: NodeJS.Timeout | null = null;
-  #pushedAt = Number.NEGATIVE_INFINITY;
+  /** The earliest time for the next view. */
+  #nextAt = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly parts: LabWatchParts) {}
 
@@ -192,14 +195,15 @@ export class LabWatch {
 
   #changed(): void {
     if (this.#timer !== null || (!this.watched && this.#observer === null)) return;
-    const wait = this.#pushedAt + frame - performance.now();
+    const wait = this.#nextAt - performance.now();
     if (wait <= 0) this.#push();
     else this.#timer = setTimeout(() => this.#push(), wait);
   }
 
   #push(): void {
     this.#timer = null;
-    this.#pushedAt = performance.now();
+    const begun = performance.now();
+    this.#nextAt = begun + frame;
     const view = this.view();
     if (view === null) return;
     if (view.observed) {
@@ -208,5 +212,8 @@ export class LabWatch {
       this.parts.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);
+    // The view of a large lab can take longer than a frame. Answers of the nodes must still be read in time.
+    const took = performance.now() - begun;
+    this.#nextAt = Math.max(this.#nextAt, begun + took + Math.min(2 * took, longestRest));
   }
 }

@@ -1,3 +1,4 @@
+import { compareNames } from '../../shared/name-order.ts';
 import { fromWireError, LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/event.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../../shared/lab.ts';
@@ -85,14 +86,14 @@ export class Labs {
   }
 
   /**
-   * One view, after every source answered or `timeout` milliseconds passed, on slow nodes more.
+   * One view, after every source answered or `timeout` milliseconds passed, with many or slow nodes more.
    * @param options `warnings`: also wait for warnings that need some time or a measurement. Plans are made
    * without them.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
   async inspect(lab: string, options: { timeout: number; warnings?: true }): Promise<LabView> {
     const { nodes } = await this.find(lab);
-    const patience = Math.max(1, ...nodes.map((node) => node.patience ?? 1));
+    const patience = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.patience ?? 1));
     await this.#inventory.refresh(lab);
     return new Promise((resolve, reject) => {
       const watch = this.#watch(lab);
@@ -265,7 +266,7 @@ export class Labs {
   #summaries(): readonly LabSummary[] {
     return [...this.#inventory.labs]
       .map(([lab, found]) => labSummary(lab, found, this.#watches.get(lab) ?? null, this.#recipes, this.#endings))
-      .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+      .sort((a, b) => compareNames(a.name, b.name));
   }
 
   #listChanged(): void {

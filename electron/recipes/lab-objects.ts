@@ -1,3 +1,4 @@
+import { compareNames } from '../../shared/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
 import type { LabRequest } from '../../shared/request.ts';
@@ -30,7 +31,7 @@ export function requestedNodes(request: LabRequest, found: Found): readonly stri
   const existing = found.nodes.map((node) => node.node);
   const hasRun = found.nodes.some((node) => node.state !== 'created');
   const requested = hasRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
-  return [...new Set([...existing, ...requested])].toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return [...new Set([...existing, ...requested])].toSorted(compareNames);
 }
 
 /** @throws LabError 'source/silent' if the lab was not observed, so its members are unknown */

@@ -1,3 +1,4 @@
+import { compareNames } from '../../shared/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Snapshot } from '../../shared/snapshot.ts';
 import type { Engine, FoundSnapshot } from '../engines/engine.ts';
@@ -18,7 +19,7 @@ export async function listSnapshots(
   const found = await engine.listSnapshots(lab);
   return found
     .map((snapshot) => describe(snapshot, recipes))
-    .toSorted((a, b) => b.takenAt - a.takenAt || a.name.localeCompare(b.name, 'en', { numeric: true }));
+    .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
 }
 
 function describe(found: FoundSnapshot, recipes: ReadonlyMap<string, Recipe>): Snapshot {

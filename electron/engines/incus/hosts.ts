@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { IncusApi } from './incus-api.ts';
 
@@ -28,7 +29,7 @@ export async function listHosts(api: IncusApi): Promise<readonly ClusterHost[]> 
     ...{ name, message, isOnline: status.toLowerCase() === 'online', address: new URL(url).host },
   }));
   api.learn(hosts.map(({ address }) => address));
-  return hosts.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return hosts.toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 /** The error for a call about a node whose host does not respond. */

@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import type { EngineHealth } from '../../../shared/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
@@ -93,7 +94,7 @@ export function createIncusEngine(remote: Remote, containers: Engine): Engine {
     stats: (id) => usage.read(id),
     volumes: async (lab) => {
       const own = (await volumes.list()).filter(({ labels }) => labels[label.lab] === lab);
-      return own.map(({ name }) => name).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+      return own.map(({ name }) => name).toSorted(compareNames);
     },
     removeVolume: (name) => volumes.remove(name),
 

@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Found, FoundNode } from '../engine.ts';
 import { label } from '../labels.ts';
@@ -28,7 +29,7 @@ async function listNodes(api: IncusApi, records: readonly ObjectRecord[]): Promi
   return own
     .filter(({ name }) => instances.has(name))
     .map((record) => foundNode(record, instances.get(record.name) ?? null))
-    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+    .toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 /** By name. Null if the host does not respond; missing if the instance was removed meanwhile. */

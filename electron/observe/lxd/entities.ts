@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import type { EntityView } from '../../../shared/lab.ts';
 import { globalTables, type GlobalTable } from './global-query.ts';
 import { textOf, type Row } from './sql-results.ts';
@@ -98,11 +99,11 @@ function grouped(
           node: textOf(row, 'node'),
           state: row['node_state'] === undefined ? null : word('state', row['node_state']),
         }))
-        .toSorted((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
+        .toSorted((a, b) => compareNames(a.node, b.node));
       const view = shape(first);
       return [{ ...view, pending: [view.state, ...on.map(({ state }) => state)].includes('Pending'), on }];
     })
-    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+    .toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import type { MemberView, Observed } from '../../../shared/lab.ts';
 import { elements, text, type Tables } from '../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from './monitors.ts';
@@ -33,5 +34,5 @@ export function readMembers(
       },
       services: elements(row['services']).map(String).toSorted(),
     }))
-    .toSorted((a, b) => a.member.name.localeCompare(b.member.name, 'en', { numeric: true }));
+    .toSorted((a, b) => compareNames(a.member.name, b.member.name));
 }

@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import type { ChassisView, LogicalPortView, LogicalView, Observed } from '../../../shared/lab.ts';
 import { elements, references, stringMap, text, type Row, type Tables } from '../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from './monitors.ts';
@@ -114,5 +115,5 @@ function strings(row: Row, column: string): readonly string[] {
 }
 
 function byName<T extends { readonly name: string }>(items: readonly T[]): readonly T[] {
-  return items.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return items.toSorted((a, b) => compareNames(a.name, b.name));
 }

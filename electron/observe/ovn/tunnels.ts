@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import type { TunnelView } from '../../../shared/lab.ts';
 import { stringMap, text, type Tables } from '../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from './monitors.ts';
@@ -51,7 +52,7 @@ export function tunnelViews(
       pairs.set(key, pair);
     }
   return [...pairs.entries()]
-    .toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
+    .toSorted(([a], [b]) => compareNames(a, b))
     .map(([, { from, to, reports }]) => ({
       from: from.node,
       to: to.node,

@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import type { Fact, MemberView, Observed } from '../../../shared/lab.ts';
 import type { CrmMon } from './crm-mon.ts';
 
@@ -22,7 +23,7 @@ export function readMembers(
         ...(failCounts(mon, node.name) === '' ? [] : [{ label: 'Fail count', value: failCounts(mon, node.name) }]),
       ],
     }))
-    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+    .toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 /** E.g. `ovndb_servers: 2`. Empty if nothing failed on the node. */

@@ -1,3 +1,4 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabDocument } from '../../../shared/recipe.ts';
 import type { LabRequest } from '../../../shared/request.ts';
@@ -129,7 +130,7 @@ export function balancerDocuments(
   if (!hasBalancer(request)) return [];
   const names = membersOf(found)
     .nodes.map(({ node }) => node)
-    .toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+    .toSorted(compareNames);
   const text = haproxyConfig(serversOf(names, subnets), settings, 'transact');
   const note = `Written by the deploy for all members. "${plainCheck}" replaces it until "${transactCheck}" runs, or a node is added or removed. ${noteOf.transact}`;
   return [{ name: 'haproxy.cfg', node: balancer, text, note }];

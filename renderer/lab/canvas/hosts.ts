@@ -1,12 +1,11 @@
+import { compareNames } from '../../../shared/name-order.ts';
 import type { Card } from './card.ts';
 import type { Size } from './form.ts';
 import type { Place } from './layout.ts';
 
 /** The names of the nodes, those of the same host next to each other. Without hosts, the order does not change. */
 export function byHost(cards: ReadonlyMap<string, Card>): readonly string[] {
-  const hosts = [...new Set([...cards.values()].map(({ host }) => host))].toSorted((a, b) =>
-    a.localeCompare(b, 'en', { numeric: true }),
-  );
+  const hosts = [...new Set([...cards.values()].map(({ host }) => host))].toSorted((a, b) => compareNames(a, b));
   return hosts.flatMap((host) => [...cards.values()].filter((card) => card.host === host).map(({ name }) => name));
 }
 
