@@ -10,8 +10,9 @@ const nodesAtOnce = 10;
  * An Engine that passes each call to the engine found at that moment, so that everything else can be set up before one is found. Without an
  * engine, calls throw `engine/unreachable` or `engine/denied`, `list` says so in `missing`, and `events` waits for one. So a caller whose
  * events ended (`onEnd`) can simply call `events` again.
+ * @param beforeLab runs before a network is created, which is the first part of every lab
  */
-export function currentEngine(watch: EngineWatch): Engine {
+export function currentEngine(watch: EngineWatch, beforeLab?: () => Promise<void>): Engine {
   const now = () => watch.engine();
   const inTurn = pLimit(nodesAtOnce);
   return {
@@ -32,7 +33,10 @@ export function currentEngine(watch: EngineWatch): Engine {
       throw new LabError('image/unavailable', 'Only container engines have images.');
     },
 
-    createNetwork: async (spec, signal) => now().createNetwork(spec, signal),
+    createNetwork: async (spec, signal) => {
+      await beforeLab?.();
+      return now().createNetwork(spec, signal);
+    },
     removeNetwork: async (name) => now().removeNetwork(name),
     subnets: async () => now().subnets(),
 

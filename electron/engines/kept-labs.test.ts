@@ -64,3 +64,15 @@ it('keeps what another process has written since the engine was asked', async ()
   await one.written();
   expect((await one.read()).get('docker')?.nodes).toHaveLength(1);
 });
+
+it('records an engine before its first lab, in case this process is killed', async () => {
+  const places = new EnginePlaces({
+    main: new EngineWatch(() => found(runningEngine('f'), 'far')),
+    kept: new KeptLabs(folder),
+  });
+  await places.look();
+  const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
+  await places.main.createNetwork(network, new AbortController().signal);
+  expect([...(await new KeptLabs(folder).read()).keys()]).toEqual(['far']);
+  await places.close();
+});

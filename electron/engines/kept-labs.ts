@@ -48,7 +48,7 @@ export class KeptLabs {
     isNeeded: () => Promise<boolean> = () => Promise.resolve(false),
   ): void {
     const ids = [...nodes, ...networks].map(({ id }) => id).join(' ');
-    const path = join(this.folder, `${encodeURIComponent(place)}.json`);
+    const path = this.#pathOf(place);
     const write = async () => {
       const before = this.#written.get(place);
       const changedAt = await changeTime(path);
@@ -67,14 +67,29 @@ export class KeptLabs {
     this.#writing = this.#writing.then(write).catch(() => undefined);
   }
 
+  /** Records that a place is about to get a lab, so that the next process asks it even if this one is killed. */
+  expectLab(place: string): Promise<void> {
+    const write = async () => {
+      const path = this.#pathOf(place);
+      if ((await changeTime(path)) === 0)
+        await writePrivateFile(path, JSON.stringify({ version: 1, place, nodes: [], networks: [] }));
+    };
+    this.#writing = this.#writing.then(write).catch(() => undefined);
+    return this.#writing;
+  }
+
   /** Forgets a place that the user has removed. */
   async forget(place: string): Promise<void> {
-    await rm(join(this.folder, `${encodeURIComponent(place)}.json`), { force: true });
+    await rm(this.#pathOf(place), { force: true });
   }
 
   /** Resolves when everything is written. */
   written(): Promise<void> {
     return this.#writing;
+  }
+
+  #pathOf(place: string): string {
+    return join(this.folder, `${encodeURIComponent(place)}.json`);
   }
 
   async #readFile(name: string): Promise<readonly [string, Found] | null> {

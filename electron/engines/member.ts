@@ -19,7 +19,9 @@ export class Member {
     private readonly kept: KeptLabs | null,
     last = nothing,
   ) {
-    this.engine = currentEngine(watch);
+    this.engine = currentEngine(watch, async () => {
+      if (this.place !== null) await kept?.expectLab(this.place.name);
+    });
     this.#last = last;
   }
 
