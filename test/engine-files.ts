@@ -6,7 +6,6 @@
 export const engineFiles = {
   'recipe-ovn-pacemaker': 250,
   'vm-lab': 200,
-  'vm-contract': 200,
   'lxd-flows': 190,
   'cli-lab': 150,
   contract: 140,

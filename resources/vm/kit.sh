@@ -49,7 +49,7 @@ for applet in $("$busybox" --list); do [ "$applet" = busybox ] || ln -s busybox 
 # Quorate finds the commands that it started in a node by the name of their parent (electron/engines/node-sessions.ts).
 cp "$from/usr/sbin/dropbear" "$tools/bin/quorate-agent"
 cp "$from"/usr/lib/*/libtom*.so.? "$tools/lib/"
-cp "$here/init" "$here/exec" "$here/wake" "$tools/"
+cp "$here/init" "$here/exec" "$here/wake" "$here/clock" "$tools/"
 chmod 0755 "$work/kit" "$tools" "$tools/init" "$tools/exec" "$tools/wake"
 LD_LIBRARY_PATH=$tools/lib "$from/usr/bin/dropbearkey" -t ed25519 -f "$tools/hostkey" >/dev/null 2>&1
 size=$(($(du -sk "$work/kit" | cut -f1) * 11 / 10 + 4096))

@@ -38,8 +38,8 @@ export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
       `${[recipe, ...settings].join(' ')} works with ${nodes} nodes`,
       { timeout: 1_800_000 },
       async ({ onTestFailed }) => {
-        onTestFailed(async () => void (process.env['KEEP'] ?? (await quorate('destroy', lab, '--yes'))));
-        const options = ['--on', place, '--name', lab, '--nodes', String(nodes), '--keep'];
+        onTestFailed(async () => void (await quorate('destroy', lab, '--yes')));
+        const options = ['--on', place, '--name', lab, '--nodes', String(nodes)];
         await run('deploy', recipe, ...options, ...settings.flatMap((setting) => ['--set', setting]));
         await seen(lab, ({ state }) => state === 'complete');
         const { write, read } = rowCommands(recipe);

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { testContract } from './contract.ts';
-import { machines } from './subjects.ts';
+import { testContract } from '../engine/contract.ts';
+import { machines } from '../engine/subjects.ts';
 
 describe('engine contract on virtual machines', () => testContract(machines));

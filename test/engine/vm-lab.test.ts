@@ -56,6 +56,8 @@ it('deploys OVN on three machines, each with a kernel of its own', { timeout: 60
   expect(deployed).toMatchObject({ exitCode: 0, stdout: `${lab}\n` });
   const boots = await Promise.all(nodes.map((node) => inNode(node, 'cat', '/proc/sys/kernel/random/boot_id')));
   expect(new Set([...boots, (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()]).size).toBe(4);
+  const asked = Date.now() / 1000;
+  expect(Number(await inNode('node-1', 'sh', '-c', 'sleep 0.3; date +%s'))).toBeGreaterThan(asked - 4);
   await inNode('node-1', 'ping', '-c', '1', '-W', '10', '-I', 'vm1', '10.0.0.3');
 });
 

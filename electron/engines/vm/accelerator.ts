@@ -36,14 +36,26 @@ const kvm: Accelerator = {
  */
 const emulated = {
   kind: 'emulated',
-  words: ['-accel', 'tcg,tb-size=192', '-icount', 'shift=0,sleep=on'],
-  // Each instruction counts as a nanosecond, so the loops in which a kernel measures its clocks would take two thirds of its start.
-  kernelWords: 'nolapic_timer tsc_early_khz=1000000 cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
+  words: ['-accel', 'tcg,tb-size=192'],
+  kernelWords: 'cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
   // With newer models, programs copy memory by `rep movsb`, which QEMU emulates byte by byte.
   cpu: 'Westmere',
   memoryMiB: 240,
   patience: 5,
 } as const;
+
+/**
+ * Lets the time of an emulated machine pass with its work, a nanosecond for each instruction, so that the time limits of its programs also hold on
+ * a busy computer. Its kernel must not measure its clocks then: those loops would take two thirds of its start.
+ */
+export function withWaitingClock(accelerator: Accelerator): Accelerator {
+  if (accelerator.kind !== 'emulated') return accelerator;
+  return {
+    ...accelerator,
+    words: [...accelerator.words, '-icount', 'shift=0,sleep=on'],
+    kernelWords: `${accelerator.kernelWords} quorate.emulated nolapic_timer tsc_early_khz=1000000`,
+  };
+}
 
 const device = '/dev/kvm';
 /** Milliseconds that a kernel gets for its first line. With KVM it takes less than one second. */

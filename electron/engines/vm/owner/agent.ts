@@ -35,17 +35,12 @@ export class Agent {
   }
 
   async start(command: AgentCommand): Promise<ClientChannel> {
-    const client = await this.#connected();
     const { tty } = command;
     const lines = scriptOf(command);
     const line = shellLine(['/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
     if (line.length > longestLine)
       throw new Refusal(400, 'The command is too long for a terminal of a virtual machine.');
-    const channel = await new Promise<ClientChannel>((resolve, reject) => {
-      const started = (error: Error | undefined, opened: ClientChannel) => (error ? reject(error) : resolve(opened));
-      if (tty) client.exec(line, { pty: { term: 'xterm' } }, started);
-      else client.exec(line, started);
-    });
+    const channel = await this.#open(line, tty);
     if (!tty) channel.write(`${Buffer.byteLength(lines)}\n${lines}`);
     return channel;
   }
@@ -78,6 +73,23 @@ export class Agent {
   close(): void {
     this.#isClosed = true;
     void this.#client?.then((client) => client.destroy()).catch(() => undefined);
+  }
+
+  /** Dropbear 2022.83 sometimes closes a new channel before its command is started, when another command ends at that moment. */
+  async #open(line: string, tty: boolean, retries = 5): Promise<ClientChannel> {
+    const connection = this.#connected();
+    const client = await connection;
+    try {
+      return await new Promise((resolve, reject) => {
+        client.exec(line, tty ? { pty: { term: 'xterm' } } : {}, (error, opened) =>
+          error ? reject(error) : resolve(opened),
+        );
+      });
+    } catch (error) {
+      // If the connection broke, the command may have started.
+      if (retries === 0 || this.#client !== connection) throw error;
+      return this.#open(line, tty, retries - 1);
+    }
   }
 
   #connected(): Promise<Client> {

@@ -13,7 +13,8 @@ export class Files {
   /** @param folder absolute path of the folder that the files are unpacked in */
   async write(node: Node, folder: string, archive: Buffer): Promise<void> {
     await this.#use(node, true, async (agent) => {
-      const { code, stderr } = await agent.run([tar, '-x', '-f', '-', '-C', folder], archive);
+      // As in a container, the files must still be there if the node is killed right afterwards.
+      const { code, stderr } = await agent.run(['sh', '-c', '"$0" -x -f - -C "$1" && sync', tar, folder], archive);
       if (code !== 0) throw new Refusal(500, stderr.trim());
     });
   }

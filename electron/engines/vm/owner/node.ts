@@ -1,6 +1,6 @@
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { label } from '../../labels.ts';
-import type { Accelerator } from '../accelerator.ts';
+import { withWaitingClock, type Accelerator } from '../accelerator.ts';
 import { topLayer } from './disk.ts';
 import type { Events } from './events.ts';
 import { exists, writeJson } from './json-file.ts';
@@ -199,7 +199,8 @@ export class Node {
     disks?: MachineDisks,
   ): Promise<Machine> {
     const { keys } = this.deps;
-    const accelerator = await this.deps.accelerator();
+    const found = await this.deps.accelerator();
+    const accelerator = label.realTime in this.description.labels ? found : withWaitingClock(found);
     const settings = machineSettings(this.description, { key: keys.public, withCommand });
     await writeFile(`${this.folder}/${machineFiles.settings}`, settings, { mode: 0o600 });
     await rm(`${this.folder}/${machineFiles.end}`, { force: true });
