@@ -39,10 +39,12 @@
   const recipe = $derived(summary?.recipe ?? '');
   const nodes = $derived(summary?.nodes.length ?? 0);
   const times = new LastTime(localStorage);
-  const lastTime = $derived(recipe === '' ? null : times.get(run.kind, recipe, nodes));
+  // Different actions and drills take very different times.
+  const task = $derived(run.kind === 'flow' || run.kind === 'drill' ? run.title : run.kind);
+  const lastTime = $derived(recipe === '' ? null : times.get(task, recipe, nodes));
   $effect(() => {
     if (run.state === 'done' && run.endedAt !== null && recipe !== '')
-      times.keep(run.kind, recipe, nodes, run.endedAt - run.startedAt);
+      times.keep(task, recipe, nodes, run.endedAt - run.startedAt);
   });
 
   const progress = $derived(progressOf(run));

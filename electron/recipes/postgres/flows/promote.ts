@@ -94,5 +94,5 @@ function tell({ databases }: LabView, node: string): string {
   const silent = (database?.replicas ?? []).filter((one) => one.node !== node && !one.answers).map((one) => one.node);
   return silent.length === 0
     ? done
-    : `${done} ${listed(silent)} did not respond: an old primary comes back as a primary, which is a split. Then run \`rejoin\` on it.`;
+    : `${done} ${listed(silent)} did not respond. When the old primary is back, make it a standby.`;
 }
