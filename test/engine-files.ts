@@ -5,7 +5,7 @@
  */
 export const engineFiles = {
   'recipe-ovn-pacemaker': 250,
-  'vm-lab': 200,
+  'vm-lab': 160,
   'lxd-flows': 190,
   'cli-lab': 150,
   contract: 140,

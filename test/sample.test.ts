@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { browserFiles } from './browser-files.ts';
 import { always, engineFiles, pacemakerFiles, type EngineFile } from './engine-files.ts';
-import { drawn, leftOut, leftOutOfEngine, picked } from './sample.ts';
+import { budget, drawn, leftOut, leftOutOfBrowser, leftOutOfEngine, picked } from './sample.ts';
 
 const commits = Array.from({ length: 400 }, (_, at) => `commit-${at}`);
 
@@ -22,6 +23,7 @@ it('has three endurance files in each sample, and over time all but the longest'
     expect(sample).toEqual([expect.stringMatching(/^faults-/), expect.any(String), 'walkthroughs.test.ts']);
   const sampled = new Set(samples.flat());
   expect(files.filter((file) => !sampled.has(file))).toEqual([
+    'jumps.test.ts',
     'large-lab.test.ts',
     'on-hosts.test.ts',
     'on-machines.test.ts',
@@ -44,9 +46,17 @@ it('has every recipe and, over time, every engine file in samples that take abou
     expect(sample).toEqual(expect.arrayContaining(always.map((name) => `${name}.test.ts`)));
     expect(pacemakerFiles.filter((name) => sample.includes(`${name}.test.ts`))).toHaveLength(1);
     const seconds = sample.reduce((sum, file) => sum + engineFiles[file.replace('.test.ts', '') as EngineFile], 0);
-    expect(seconds).toBeGreaterThan(1140);
-    expect(seconds).toBeLessThanOrEqual(1180);
+    expect(seconds).toBeGreaterThan(budget.engine - 40);
+    expect(seconds).toBeLessThanOrEqual(budget.engine);
   }
   expect(new Set(samples.flat()).size).toBe(files.length);
   expect(leftOutOfEngine(undefined)).toEqual([]);
+});
+
+it('has every end-to-end file in some samples', () => {
+  const files = readdirSync(new URL('e2e', import.meta.url)).filter((file) => /(?<!electron)\.spec\.ts$/.test(file));
+  expect(new Set(files)).toEqual(new Set(Object.keys(browserFiles).map((name) => `${name}.spec.ts`)));
+  const left = commits.map((commit) => leftOutOfBrowser(commit));
+  expect(files.filter((file) => left.every((names) => names.includes(file)))).toEqual([]);
+  expect(left.filter((names) => names.length === 0)).toEqual([]);
 });

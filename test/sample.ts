@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { always, engineFiles, pacemakerFiles, type EngineFile } from './engine-files.ts';
+import { browserFiles } from './browser-files.ts';
+import { always, engineFiles, pacemakerFiles } from './engine-files.ts';
 
 /**
  * `npm test` takes a sample of the long tests, another one for each commit: what this variable holds picks it. Without it all of them run.
@@ -31,23 +32,37 @@ export function someOf<T>(all: readonly T[], nameOf: (one: T) => string, ...word
   return all.toSorted((a, b) => share(a) - share(b)).slice(0, Math.ceil(all.length / 2));
 }
 
-/** Seconds that the engine files of a sample take together at most, one after the other. Two run at a time. */
-const engineSeconds = 1180;
+/** Seconds that the files of a sample take together at most, one after the other. Two run at a time. */
+export const budget = { engine: 1120, browser: 520 };
+
+/** The files that a sample leaves out. It has those in `fixed`, then others in a drawn order as long as they fit. */
+function beyond(
+  seconds: Readonly<Record<string, number>>,
+  limit: number,
+  fixed: readonly string[],
+  sample: string,
+): readonly string[] {
+  let used = fixed.reduce((sum, name) => sum + (seconds[name] ?? 0), 0);
+  const left: string[] = [];
+  const others = Object.entries(seconds).filter(([name]) => !fixed.includes(name));
+  for (const [name, takes] of others.toSorted(([a], [b]) => drawn(sample, a) - drawn(sample, b))) {
+    if (used + takes > limit) left.push(name);
+    else used += takes;
+  }
+  return left;
+}
 
 /** Files below `test/engine/` that do not run: none without a sample. */
 export function leftOutOfEngine(sample = seed): readonly string[] {
   if (sample === undefined) return [];
-  const secondsOf = (names: readonly EngineFile[]) => names.reduce((sum, name) => sum + engineFiles[name], 0);
-  const all = Object.keys(engineFiles) as EngineFile[];
   const fixed = [...always, picked(pacemakerFiles, sample, 'pacemaker')];
-  const chosen = all
-    .filter((name) => !always.includes(name) && !pacemakerFiles.some((file) => file === name))
-    .toSorted((a, b) => drawn(sample, a) - drawn(sample, b))
-    .reduce<readonly EngineFile[]>(
-      (sum, name) => (secondsOf([...sum, name]) > engineSeconds ? sum : [...sum, name]),
-      fixed,
-    );
-  return all.filter((name) => !chosen.includes(name)).map((name) => `${name}.test.ts`);
+  return beyond(engineFiles, budget.engine, fixed, sample).map((name) => `${name}.test.ts`);
+}
+
+/** End-to-end files that do not run: none without a sample. */
+export function leftOutOfBrowser(sample = seed): readonly string[] {
+  if (sample === undefined) return [];
+  return beyond(browserFiles, budget.browser, ['keyboard', 'walkthrough'], sample).map((name) => `${name}.spec.ts`);
 }
 
 /** Files of `test/endurance/` that kill the backend, and accept `KILL_POINT`. */
@@ -66,7 +81,7 @@ const faults = [
 ].map((recipe) => `faults-${recipe}`);
 const repeats = ['rounds', 'kill-lxd-upgrade', 'kill-machines', 'microovn-failure'];
 /** No sample has time for these. */
-const tooLong = ['on-machines', 'on-hosts', 'large-lab', 'vm-contract'];
+const tooLong = ['on-machines', 'on-hosts', 'large-lab', 'vm-contract', 'jumps'];
 
 /** Files below `test/endurance/` that do not run. A sample has walkthroughs, the faults of one recipe, and one file that kills or repeats. */
 export function leftOut(sample = seed, point = process.env['KILL_POINT']): readonly string[] {

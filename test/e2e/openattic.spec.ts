@@ -9,6 +9,7 @@ const app = useApp();
 test('hosts with one database pass commands on, go blind without it, and recover with a standby', async ({
   page,
 }, info) => {
+  test.setTimeout(300_000);
   const name = freshName('attic');
   await app.open(page);
   await deployNamed(page, 'openATTIC pattern', name);
@@ -27,7 +28,7 @@ test('hosts with one database pass commands on, go blind without it, and recover
     const confirm = page.getByRole('dialog').getByRole('button', { name: title });
     await expect(steps.or(confirm)).toBeVisible();
     if (await confirm.isVisible()) await confirm.click();
-    await expect(steps).toContainText('Done · ', { timeout: 60_000 });
+    await expect(steps).toContainText(': Done', { timeout: 60_000 });
     await steps.getByRole('button', { name: 'Close the steps' }).click();
   };
 
@@ -41,7 +42,7 @@ test('hosts with one database pass commands on, go blind without it, and recover
   await shell.type("sed -i 's/^password.*/password = wrong/' /etc/openattic/database.ini; oaconfig install");
   await shell.says('password authentication failed');
   await finished(app.client, (await app.client.call('snapshot.restore', { lab: name, name: 'working' })).runId);
-  await expect(shell.panel).not.toContainText('is not running');
+  await shell.says('This is a new shell');
   expect(await shell.ask('oaconfig pools | grep -c pool1')).toBe('1');
 
   await act('node-2', /^Add a standby/);

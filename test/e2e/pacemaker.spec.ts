@@ -1,4 +1,3 @@
-import { inSample } from '../sample.ts';
 import { expect, freshName, test, useApp } from './app.ts';
 import { inNode } from './docker.ts';
 import { LabPage } from './lab-page.ts';
@@ -6,7 +5,6 @@ import { leaderOf } from './runs.ts';
 
 const app = useApp();
 const nodes = ['node-1', 'node-2', 'node-3'];
-test.skip(!inSample('end to end', 'pacemaker'), 'It takes two minutes, so only half of the samples have it.');
 
 test('when the promoted node of a Pacemaker lab is killed, the virtual IP address moves to the card of the next one', async ({
   page,
