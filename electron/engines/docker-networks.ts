@@ -70,7 +70,7 @@ export const retryWhileAmbiguous = <T>(ask: () => Promise<T>): Promise<T> =>
   retryWhile(/ambiguous/i, ambiguityTimeout, ask);
 
 /** Retries for `limit` milliseconds while the engine's message matches. */
-async function retryWhile<T>(words: RegExp, limit: number, ask: () => Promise<T>): Promise<T> {
+export async function retryWhile<T>(words: RegExp, limit: number, ask: () => Promise<T>): Promise<T> {
   const until = Date.now() + limit;
   for (;;) {
     try {

@@ -4,6 +4,7 @@ import { copyVolume } from './docker-copy-volume.ts';
 import { allImages } from './docker-images.ts';
 import { removeVolume, volumes, volumesOf } from './docker-volumes.ts';
 import type { FoundSnapshot, NodeSpec, SnapshotId, SnapshotWork } from './engine.ts';
+import { retryWhile } from './docker-networks.ts';
 import { label } from './labels.ts';
 import { recordVolume, savedImage, savedVolume, snapshotNote } from './snapshot-names.ts';
 
@@ -221,9 +222,12 @@ async function ownBytes(api: DockerApi, id: string): Promise<number> {
 }
 
 async function volumeSizes(api: DockerApi): Promise<ReadonlyMap<string, number>> {
-  const { Volumes: all } = await api.json<{
-    readonly Volumes:
-      readonly { readonly Name: string; readonly UsageData?: { readonly Size: number } | null }[] | null;
-  }>({ method: 'GET', path: '/system/df', what: 'measure the volumes' });
+  const ask = () =>
+    api.json<{
+      readonly Volumes:
+        readonly { readonly Name: string; readonly UsageData?: { readonly Size: number } | null }[] | null;
+    }>({ method: 'GET', path: '/system/df', what: 'measure the volumes' });
+  // Docker 20.10 measures for one client at a time, and refuses the others.
+  const { Volumes: all } = await retryWhile(/already running/, 60_000, ask);
   return new Map((all ?? []).map(({ Name: name, UsageData: usage }) => [name, Math.max(0, usage?.Size ?? 0)]));
 }

@@ -173,7 +173,7 @@ it.concurrent.each<Mistake>([
   ['inspect with an unknown lab', ['inspect', 'cli-none'], 'no lab named cli-none'],
   ['destroy with an unknown lab', ['destroy', 'cli-none', '--yes'], 'There is no lab "cli-none"'],
   ['destroy without a lab', ['destroy'], 'The name of a lab is missing'],
-  ['destroy with a lab and --all', ['destroy', 'cli-none', '--all', '--yes'], 'not both'],
+  ['destroy with a lab and --all', ['destroy', 'cli-none', '--all', '--yes'], 'Use only one of these'],
   ['kill with an unknown lab', ['kill', 'cli-none', 'node-1'], 'cli-none'],
   ['exec with an unknown lab', ['exec', 'cli-none', 'node-1', 'true'], 'There is no lab "cli-none"'],
   ['exec without a command', ['exec', 'cli-none', 'node-1', '--'], 'The command to run is missing'],

@@ -66,6 +66,12 @@ export function testSnapshots(at: ContractLab): void {
       expect(await at.engine.listSnapshots(`${lab}-other`)).toEqual([]);
     });
 
+    it('can be listed by several callers at the same time', async () => {
+      await savedNode();
+      const lists = await Promise.all([1, 2, 3].map(() => at.engine.listSnapshots(lab)));
+      expect(lists.map(({ length }) => length)).toEqual([1, 1, 1]);
+    });
+
     it('is the only one of its name in a lab', async () => {
       await at.engine.beginSnapshot(first, '');
       await expect(at.engine.beginSnapshot(first, '')).rejects.toMatchObject({ code: 'engine/conflict' });
