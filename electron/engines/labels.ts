@@ -34,8 +34,6 @@ export const label = {
   idle: 'io.quorate.idle',
   /** The image, on a container that only exists while the files of that image are exported. */
   exported: 'io.quorate.exported',
-  /** `yes` on a virtual machine whose clock must never wait, because its programs compare their timers with the date. */
-  realTime: 'io.quorate.real-time',
   /** Version of this set of labels. */
   version: 'io.quorate.version',
 } as const;

@@ -79,8 +79,6 @@ export interface NodeKind {
   readonly names?: (place: NodePlace) => Pick<NodeSpec, 'hostname' | 'hosts'>;
   /** A folder that is kept in a volume, so that the container can be replaced by one with another image. */
   readonly data?: string;
-  /** See `label.realTime`. */
-  readonly realTime?: true;
   /** New containers use the existing volumes. */
   readonly takesOver?: boolean;
   /** In addition to those that every node has. */
@@ -129,7 +127,6 @@ export function nodeSpec(request: LabRequest, place: NodePlace, kind: NodeKind):
     labels: {
       ...labLabels(request, { role: 'node', node: place.node }),
       ...kind.labels,
-      ...(kind.realTime === true && request.on === 'vm' ? { [label.realTime]: 'yes' } : {}),
       [label.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
     },
   };

@@ -28,8 +28,6 @@ export function lxdNode(request: LabRequest, image: string): NodeKind {
     image,
     networks: lxdNetworks(request),
     needs: request.settings['instances'] === true ? [...needs, 'containers'] : needs,
-    // A member is offline when the date of its last heartbeat is too old.
-    realTime: true,
     pids: 1024,
     // `/var/lib/lxd` or `/var/lib/incus`. It is kept when an upgrade replaces the container.
     data: `/var/lib/${request.recipe}`,

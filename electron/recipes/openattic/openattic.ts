@@ -36,7 +36,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     'oaconfig hosts',
     'oaconfig volumes',
     'oaconfig pools create pool1 1000 openattic02.yourdomain.com',
-    'oaconfig volumes create volume1 200 pool1',
+    'oaconfig volumes create volume1 20 pool1',
     'cat /etc/openattic/database.ini',
     'curl -H "Authorization: Token $(oaconfig token)" localhost:8080/openattic/api/hosts',
   ],

@@ -41,7 +41,7 @@ export const createVolumeFlow: RecipeFlow = {
     on: 'node',
     parameters: [
       name('volume', 'volume1'),
-      megs(200),
+      megs(20),
       { ...name('pool', 'pool1'), key: 'pool', title: 'Pool', help: 'The pool that gets the volume.' },
     ],
   },

@@ -15,7 +15,13 @@ export const name = (what: string, example: string): Parameter => ({
 
 /** The setting for a size, with this default. */
 export const megs = (value: number): Parameter => ({
-  ...{ key: 'megs', title: 'Size', help: 'Only takes the space that is written.', type: 'integer', default: value },
+  ...{
+    key: 'megs',
+    title: 'Size',
+    help: 'Only takes the space that is written. Snapshots of containers store volumes in full.',
+    type: 'integer',
+    default: value,
+  },
   ...{ min: 1, max: 1_000_000, unit: 'MB' },
 });
 

@@ -9,8 +9,8 @@ import { hostName, ownAddress, version } from './this-host.ts';
 
 const programs = '/usr/lib/postgresql/17/bin';
 const data = '/var/lib/postgresql/17/main';
-/** Size of the disk that each host gets. */
-const diskMegs = 1024;
+/** Size of the disk that each host gets. Small, because a snapshot of a container stores a sparse file in its full size. */
+const diskMegs = 16;
 
 /**
  * `oaconfig install`, as in openATTIC 2.x: on the first host it creates the database, on others it only uses it. Then it registers this host
