@@ -41,7 +41,7 @@ const all = [
 beforeAll(buildCli);
 afterAll(() => rmSync(environment.XDG_STATE_HOME, { recursive: true }));
 
-test.for(seed === undefined ? all : [picked(all, seed, 'machines')])(
+test.for(seed === undefined ? all : [picked<(typeof all)[number]>(all, seed, 'machines')])(
   'a deploy can be finished and destroyed if %s is killed %s',
   { timeout: 600_000 },
   async ([victim, moment]) => {

@@ -199,8 +199,7 @@ export class Node {
     disks?: MachineDisks,
   ): Promise<Machine> {
     const { keys } = this.deps;
-    const found = await this.deps.accelerator();
-    const accelerator = label.realTime in this.description.labels ? found : withWaitingClock(found);
+    const accelerator = withWaitingClock(await this.deps.accelerator());
     const settings = machineSettings(this.description, { key: keys.public, withCommand });
     await writeFile(`${this.folder}/${machineFiles.settings}`, settings, { mode: 0o600 });
     await rm(`${this.folder}/${machineFiles.end}`, { force: true });
