@@ -2,9 +2,10 @@ import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import type { LabView } from '../../shared/lab.ts';
 import { verdictOf } from '../../shared/verdict.ts';
+import { someOf } from '../sample.ts';
 import { answer, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
@@ -14,29 +15,40 @@ beforeAll(async () => {
   const build = join(import.meta.dirname, '..', '..', 'electron', 'setup', 'build.mjs');
   await promisify(execFile)(process.execPath, [build]);
 });
-afterAll(async () => void (await quorate('destroy', lab, '--yes')));
+afterEach(async () => void (await quorate('destroy', lab, '--yes')));
 
-it('an upgrade of Incus with a stopped member is refused, then waits for that member, and continues after its removal', async () => {
-  expect(await quorate('deploy', 'incus', '--name', lab, '--nodes', '3')).toMatchObject({ exitCode: 0 });
-  await quorate('stop', lab, 'node-3');
-  const warned = await quorate('do', lab, 'upgrade', 'node-1', '--yes');
-  expect(warned.exitCode).toBe(2);
-  expect(warned.stderr).toContain('node-3 does not respond. node-1 would wait for the upgrade of node-3');
-  for (const node of ['node-1', 'node-2']) {
-    const upgraded = await quorate('do', lab, 'upgrade', node, '--yes', '--set', 'force=true');
-    expect(upgraded).toMatchObject({ exitCode: 0 });
-  }
-  const waits = 'node-1 and node-2 wait for the upgrade of node-3';
-  const view = await seen((now) => now.warnings.some(({ message }) => message === `${waits}.`));
-  expect(verdictOf(view, Date.now())).toMatchObject({ mark: 'danger', text: 'Waiting for the upgrade of node-3' });
+const waysOut = [
+  { way: 'removal', words: ['member', 'remove', lab, 'node-3', '--force', '--yes'], left: 2 },
+  { way: 'upgrade', words: ['do', lab, 'upgrade', 'node-3', '--yes'], left: 3 },
+];
 
-  expect(await quorate('member', 'remove', lab, 'node-3', '--force', '--yes')).toMatchObject({ exitCode: 0 });
-  const after = await seen(({ members }) => members.length === 2 && members.every(({ status }) => status === 'Online'));
-  expect(after.warnings).toEqual([]);
-  const pools = await quorate('exec', lab, 'node-1', '--', 'incus', 'storage', 'show', 'default');
-  expect(pools.stdout).toMatch(/^status: Created$/m);
-  expect(pools.stdout).not.toContain('node-3');
-}, 400_000);
+it.each(someOf(waysOut, ({ way }) => way))(
+  'an upgrade of Incus with a stopped member is refused, then waits for that member, and continues after its $way',
+  async ({ words, left }) => {
+    expect(await quorate('deploy', 'incus', '--name', lab, '--nodes', '3')).toMatchObject({ exitCode: 0 });
+    await quorate('stop', lab, 'node-3');
+    const warned = await quorate('do', lab, 'upgrade', 'node-1', '--yes');
+    expect(warned.exitCode).toBe(2);
+    expect(warned.stderr).toContain('node-3 does not respond. node-1 would wait for the upgrade of node-3');
+    for (const node of ['node-1', 'node-2']) {
+      const upgraded = await quorate('do', lab, 'upgrade', node, '--yes', '--set', 'force=true');
+      expect(upgraded).toMatchObject({ exitCode: 0 });
+    }
+    const waits = 'node-1 and node-2 wait for the upgrade of node-3';
+    const view = await seen((now) => now.warnings.some(({ message }) => message === `${waits}.`));
+    expect(verdictOf(view, Date.now())).toMatchObject({ mark: 'danger', text: 'Waiting for the upgrade of node-3' });
+
+    expect(await quorate(...words)).toMatchObject({ exitCode: 0 });
+    const after = await seen(
+      ({ members }) => members.length === left && members.every(({ status }) => status === 'Online'),
+    );
+    expect(after.warnings).toEqual([]);
+    const pools = await quorate('exec', lab, 'node-1', '--', 'incus', 'storage', 'show', 'default');
+    expect(pools.stdout).toMatch(/^status: Created$/m);
+    expect(pools.stdout.includes('node-3')).toBe(left === 3);
+  },
+  400_000,
+);
 
 /** Repeats `inspect` until its view is as expected, because a busy machine may not respond in time. */
 async function seen(isExpected: (view: LabView) => boolean): Promise<LabView> {
