@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { openEngine } from './open-engine.ts';
 import type { Engine, ExecResult, Need } from '../../electron/engines/engine.ts';
 import { label } from '../../electron/engines/labels.ts';
@@ -36,7 +36,7 @@ export class LxdNodes {
   /** @param internal Docker drops multicast in internal networks */
   static async open(kind: 'lxd' | 'incus', net: string, internal = true): Promise<LxdNodes> {
     const engine = await openEngine();
-    const resources = fileURLToPath(new URL('../../resources/images', import.meta.url));
+    const resources = join(packageRoot, 'resources', 'images');
     const nodes = new LxdNodes(engine, new Images({ engine, resources }), dialects[kind], net);
     const { lab } = nodes;
     const network = { name: `${lab}-mgmt`, lab, role: 'mgmt', subnet: `${net}.0/24`, internal };
