@@ -19,7 +19,15 @@ export async function volumes(api: DockerApi, lab: string): Promise<readonly str
 /** Succeeds if there is no such volume. */
 export async function removeVolume(api: DockerApi, name: string): Promise<void> {
   const path = `/volumes/${encodeURIComponent(name)}`;
-  const remove = () => api.json({ method: 'DELETE', path, what: `remove the volume ${name}`, accept: [404] });
+  const remove = () =>
+    api.json({
+      method: 'DELETE',
+      path,
+      what: `remove the volume ${name}`,
+      // The data of LXD can have hundreds of thousands of files.
+      timeout: 300_000,
+      accept: [404],
+    });
   try {
     await remove();
   } catch (error) {

@@ -68,7 +68,7 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
   for (const count of [3, 10, 30]) {
     const began = performance.now();
     const specs = Array.from({ length: count }, (_, index) => spec(index + 1));
-    const ids = await Promise.all(specs.map((one) => engine.createNode(one, signal)));
+    const ids = await Promise.all(specs.map((one) => engine.createNode(one, new AbortController().signal)));
     await Promise.all(ids.map((id) => engine.start(id)));
     const started = performance.now();
     await engine.list(lab);
