@@ -113,7 +113,7 @@ it('checks a file without an engine', async () => {
   const content = Buffer.from('recipe: ovn-raft\nnodes: 99\n', 'utf16le').toString('base64');
   expect(await client.call('file.check', { content, fileName: 'a.quorate.yaml' })).toMatchObject({
     kind: 'lab file',
-    problems: [{ line: 2, column: 8, fix: 'Use 9' }],
+    problems: [{ line: 2, column: 8, fix: 'Use 50' }],
     lab: { recipe: 'ovn-raft', nodes: 99 },
   });
 });

@@ -128,7 +128,16 @@ export function faultSuite(suite: FaultSuite): void {
         const refused = (witness: string, kept?: string) =>
           expect(accepted(witness, kept, refusal)).rejects.toThrow('Timed out');
         try {
-          await open.labs.waitFor(name, (view) => missingByRecipe(recipe, found, view), { timeout: 300_000, signal });
+          // After a restore, all members can be online before each has its vote again.
+          const missing = (view: LabView) => {
+            latest = view;
+            const { leader, voting } = quorumOf(seen());
+            return (
+              missingByRecipe(recipe, found, view) ??
+              (leader !== null && voting.length === 3 ? null : `${voting.length} of 3 servers take part`)
+            );
+          };
+          await open.labs.waitFor(name, missing, { timeout: 300_000, signal });
           const { leader, members } = quorumOf(seen());
           const [first, second] = members.filter((node) => node !== leader);
           if (leader === null || first === undefined || second === undefined)
