@@ -16,9 +16,11 @@ COPY microovn.ovsschema /usr/share/microovn/
 COPY bin/ dist/ /usr/local/lib/microovn/
 
 # Modes are set here because a build context may come from a file system without them.
+# `supervise`: what runsv keeps of a service, in memory.
 # `down`: the daemon starts these, and keeps them down when it stops them.
 RUN sh /usr/local/lib/microovn/install.sh \
- && chmod 0755 /etc/service/*/run /etc/service/*/control/* \
+ && chmod 0755 /etc/service/*/run /etc/service/*/finish /etc/service/*/control/* \
+ && for service in /etc/service/*; do ln -s /run/supervise/$(basename $service) $service/supervise; done \
  && for service in cluster ovn-ovsdb-server-nb ovn-ovsdb-server-sb ovn-northd chassis switch-database switch; do \
       touch /etc/service/$service/down; \
     done

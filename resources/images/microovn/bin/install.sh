@@ -14,3 +14,16 @@ ln -sf $lib/microovn .
 ln -sf $lib/refresh-expiring-certs microovn.refresh-expiring-certs
 ln -sf $lib/snap $lib/systemctl $lib/journalctl .
 printf '%s\n' ". $lib/banner.sh" ". $lib/completion.bash" >>/etc/bash.bashrc
+
+# Node 20 cannot save the modules for HTTP, TLS and processes, so the daemon's code only runs after the snapshot is loaded.
+. $lib/daemon-env.sh
+{
+	echo 'for (const name of ["crypto", "fs/promises", "net", "os"]) require(name);'
+	echo 'require("v8").startupSnapshot.setDeserializeMainFunction((function () {'
+	tail -n +2 $lib/microovnd.cjs
+	echo '}));'
+} >/tmp/microovnd.js
+$node --snapshot-blob $loaded --build-snapshot /tmp/microovnd.js
+rm /tmp/microovnd.js
+
+ovsdb-tool create $lib/conf.db /usr/share/openvswitch/vswitch.ovsschema

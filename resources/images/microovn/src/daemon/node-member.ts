@@ -69,6 +69,7 @@ export class NodeMember {
     const options = {
       key: cluster.key,
       cert: cluster.certificate,
+      ca: [],
       requestCert: true,
       // Each request is authorised by the fingerprint of its certificate. A joining node has a certificate that
       // is still unknown.

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { connect as connectSecurely, type TLSSocket } from 'node:tls';
+import { connect as connectSecurely, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { JsonRpcSession, type Json, type TextStream, type Timers } from '../../../../../shared/ovsdb/session.ts';
 import { fingerprint, type KeyPair } from './x509.ts';
 
@@ -40,6 +40,9 @@ export interface Pinned {
   readonly client: KeyPair;
 }
 
+/** Loading a key takes about as long as a handshake. */
+const contexts = new WeakMap<KeyPair, SecureContext>();
+
 /**
  * Opens a TLS connection to a member. Sends nothing before it has checked the certificate of the other side. It
  * compares the fingerprint, because the certificate contains the name of the cluster, not of a host.
@@ -47,7 +50,11 @@ export interface Pinned {
  */
 export async function connectPinned(host: string, port: number, pinned: Pinned, timeout: number): Promise<TLSSocket> {
   const { key, certificate } = pinned.client;
-  const socket = connectSecurely({ host, port, key, cert: certificate, rejectUnauthorized: false });
+  // Without `ca`, Node would load all public authorities, although only the fingerprint counts.
+  const secureContext = contexts.get(pinned.client) ?? createSecureContext({ key, cert: certificate, ca: [] });
+  contexts.set(pinned.client, secureContext);
+  const socket = connectSecurely({ host, port, secureContext, rejectUnauthorized: false });
+  socket.setNoDelay(true);
   await connected(socket, 'secureConnect', timeout);
   const peer = socket.getPeerX509Certificate();
   if (peer === undefined || fingerprint(peer.toString()) !== pinned.fingerprint) {
