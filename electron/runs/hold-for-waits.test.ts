@@ -7,7 +7,7 @@ const commands: Step = { kind: 'commands', id: 'c', title: 'c', timeout: 1, chai
 const wait: Step = { kind: 'wait', id: 'w', title: 'w', timeout: 1, unmet: () => null, script: [] };
 
 /** Whether the status sources are open: before the run, when each step starts, and after the run. */
-function openDuring(...steps: readonly Step[]): readonly boolean[] {
+function openDuring(kind: 'deploy' | 'flow', ...steps: readonly Step[]): readonly boolean[] {
   const flow = new FlowRecord(steps, 'docker', 'a');
   let isOpen = false;
   let changed: () => void = () => undefined;
@@ -17,7 +17,7 @@ function openDuring(...steps: readonly Step[]): readonly boolean[] {
     return () => (changed = () => undefined);
   };
   const release = observeDuringRun(
-    { lab: 'a', flow, watch },
+    { kind, lab: 'a', flow, watch },
     { hold: () => ((isOpen = true), () => (isOpen = false)) },
   );
   const seen = [isOpen];
@@ -32,12 +32,24 @@ function openDuring(...steps: readonly Step[]): readonly boolean[] {
 }
 
 it('opens the status sources one step before the first wait', () => {
-  expect(openDuring(commands, commands, commands, wait, wait)).toEqual([false, false, false, true, true, true, false]);
+  expect(openDuring('flow', commands, commands, commands, wait, wait)).toEqual([
+    false,
+    false,
+    false,
+    true,
+    true,
+    true,
+    false,
+  ]);
+});
+
+it('opens those of a deploy with its first wait', () => {
+  expect(openDuring('deploy', commands, wait, commands)).toEqual([false, false, true, true, false]);
 });
 
 it.each([
   ['starts with a wait', [wait, commands]],
   ['has no wait', [commands, commands]],
 ])('opens the status sources at the start of a run that %s', (_words, steps) => {
-  expect(openDuring(...steps)).toEqual([true, true, true, false]);
+  expect(openDuring('flow', ...steps)).toEqual([true, true, true, false]);
 });

@@ -5,12 +5,16 @@ import type { LiveRun } from './live-run.ts';
 /**
  * Keeps the status sources of a lab open during a run. They are opened one step before the first wait: early enough for the wait to find them
  * open, and late enough not to slow down the steps before. Without a wait they are open from the start, because flows and drills can need them.
+ * A deploy opens them only with its first wait: following a cluster while it forms costs more time than this saves.
  * @returns a function that ends this
  */
-export function observeDuringRun(run: Pick<LiveRun, 'lab' | 'flow' | 'watch'>, labs: Pick<Labs, 'hold'>): () => void {
+export function observeDuringRun(
+  run: Pick<LiveRun, 'kind' | 'lab' | 'flow' | 'watch'>,
+  labs: Pick<Labs, 'hold'>,
+): () => void {
   let release: (() => void) | null = null;
   const unwatch = run.watch(() => {
-    if (isWaitNear(run.flow.steps)) release ??= labs.hold(run.lab);
+    if (isWaitNear(run.flow.steps, run.kind === 'deploy' ? 0 : 1)) release ??= labs.hold(run.lab);
   });
   return () => {
     unwatch();
@@ -18,8 +22,8 @@ export function observeDuringRun(run: Pick<LiveRun, 'lab' | 'flow' | 'watch'>, l
   };
 }
 
-/** Whether the step before the first wait has started. */
-function isWaitNear(steps: readonly StepRecord[]): boolean {
+/** Whether the step has started that comes `lead` steps before the first wait. */
+function isWaitNear(steps: readonly StepRecord[], lead: number): boolean {
   const first = steps.findIndex(({ step }) => step.kind === 'wait');
-  return first < 1 || steps[first - 1]?.state !== 'todo';
+  return first < 1 || steps[first - lead]?.state !== 'todo';
 }
