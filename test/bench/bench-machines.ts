@@ -13,7 +13,7 @@ const rounds = roundsOr(3);
 const lab = 'bench-vm';
 const input = { recipe: 'ovn-raft', name: lab, on: 'vm' };
 /** Milliseconds over which the processor time of idle machines is measured. */
-const idleTime = 20_000;
+const idleTime = 15_000;
 
 /** (v) `ovn-raft` on three virtual machines: its deploy, its snapshots, and what it costs while nobody uses it. */
 export async function benchMachines(): Promise<Result[]> {
@@ -78,6 +78,9 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
     restores.push({ run, ms: performance.now() - begun });
   }
   const { nodes } = await subject.workbench.engine.list(lab);
+  const withOvn = await Promise.all(nodes.map(({ id }) => idleShare(id)));
+  const stop = ['sh', '-c', 'sv force-stop /etc/service/*'];
+  await Promise.all(nodes.map(({ id }) => subject.workbench.engine.exec(id, stop, { timeout: 60_000 })));
   const idle = await Promise.all(nodes.map(({ id }) => idleShare(id)));
   const judged = 'median';
   return [
@@ -90,7 +93,8 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
       samples: restores.map(({ ms }) => ms),
       where: stepTimes(restores),
     }),
-    limit({ name: '(v) idle machine', unit: '% of a core', judged, bar: 2, samples: idle }),
+    limit({ name: '(v) machine whose OVN has no clients', unit: '% of a core', judged, bar: 2, samples: withOvn }),
+    limit({ name: '(v) machine without services', unit: '% of a core', judged, bar: 2, samples: idle }),
   ];
 }
 

@@ -37,7 +37,8 @@ const kvm: Accelerator = {
 const emulated = {
   kind: 'emulated',
   words: ['-accel', 'tcg,tb-size=192'],
-  kernelWords: 'cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
+  // With random addresses, QEMU translates a program again each time it is started, which more than doubles that time.
+  kernelWords: 'norandmaps cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
   // With newer models, programs copy memory by `rep movsb`, which QEMU emulates byte by byte.
   cpu: 'Westmere',
   memoryMiB: 240,

@@ -40,7 +40,7 @@ export function machineWords(
   resumes: boolean,
 ): readonly string[] {
   const { control, agent, network, end, settings, console } = machineFiles;
-  const { quickStart = false } = node.hardware;
+  const { quickStart = false, returnsMemory = false } = node.hardware;
   const socket = (id: string, path: string) => ['-chardev', `socket,id=${id},path=${path},server=on,wait=off`];
   const disk = (name: string, file: string) => [
     ...['-blockdev', JSON.stringify(blockDevice(name, relative(folder, file)))],
@@ -72,7 +72,8 @@ export function machineWords(
     ...disks.volumes.flatMap((volume, index) => disk(volumeSerial(index), volume)),
     ...['-chardev', `file,id=console,path=${console}`, '-serial', 'chardev:console'],
     ...[...socket('control', control), '-mon', 'chardev=control,mode=control'],
-    ...['-device', 'virtio-serial-pci', '-device', 'virtio-rng-pci', '-device', 'virtio-balloon-pci,id=balloon'],
+    ...['-device', 'virtio-serial-pci', '-device', 'virtio-rng-pci'],
+    ...['-device', `virtio-balloon-pci,id=balloon,free-page-reporting=${returnsMemory ? 'on' : 'off'}`],
     ...[...socket('agent', agent), '-device', 'virtserialport,chardev=agent,name=quorate.agent'],
     ...['-chardev', `file,id=end,path=${end}`, '-device', 'virtserialport,chardev=end,name=quorate.end'],
     ...node.interfaces.flatMap(({ mac }, index) => [

@@ -41,11 +41,18 @@ export interface Hardware {
   readonly cpu: string;
   /** With a timer chip (HPET) and a minimal firmware, which start faster. */
   readonly quickStart?: true;
+  /** Gives free memory back to the host, so that snapshots do not contain it. */
+  readonly returnsMemory?: true;
 }
 
 /** The newest model that this QEMU has. Its versions keep all names of earlier ones. */
 export async function newHardware({ cpu }: Accelerator): Promise<Hardware> {
   const { stdout } = await promisify(execFile)('qemu-system-x86_64', ['-machine', 'help']);
   // E.g. `q35                  Standard PC (Q35 + ICH9, 2009) (alias of pc-q35-7.2)`.
-  return { machine: /^q35 .*\(alias of ([^)]+)\)/m.exec(stdout)?.[1] ?? 'q35', cpu, quickStart: true };
+  return {
+    machine: /^q35 .*\(alias of ([^)]+)\)/m.exec(stdout)?.[1] ?? 'q35',
+    cpu,
+    quickStart: true,
+    returnsMemory: true,
+  };
 }
