@@ -119,10 +119,19 @@ export function faultSuite(suite: FaultSuite): void {
         const shown = (left: readonly string[]) =>
           open.labs.waitFor(name, (view) => unmet(view, database, fault, left), { timeout: 120_000, signal });
         let row = 0;
+        // A client must use another member if Quorate says that the API of this one hangs.
+        const serving = (node: string) =>
+          latest?.warnings.some((one) => one.code === 'node/api-silent' && one.node === node) === true
+            ? (quorumOf(seen()).voting.find((other) => other !== node) ?? node)
+            : node;
         const accepted = (witness: string, kept?: string, timeout = 90_000) =>
           until(
-            async () => ((await write(open, witness, `truth-${row++}`, kept)) ? true : null),
-            () => `no write from ${witness}`,
+            async () =>
+              (await write(open, timeout === refusal ? witness : serving(witness), `truth-${row++}`, kept))
+                ? true
+                : null,
+            () =>
+              `no write from ${witness}; Quorate shows: ${latest && summaryOf(latest, database)}, ${latest?.warnings.map(({ code }) => code).join()}`,
             timeout,
           );
         const refused = (witness: string, kept?: string) =>

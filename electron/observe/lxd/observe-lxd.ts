@@ -5,6 +5,7 @@ import { detachedAddresses, labelledAddresses } from '../addresses.ts';
 import { Leaderless } from '../leaderless.ts';
 import { NodeSockets } from '../node-sockets.ts';
 import type { Observations, ObserveContext, Observer } from '../observer.ts';
+import { askDaemon } from './ask-daemon.ts';
 import { assess, type Assessment } from './assessment.ts';
 import { clusterConfig } from './cluster-config.ts';
 import { ClusterSource } from './cluster-source.ts';
@@ -15,6 +16,7 @@ import { onNodes, readEntities } from './entities.ts';
 import { LastingOrInitial } from './lasting-or-initial.ts';
 import type { LxdSources } from './sources.ts';
 import type { Row } from './sql-results.ts';
+import { StuckMembers } from './stuck-members.ts';
 import { UnreachablePeers } from './unreachable-peers.ts';
 import { LxdWarnings } from './warnings.ts';
 
@@ -37,6 +39,11 @@ class LxdObserver implements Observer {
   #firstLook: Set<string> | null = null;
   readonly #cluster: ClusterSource;
   readonly #unreachable = new UnreachablePeers(() => this.#changed());
+  readonly #stuck = new StuckMembers<DaemonSource>({
+    now: () => this.context.now(),
+    ask: ({ sockets }, timeout) => askDaemon(sockets, this.sources.socket, { path: '/1.0/projects', timeout }),
+    onChange: () => this.#changed(),
+  });
   readonly #warnings = new LxdWarnings(() => this.#changed());
   readonly #lasting = new LastingOrInitial(() => this.#changed());
   /** The leader and the members that could be asked when the cluster was last asked because of them. */
@@ -98,13 +105,14 @@ class LxdObserver implements Observer {
   }
 
   awaitsWarnings(): boolean {
-    return this.#warnings.waiting || this.#lasting.waiting;
+    return this.#warnings.waiting || this.#lasting.waiting || this.#stuck.isAsking;
   }
 
   close(): void {
     this.#closed = true;
     this.#cluster.close();
     this.#unreachable.close();
+    this.#stuck.follow([]);
     this.#warnings.close();
     this.#lasting.close();
     for (const open of this.#open.values()) this.#shut(open);
@@ -142,6 +150,8 @@ class LxdObserver implements Observer {
     const { leader } = quorumOf(this.#assess(this.#servers()).reported);
     this.#leaderless.see(leader !== null, this.context.now());
     this.#unreachable.follow(leader === null ? null : (this.#open.get(leader)?.sockets ?? null));
+    const followers = this.#answeringMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
+    this.#stuck.follow(leader !== null && this.#hanging().length > 0 ? followers : []);
     const members = this.#answeringMembers().map(
       ({ node, dqlite, serves }) => `${node}${serves ? '' : '-'}${dqlite?.steady === true ? '' : '?'}`,
     );
@@ -166,6 +176,17 @@ class LxdObserver implements Observer {
       return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (leads(daemon) ? 0 : 1) }];
     });
     return all.toSorted((a, b) => a.rank - b.rank).map(({ daemon }) => daemon);
+  }
+
+  /** Nodes that keep their connections open without responding. */
+  #hanging(): readonly string[] {
+    const hangs = ({ node, state }: FoundNode) => {
+      const daemon = this.#open.get(node)?.daemon;
+      return (
+        state === 'paused' || (state === 'running' && daemon?.answers === false && !daemon.absent && !daemon.asking)
+      );
+    };
+    return this.#nodes.filter(hangs).map(({ node }) => node);
   }
 
   /** The daemon of a node; null if it does not respond. */
@@ -265,6 +286,7 @@ class LxdObserver implements Observer {
         rows: this.#rows(),
         members: members.observed.answers ? (members.value ?? []) : null,
         nodeAt: nodeWith,
+        stuck: { nodes: this.#stuck.nodes.map(({ node }) => node), hanging: this.#hanging() },
         running: forms ? running : [],
       }),
     };

@@ -1,6 +1,7 @@
 import type { DatabaseView, Impairment } from '../../../shared/database.ts';
 import type { Millis, Warning } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
+import { listed } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { disagreement, impairments, remedies } from '../quorum-remedies.ts';
 import type { ClusterMember } from './cluster-members.ts';
@@ -39,6 +40,8 @@ export interface WarningFacts {
   readonly nodeAt: (address: string) => string | null;
   /** Nodes whose daemon responds. */
   readonly running: readonly string[];
+  /** Members whose requests get no response while other nodes hang. */
+  readonly stuck?: { readonly nodes: readonly string[]; readonly hanging: readonly string[] };
 }
 
 /** The warnings of a lab. Remembers how long each condition has lasted. */
@@ -66,6 +69,7 @@ export class LxdWarnings {
       ...domainWarning(facts),
       ...disagreement(facts.database, this.#lasting),
       ...this.#silentApi(facts),
+      ...stuckWarnings(facts),
       ...removedWarnings(facts),
       ...this.#nonMembers(facts),
       ...this.#leftovers(facts),
@@ -145,6 +149,17 @@ export class LxdWarnings {
         node: name,
       }));
   }
+}
+
+/** If no member responds, there is one warning for all. */
+function stuckWarnings({ stuck, members, sources }: WarningFacts): readonly Warning[] {
+  if (stuck === undefined || members === null) return [];
+  return stuck.nodes.map((node) => ({
+    code: 'node/api-silent',
+    message: `${sources.product}'s API hangs on ${node}, although the database has a leader.`,
+    fix: `It may still wait for ${listed(stuck.hanging)}. Use another member, or resume or kill ${listed(stuck.hanging)}.`,
+    node,
+  }));
 }
 
 const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'removed';
