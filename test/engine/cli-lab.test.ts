@@ -188,6 +188,7 @@ describe.each(someOf(labs, ([recipe]) => recipe, 'cli'))('a lab of %s', (recipe,
   });
 
   it('comes back from a snapshot that was kept when it was destroyed', async () => {
+    await answer('start', lab);
     await answer('snapshot', 'take', lab, 'kept');
     await answer('destroy', lab, '--keep-snapshots');
     expect(await answer('snapshot', 'list', lab)).toMatchObject([{ lab, name: 'kept', complete: true }]);

@@ -40,7 +40,7 @@ test('a token is valid for one join of the node it names', async () => {
   expect(await nodes.fails(3, 'microovn', 'cluster', 'join', short)).toMatch(/Token expired|CoreTokenRecord not found/);
   const foreign = Buffer.from(token, 'base64')
     .toString()
-    .replace(/"fingerprint":"../, '"fingerprint":"00');
+    .replace(/"fingerprint":"\w+/, `"fingerprint":"${'0'.repeat(64)}`);
   const forged = Buffer.from(foreign).toString('base64');
   expect(await nodes.fails(3, 'microovn', 'cluster', 'join', forged)).toContain('does not show the certificate');
 });

@@ -27,13 +27,14 @@ test.each(someOf([...recipes.keys()], String, 'script'))(
 
     const view = await answer<LabView>('inspect', lab ?? '');
     expect(view.state).toBe('complete');
-    expect(view.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual([
-      'node-1 running',
-      'node-2 running',
-      'node-3 running',
-    ]);
+    const count = recipes.get(kind)?.info.defaultNodes ?? 0;
+    expect(view.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual(
+      Array.from({ length: count }, (_, index) => `node-${index + 1} running`),
+    );
+    // The hosts of openATTIC share one database server.
+    const servers = kind === 'openattic' ? 1 : count;
     for (const database of view.databases) {
-      const quorum = { state: 'quorum', answering: 3 };
+      const quorum = { state: 'quorum', answering: servers };
       if (hasVotes(database.protocol)) expect(quorumOf(database)).toMatchObject({ ...quorum, canLose: 1 });
       else expect([quorumOf(database), followers(database).length]).toMatchObject([quorum, 2]);
     }
