@@ -1,5 +1,6 @@
 import { assertNever } from './errors.ts';
 import type { NodeAddress } from './lab.ts';
+import { macOf } from './mac-address.ts';
 import type { NodeAction } from './rpc.ts';
 
 /**
@@ -30,12 +31,18 @@ export function incusNodeLines(
     case 'restore':
       return addresses
         .filter(({ connected }) => !connected)
-        .flatMap(({ network }) => [attachLine(instance, network), `incus exec ${instance} -- init address`]);
+        .flatMap(({ network, address }) => [
+          attachLine(instance, network, address),
+          `incus exec ${instance} -- init address`,
+        ]);
     default:
       return assertNever(action);
   }
 }
 
 /** Gives an instance an interface in a network of a lab. */
-export const attachLine = (instance: string, network: string): string =>
-  `incus config device add ${instance} ${network} nic network="$(incus profile get ${network} user.quorate.bridge)"`;
+export const attachLine = (instance: string, network: string, address: string): string =>
+  `incus config device add ${instance} ${network} nic network="$(incus profile get ${network} user.quorate.bridge)" hwaddr=${macOf(address)}`;
+
+/** The storage pool of a project, as a word of the shell. */
+export const poolWord = '"$(incus profile device get default root pool)"';

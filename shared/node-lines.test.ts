@@ -22,7 +22,7 @@ test('returns the commands for a node of an Incus cluster', () => {
   const addresses = [{ network: 'a-mgmt', address: '172.28.0.11', connected: false }];
   expect(nodeLines('kill', 'incus', 'a-node-1', addresses)).toEqual(['incus stop --force a-node-1']);
   expect(nodeLines('restore', 'incus', 'a-node-1', addresses)).toEqual([
-    'incus config device add a-node-1 a-mgmt nic network="$(incus profile get a-mgmt user.quorate.bridge)"',
+    'incus config device add a-node-1 a-mgmt nic network="$(incus profile get a-mgmt user.quorate.bridge)" hwaddr=02:42:ac:1c:00:0b',
     'incus exec a-node-1 -- init address',
   ]);
 });

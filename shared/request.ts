@@ -70,9 +70,17 @@ export interface LabRequest {
   readonly settings: Readonly<Record<string, Setting>>;
   /** Where it runs, e.g. `podman`. Missing if nothing was chosen. */
   readonly on?: string;
+  /** On an Incus cluster: its nodes are virtual machines instead of containers. */
+  readonly vm?: true;
   /** Flows to run once the lab is healthy. The nodes store which of them have run (`lab.followUps`). */
   readonly then?: readonly NextFlow[];
 }
+
+/** Whether a place has both containers and virtual machines, so that `vm` chooses. */
+export const offersBothKinds = (on: string | undefined): boolean => on?.startsWith('incus:') === true;
+
+/** Whether each node has a kernel of its own. */
+export const hasMachines = ({ on, vm }: Pick<LabRequest, 'on' | 'vm'>): boolean => on === 'vm' || vm === true;
 
 /** A flow (`FlowInfo.id`) with its node and all its settings. */
 export interface NextFlow {
@@ -122,6 +130,7 @@ export const requestInput = v.strictObject({
   memoryMiB: v.optional(v.union([v.number(), v.string()])),
   settings: v.optional(settingsInput),
   on: v.optional(v.string()),
+  vm: v.optional(v.boolean()),
   then: v.optional(
     v.pipe(
       v.array(v.strictObject({ do: v.string(), on: v.optional(v.string()), with: v.optional(settingsInput) })),

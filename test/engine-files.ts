@@ -5,11 +5,11 @@
  */
 export const engineFiles = {
   'recipe-ovn-pacemaker': 250,
-  'vm-lab': 160,
+  'vm-lab': 110,
   'lxd-flows': 190,
   'cli-lab': 150,
   contract: 140,
-  'recipe-microovn': 140,
+  'recipe-microovn': 110,
   'recipe-ovn-pacemaker-two': 260,
   'recipe-ovn-balancer': 260,
   'labs-apart': 150,
@@ -17,10 +17,10 @@ export const engineFiles = {
   'recipe-lxd': 80,
   install: 90,
   'recipe-ovn-raft': 75,
-  'microovn-membership': 75,
+  'microovn-membership': 50,
   engines: 65,
   'incus-contract': 120,
-  hosts: 90,
+  hosts: 80,
   'lxd-upgrade-away': 65,
   'openattic-database': 75,
   'postgres-roles': 65,
@@ -36,7 +36,7 @@ export const engineFiles = {
   'recipe-ovn-active-backup-drills': 35,
   'recipe-ovn-active-backup-life': 35,
   'observe-lxd': 30,
-  'microovn-cli': 55,
+  'microovn-cli': 25,
   'cli-flows': 30,
   walkthrough: 30,
   observe: 25,
@@ -56,9 +56,10 @@ export const engineFiles = {
 
 export type EngineFile = keyof typeof engineFiles;
 
-/** Each sample has them: with one of {@link pacemakerFiles} they form every recipe, also as virtual machines, and install Quorate in every way. */
+/** Each sample has them: with one of {@link pacemakerFiles} they form every recipe, also as virtual machines and on an Incus cluster, and install Quorate in every way. */
 export const always: readonly EngineFile[] = [
   'vm-lab',
+  'hosts',
   'recipe-microovn',
   'recipe-ovn-active-backup',
   'recipe-lxd',

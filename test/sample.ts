@@ -81,7 +81,7 @@ const faults = [
 ].map((recipe) => `faults-${recipe}`);
 const repeats = ['rounds', 'kill-lxd-upgrade', 'kill-machines', 'microovn-failure'];
 /** No sample has time for these. */
-const tooLong = ['on-machines', 'on-hosts', 'large-lab', 'vm-contract', 'jumps'];
+const tooLong = ['on-machines', 'on-hosts', 'on-host-machines', 'large-lab', 'vm-contract', 'jumps'];
 
 /** Files below `test/endurance/` that do not run. A sample has walkthroughs, the faults of one recipe, and one file that kills or repeats. */
 export function leftOut(sample = seed, point = process.env['KILL_POINT']): readonly string[] {

@@ -13,6 +13,7 @@ export interface InputOptions {
   readonly nodes?: string;
   readonly memory?: string;
   readonly on?: string;
+  readonly vm?: true;
   /** `key=value` */
   readonly set: readonly string[];
   /** `key=path` */
@@ -96,6 +97,7 @@ function withOptions(
     ...(options.nodes === undefined ? {} : { nodes: options.nodes }),
     ...(options.memory === undefined ? {} : { memoryMiB: options.memory }),
     ...(options.on === undefined ? {} : { on: options.on }),
+    ...(options.vm ? { vm: true } : {}),
     ...(Object.keys(settings).length === 0 ? {} : { settings }),
   };
 }

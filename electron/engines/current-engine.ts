@@ -32,6 +32,8 @@ export function currentEngine(watch: EngineWatch, beforeLab?: () => Promise<void
       if (found !== undefined) return found;
       throw new LabError('image/unavailable', 'Only container engines have images.');
     },
+    checkMachines: async () => now().checkMachines?.(),
+    prepareDisk: async (tag, onLine, signal) => now().prepareDisk?.(tag, onLine, signal),
 
     createNetwork: async (spec, signal) => {
       await beforeLab?.();

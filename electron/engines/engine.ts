@@ -54,6 +54,8 @@ export interface NodeSpec {
   readonly needs: readonly Need[];
   readonly memoryMiB: number;
   readonly pids: number;
+  /** See `LabRequest.vm`. */
+  readonly vm?: true;
   /** Folders that outlive the container, e.g. `/var/lib/lxd`, so that the node's image can be replaced and its data kept. */
   readonly volumes?: readonly VolumeSpec[];
   /**
@@ -255,6 +257,10 @@ export interface Engine {
   listImages(): Promise<readonly FoundImage[]>;
   /** Only container engines have this. @throws LabError 'image/unavailable' */
   imageFiles?(tag: string): Promise<ImageFiles>;
+  /** Only engines with both kinds of nodes have this. @throws LabError 'input/invalid' if it cannot run virtual machines */
+  checkMachines?(): Promise<void>;
+  /** Makes what nodes with `NodeSpec.vm` start from, of an image in the container engine. */
+  prepareDisk?(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
 
   /** @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
   createNetwork(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork>;

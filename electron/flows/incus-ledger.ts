@@ -1,7 +1,8 @@
 import { assertNever } from '../../shared/errors.ts';
-import { attachLine } from '../../shared/incus-lines.ts';
+import { attachLine, poolWord } from '../../shared/incus-lines.ts';
 import type { NodeSpec } from '../engines/engine.ts';
 import { aliasOf } from '../engines/incus/images.ts';
+import { machineMemoryMiB } from '../engines/incus/machines.ts';
 import { commandLine } from './command-line.ts';
 import type { LedgerCommand } from './ledger.ts';
 import { shellLine } from './shell-words.ts';
@@ -12,7 +13,7 @@ export function incusLedger(step: Step, lab: string): readonly LedgerCommand[] {
   const engine = (...lines: string[]) => lines.map((line) => ({ on: 'engine', line }));
   switch (step.kind) {
     case 'image':
-      return engine(shellLine(['incus', 'image', 'info', aliasOf(step.tag)]));
+      return engine(shellLine(['incus', 'image', 'info', aliasOf(step.tag, step.vm)]));
     case 'networks':
       return engine(...step.networks.map(({ name }) => shellLine(['incus', 'profile', 'create', name])));
     case 'nodes':
@@ -42,22 +43,29 @@ export function incusLedger(step: Step, lab: string): readonly LedgerCommand[] {
     case 'remove-networks':
       return engine(...step.networks.map((network) => shellLine(['incus', 'profile', 'delete', network])));
     case 'remove-volumes':
-      return engine(
-        ...step.volumes.map((volume) => shellLine(['incus', 'storage', 'volume', 'delete', 'default', volume])),
-      );
+      return engine(...step.volumes.map((volume) => `incus storage volume delete ${poolWord} ${volume}`));
     default:
       return assertNever(step);
   }
 }
 
-function createLines({ name, image, memoryMiB, pids, networks, volumes = [] }: NodeSpec): readonly string[] {
+function createLines({ name, image, memoryMiB, pids, networks, volumes = [], vm }: NodeSpec): readonly string[] {
+  const options = vm
+    ? [
+        '--vm',
+        '--config',
+        `limits.memory=${memoryMiB + machineMemoryMiB}MiB`,
+        '--config',
+        'security.csm=true',
+        '--config',
+        'security.secureboot=false',
+      ]
+    : ['--config', `limits.memory=${memoryMiB}MiB`, '--config', `limits.processes=${pids}`];
   return [
     shellLine(['incus', 'profile', 'create', name]),
-    shellLine([
-      ...['incus', 'create', aliasOf(image), name, '--profile', 'default', '--profile', name],
-      ...['--config', `limits.memory=${memoryMiB}MiB`, '--config', `limits.processes=${pids}`],
-    ]),
-    ...networks.map((network) => attachLine(name, network.name)),
-    ...volumes.map((volume) => shellLine(['incus', 'storage', 'volume', 'create', 'default', volume.name])),
+    shellLine(['incus', 'create', aliasOf(image, vm), name, '--profile', 'default', '--profile', name, ...options]),
+    ...(vm ? [`incus config device add ${name} agent disk source=agent:config`] : []),
+    ...networks.map((network) => attachLine(name, network.name, network.address)),
+    ...volumes.map((volume) => `incus storage volume create ${poolWord} ${volume.name}${vm ? ' --type block' : ''}`),
   ];
 }

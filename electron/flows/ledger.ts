@@ -3,6 +3,7 @@ import { needsWords } from '../engines/docker-needs.ts';
 import { label } from '../engines/labels.ts';
 import { savedImage, savedVolume } from '../engines/snapshot-names.ts';
 import { assertNever } from '../../shared/errors.ts';
+import { poolWord } from '../../shared/incus-lines.ts';
 import { commandLine } from './command-line.ts';
 import { incusLedger } from './incus-ledger.ts';
 import { engineLine } from './shell-words.ts';
@@ -123,7 +124,7 @@ export function createLines(cli: string, node: NodeSpec): readonly string[] {
 /** Copies all files from one volume to another. @param image any image with `cp` */
 export const copyVolumeLine = (cli: string, from: string, to: string, image: string): string =>
   cli === 'incus'
-    ? engineLine(cli, ['storage', 'volume', 'copy', '--volume-only', `default/${from}`, `default/${to}`])
+    ? `incus storage volume copy --volume-only ${poolWord}/${from} ${poolWord}/${to}`
     : engineLine(cli, [
         ...['run', '--rm', '--network', 'none', '--volume', `${from}:/from:ro`, '--volume', `${to}:/to`],
         ...['--entrypoint', 'cp', image, '--archive', '/from/.', '/to/'],

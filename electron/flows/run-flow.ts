@@ -117,7 +117,7 @@ async function openFlow(
 ): Promise<Flow> {
   const found = options.found ?? (await deps.engine.list(record.lab));
   if (found.missing.length > 0) {
-    throw new LabError('engine/unreachable', 'The container engine does not respond.', {
+    throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
       detail: found.missing.join('\n'),
     });
   }

@@ -1,4 +1,5 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
+import { prepareImage } from '../images/prepare-image.ts';
 import { allOf, idOf, type Flow } from './flow.ts';
 import { addOutput, begin, end, type StepRecord } from './flow-record.ts';
 import { makeNetworks } from './make-networks.ts';
@@ -39,15 +40,15 @@ export async function runStep(record: StepRecord, flow: Flow): Promise<void> {
 
 async function ensureImage(step: StepOf<'image'>, record: StepRecord, flow: Flow): Promise<void> {
   await track(record.commands[0], flow, async (command) => {
-    await flow.images.ensure(
-      step.image,
+    await prepareImage(
+      flow,
+      step,
       (line) => {
         addOutput(command, `${line}\n`);
         record.note = line;
         flow.changed();
       },
       flow.signal,
-      flow.engine,
     );
     record.note = step.tag;
   });

@@ -55,8 +55,13 @@ interface StepBase {
 
 /** A flow is a list of steps. Recipes build it as data, and `run-flow.ts` runs it. Each kind of step knows how to undo what it created. */
 export type Step =
-  /** `image` is the folder in `resources/images/`, `tag` the image's name in the engine. Undo keeps images. */
-  | (StepBase & { readonly kind: 'image'; readonly image: string; readonly tag: string })
+  /** `image` is the folder in `resources/images/`, `tag` the image's name in the engine. With `vm`, a disk is made of it. Undo keeps images. */
+  | (StepBase & {
+      readonly kind: 'image';
+      readonly image: string;
+      readonly tag: string;
+      readonly vm?: true | undefined;
+    })
   /** Creates networks, one after the other. */
   | (StepBase & { readonly kind: 'networks'; readonly networks: readonly NetworkSpec[] })
   /**

@@ -175,7 +175,7 @@ export class Labs {
   async find(lab: string): Promise<Found> {
     const found = await this.#engine.list(lab);
     if (found.missing.length > 0)
-      throw new LabError('engine/unreachable', 'The container engine does not respond.', {
+      throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
         detail: found.missing.join('\n'),
       });
     if (found.nodes.length + found.networks.length === 0) throw unknownLab(lab);

@@ -48,7 +48,7 @@ export function imageAndNetworkSteps(
   { image: tag, networks }: NodeKind,
 ): readonly Step[] {
   return [
-    { kind: 'image', id: 'image', title: 'Prepare the node image', timeout: 1_800_000, image, tag },
+    { kind: 'image', id: 'image', title: 'Prepare the node image', timeout: 1_800_000, image, tag, vm: request.vm },
     {
       kind: 'networks',
       id: 'networks',
@@ -117,6 +117,7 @@ export function nodeSpec(request: LabRequest, place: NodePlace, kind: NodeKind):
     needs: kind.needs,
     memoryMiB: request.memoryMiB,
     pids: kind.pids,
+    ...(request.vm ? { vm: true } : {}),
     ...(kind.data === undefined
       ? {}
       : {

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabRequest, Parameter } from '../../shared/request.ts';
+import { hasMachines, type LabRequest, type Parameter } from '../../shared/request.ts';
 
 /** Where Open vSwitch forwards packets. */
 export const datapathParameter: Parameter = {
@@ -27,7 +27,7 @@ export const datapathEnvironment = (request: LabRequest): Readonly<Record<string
 
 /** @throws LabError 'input/invalid' if the nodes have no kernel of their own for the datapath */
 export function checkDatapath(request: LabRequest): void {
-  if (datapathOf(request) === 'netdev' || request.on === 'vm') return;
+  if (datapathOf(request) === 'netdev' || hasMachines(request)) return;
   throw new LabError(
     'input/invalid',
     "The kernel's datapath needs virtual machines: containers use the kernel of your machine.",

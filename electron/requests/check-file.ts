@@ -49,7 +49,7 @@ function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInp
 
 /** The input in the form of a request, as far as its values have the right types. @param context if it is valid, to fill in its defaults */
 function labOf(input: RequestInput, context: RequestContext | null = null): NonNullable<CheckedFile['lab']> {
-  const { recipe, name = '', settings = {}, on, then = [] } = input;
+  const { recipe, name = '', settings = {}, on, vm, then = [] } = input;
   if (context !== null) return { ...readRequest(input, context), name };
   const [nodes, memoryMiB] = [Number(input.nodes), Number(input.memoryMiB)];
   return {
@@ -57,6 +57,7 @@ function labOf(input: RequestInput, context: RequestContext | null = null): NonN
     ...(Number.isFinite(nodes) ? { nodes } : {}),
     ...(Number.isFinite(memoryMiB) ? { memoryMiB } : {}),
     ...(on === undefined ? {} : { on }),
+    ...(vm === true ? { vm } : {}),
     then: then.map(({ do: flow, on: node, with: values = {} }) => ({
       ...{ do: flow, with: values },
       ...(node === undefined ? {} : { on: node }),

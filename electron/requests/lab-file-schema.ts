@@ -31,6 +31,7 @@ export function labFileSchema(recipes: readonly RecipeInfo[]): object {
           'Where the lab runs: `docker`, `podman`, a Docker context, `vm` or `incus:NAME`. Default: the engine that is found first.',
         type: 'string',
       },
+      vm: { description: 'With `on: incus:NAME`: the nodes are virtual machines.', type: 'boolean' },
       nodes: {
         description: 'Number of nodes.',
         type: 'integer',

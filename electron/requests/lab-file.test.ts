@@ -142,3 +142,9 @@ it('adds the place in the file to an error of a later check, unless an option ha
   expect(at('then.0.with.value')).toEqual({ line: 8, column: 14 });
   expect(at('name')).toBeUndefined();
 });
+
+it('reads `vm` in every spelling of yes and no', () => {
+  const vm = (word: string) => readLabFile(`recipe: lxd\nvm: ${word}`).input?.vm;
+  expect(['true', 'Yes', 'on', 'false', 'no', '"off"'].map(vm)).toEqual([true, true, true, false, false, false]);
+  expect(mistakes('recipe: lxd\nvm: 3')).toEqual(['2:5: "vm" must be true or false. ']);
+});

@@ -6,9 +6,10 @@ import { otherFile } from '../files/other-files.ts';
 import { YamlText } from '../files/yaml-text.ts';
 import { AllErrors } from './all-errors.ts';
 import { didYouMean } from './did-you-mean.ts';
+import { truthOf } from './read-settings.ts';
 import { readRequest, type RequestContext } from './request.ts';
 
-const keys = ['recipe', 'name', 'nodes', 'memoryMiB', 'settings', 'on', 'then'] as const;
+const keys = ['recipe', 'name', 'nodes', 'memoryMiB', 'settings', 'on', 'vm', 'then'] as const;
 const nextKeys = ['do', 'on', 'with'] as const;
 
 /** A lab file as far as it could be read. */
@@ -114,6 +115,7 @@ class Reader {
     const plain = this.#scalar(key, keyNode, value);
     if (plain === undefined) return undefined;
     if (key === 'recipe' || key === 'name' || key === 'on') return this.#text(key, value, plain);
+    if (key === 'vm') return this.#truth(key, value, truthOf(plain));
     return typeof plain === 'boolean' ? this.#refuse(value, key, `"${key}" must be a number.`) : plain;
   }
 
@@ -160,6 +162,11 @@ class Reader {
   #text(field: string, node: unknown, value: unknown): string | undefined {
     if (value === undefined || typeof value === 'string') return value;
     return this.#refuse(node, field, `"${field}" must be text.`, 'Put it in quotes.');
+  }
+
+  #truth(field: string, node: unknown, word: string): boolean | undefined {
+    if (word === 'true' || word === 'false') return word === 'true';
+    return this.#refuse(node, field, `"${field}" must be true or false.`);
   }
 
   #refuseKey(node: unknown, field: string, key: string, known: readonly string[], of: string): undefined {

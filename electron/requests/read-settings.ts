@@ -81,7 +81,7 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
 }
 
 /** `true` and `false` for the other words of YAML 1.1, which people also type. */
-function truthOf(value: Setting): string {
+export function truthOf(value: Setting): string {
   const word = String(value).toLowerCase();
   if (['yes', 'on'].includes(word)) return 'true';
   return ['no', 'off'].includes(word) ? 'false' : word;

@@ -145,3 +145,13 @@ describe('freeName', () => {
   it('returns the lowest free number', () =>
     expect(freeName('microovn', ['microovn-1', 'microovn-3'])).toBe('microovn-2'));
 });
+
+it('asks for virtual machines only where there are some', () => {
+  expect(read({ on: 'incus:lab', vm: true, settings: { datapath: 'kernel' } })).toMatchObject({ vm: true });
+  expect(read({ vm: true })).toEqual(read({ on: 'vm' }));
+  expect(read({ on: 'podman', vm: false })).toEqual(read({ on: 'podman' }));
+  expect(refusal({ on: 'podman', vm: true })).toMatchObject({
+    field: 'vm',
+    message: '"podman" has no virtual machines.',
+  });
+});

@@ -1,6 +1,13 @@
 import * as v from 'valibot';
 import { fromWireError, LabError } from '../../shared/errors.ts';
-import { memoryLimits, nodeLimitsOf, requestInput, type LabRequest, type RequestInput } from '../../shared/request.ts';
+import {
+  memoryLimits,
+  nodeLimitsOf,
+  offersBothKinds,
+  requestInput,
+  type LabRequest,
+  type RequestInput,
+} from '../../shared/request.ts';
 import { freeName, nextFree, suggestName, invalidNameReason } from './names.ts';
 import { AllErrors, joinErrors } from './all-errors.ts';
 import { didYouMean } from './did-you-mean.ts';
@@ -22,7 +29,7 @@ export interface RequestContext {
 export function readRequest(input: RequestInput, context: RequestContext): LabRequest {
   const parsed = v.safeParse(requestInput, input);
   if (!parsed.success) throw parsed.issues.map(wrongType).reduce(joinErrors);
-  const { recipe: asked, name, nodes, memoryMiB, settings, on, then } = parsed.output;
+  const { recipe: asked, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
   const recipe = findRecipe(asked, context);
   const { info } = recipe;
   const { kind } = info;
@@ -36,8 +43,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
     nodes: errors.of(() => readInteger(nodes ?? info.defaultNodes, nodeBounds), nodeBounds.max),
     memoryMiB: errors.of(() => readInteger(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryBounds), 0),
     settings: collectSettings(settings ?? {}, info.parameters, errors),
-    // `Runs` asks the engine itself.
-    ...(on === undefined ? {} : { on }),
+    ...errors.of(() => readPlace(on, vm), {}),
   };
   const areValid = errors.all.length === 0;
   const inTexts = new AllErrors();
@@ -49,11 +55,22 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   return next.length === 0 ? request : { ...request, then: next };
 }
 
+/** `Runs` asks the engine itself. Without a place, virtual machines are those of this computer. */
+function readPlace(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 'vm'> {
+  if (!vm) return on === undefined ? {} : { on };
+  if (on === undefined || on === 'vm') return { on: 'vm' };
+  if (offersBothKinds(on)) return { on, vm };
+  throw new LabError('input/invalid', `"${shorten(on)}" has no virtual machines.`, {
+    field: 'vm',
+    fix: 'They run on this computer (`--on vm`) and on Incus clusters (`--on incus:NAME --vm`).',
+  });
+}
+
 function wrongType(issue: v.BaseIssue<unknown>): LabError {
   const field = v.getDotPath(issue) ?? 'request';
   if (issue.type !== 'strict_object' || issue.expected !== 'never')
     return new LabError('input/invalid', `\`${field}\` has the wrong type: ${issue.message}`, { field });
-  const fix = 'Available options: recipe, name, nodes, memoryMiB, settings, on, then.';
+  const fix = 'Available options: recipe, name, nodes, memoryMiB, settings, on, vm, then.';
   return new LabError('input/unknown', `There is no option \`${field}\`.`, { field, fix });
 }
 

@@ -137,7 +137,8 @@ export class Plans {
     const image = imageForNewNode(present.found.nodes, images);
     const added = recipe.addMember({ ...present, image: image.tag, node });
     // Another version of Quorate can have deployed the lab, with other images.
-    return (await this.deps.engine.hasImage(image.tag)) ? added : [imageStep(image), ...added];
+    const { vm } = present.request;
+    return !vm && (await this.deps.engine.hasImage(image.tag)) ? added : [imageStep(image, vm), ...added];
   }
 
   async #removeSteps(lab: string, node: string, force: boolean): Promise<readonly Step[]> {

@@ -13,6 +13,7 @@ import { planRestore } from '../snapshots/restore.ts';
 import { planTake } from '../snapshots/take.ts';
 import type { RunsDeps } from './deps.ts';
 import type { FlowInput } from '../requests/read-next.ts';
+import { engineFor } from './engine-for.ts';
 import { takenNames } from './engine-names.ts';
 import { freeNode } from './free-node.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
@@ -45,7 +46,7 @@ export class Runs {
   /** Checks a request and its plan, and fills in its defaults, without creating anything. @throws LabError 'input/*' | 'engine/*' */
   async check(input: RequestInput): Promise<LabRequest> {
     const request = this.#read(input, await takenNames(this.deps.engine, input.name));
-    await this.deps.engine.at(request.on);
+    await engineFor(this.deps.engine, request);
     await planDeploy(this.deps, this.#subnets, request);
     return request;
   }
@@ -56,7 +57,7 @@ export class Runs {
     // No await from here until the name is reserved.
     const request = this.#read(input, names);
     const lab = request.name;
-    const runId = await this.#begin(lab, (plans) => plans.deploy(request), this.deps.engine.at(request.on));
+    const runId = await this.#begin(lab, (plans) => plans.deploy(request), engineFor(this.deps.engine, request));
     return { runId, lab };
   }
 

@@ -74,7 +74,7 @@ function holds(value: unknown, operator: Operator, wanted: string): boolean {
 /** Why nothing can be said about a part of the view: nobody who knows it responds. The engine always knows the nodes themselves. */
 function silenceOf(part: string, { nodes, logical, entities }: LabView): string | null {
   if (part === 'nodes')
-    return nodes.some(({ state }) => state === 'unreachable') ? 'The container engine does not respond.' : null;
+    return nodes.some(({ state }) => state === 'unreachable') ? 'The engine of this lab does not respond.' : null;
   const running = nodes.filter(({ state }) => state === 'running');
   const asking = running.find(({ answers }) => answers.asking === true);
   if (asking !== undefined) return `${asking.name} has not responded yet.`;

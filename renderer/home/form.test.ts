@@ -34,6 +34,7 @@ test('a lab file fills in the form, and everything else has its default', () => 
   expect(formOf({ name: 'a', nodes: 5, memoryMiB: 512, settings: {} }, [timer], 3)).toEqual({
     name: 'a',
     on: '',
+    vm: false,
     nodes: '5',
     memoryMiB: '512',
     settings: { electionTimer: 1000 },
@@ -73,4 +74,10 @@ test('all mistakes in a text are shown at its field, with their lines', () => {
   });
   const { byField } = errorsOf({ ...at(2, 'Remove it.'), others: [at(5)] }, [preseed]);
   expect(byField.get('preseed')).toMatchObject({ message: 'Line 2: Wrong. Remove it.\nLine 5: Wrong.' });
+});
+
+test('virtual machines are only asked for while an Incus cluster is chosen', () => {
+  const form = formOf({ on: 'incus:lab', vm: true }, [], 3);
+  expect(inputOf('lxd', form, [])).toMatchObject({ on: 'incus:lab', vm: true });
+  expect(inputOf('lxd', { ...form, on: 'docker' }, [])).not.toHaveProperty('vm');
 });

@@ -1,5 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { LabRequest, Parameter, RequestInput } from '../../shared/request.ts';
+import { offersBothKinds, type LabRequest, type Parameter, type RequestInput } from '../../shared/request.ts';
 import { defaultsOf, fieldAmong, filledIn, inTitles, titlesOf, type Values } from '../lib/parameters.ts';
 import { words } from '../lib/words.ts';
 
@@ -8,6 +8,7 @@ export interface Form {
   name: string;
   /** Where the lab runs; empty for the default. */
   on: string;
+  vm: boolean;
   nodes: string;
   memoryMiB: string;
   settings: Values;
@@ -15,7 +16,7 @@ export interface Form {
 
 /** The errors of a form. */
 export interface FormErrors {
-  /** By field: `name`, `on`, `nodes`, `memoryMiB`, or the key of a parameter. */
+  /** By field: `name`, `on`, `vm`, `nodes`, `memoryMiB`, or the key of a parameter. */
   readonly byField: ReadonlyMap<string, WireError>;
   /** Errors that belong to no field of the form. */
   readonly others: readonly WireError[];
@@ -23,7 +24,7 @@ export interface FormErrors {
 
 /** Everything is empty or at its default. The backend fills in the rest. */
 export function emptyForm(parameters: readonly Parameter[], defaultNodes: number): Form {
-  return { name: '', on: '', nodes: String(defaultNodes), memoryMiB: '', settings: defaultsOf(parameters) };
+  return { name: '', on: '', vm: false, nodes: String(defaultNodes), memoryMiB: '', settings: defaultsOf(parameters) };
 }
 
 /** A form that is filled in from a lab file, a link, or another lab. */
@@ -32,6 +33,7 @@ export function formOf(request: Partial<LabRequest>, parameters: readonly Parame
   return {
     name: request.name ?? form.name,
     on: request.on ?? form.on,
+    vm: request.vm ?? form.vm,
     nodes: String(request.nodes ?? form.nodes),
     memoryMiB: request.memoryMiB === undefined ? form.memoryMiB : String(request.memoryMiB),
     settings: { ...form.settings, ...request.settings },
@@ -45,6 +47,7 @@ export function inputOf(recipe: string, form: Form, parameters: readonly Paramet
     recipe,
     ...(form.name.trim() === '' ? {} : { name: form.name.trim() }),
     ...(form.on === '' ? {} : { on: form.on }),
+    ...(form.vm && offersBothKinds(form.on) ? { vm: true } : {}),
     ...(form.nodes.trim() === '' ? {} : { nodes: form.nodes.trim() }),
     ...(form.memoryMiB.trim() === '' ? {} : { memoryMiB: form.memoryMiB.trim() }),
     ...(Object.keys(settings).length === 0 ? {} : { settings }),
@@ -55,7 +58,7 @@ export function inputOf(recipe: string, form: Form, parameters: readonly Paramet
 export function errorsOf(error: WireError | null, parameters: readonly Parameter[]): FormErrors {
   const byField = new Map<string, WireError>();
   const others: WireError[] = [];
-  const keys = ['name', 'on', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
+  const keys = ['name', 'on', 'vm', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
   for (const one of error === null ? [] : [error, ...(error.others ?? [])]) {
     const field = fieldAmong(one, keys);
     const worded = { ...one, message: withFormLabels(one.message, parameters) };

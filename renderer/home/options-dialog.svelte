@@ -2,7 +2,13 @@
   import { untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import { flowsToFollow } from '../../shared/member-flows.ts';
-  import { memoryLimits, nodeLimitsOf, type LabRequest, type Parameter } from '../../shared/request.ts';
+  import {
+    memoryLimits,
+    nodeLimitsOf,
+    offersBothKinds,
+    type LabRequest,
+    type Parameter,
+  } from '../../shared/request.ts';
   import type { PlaceInfo } from '../../shared/engine.ts';
   import type { RecipeCard } from '../../shared/rpc.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
@@ -182,6 +188,20 @@
           value={form.on === '' ? undefined : form.on}
           {...errorAt('on')}
           onValue={(value) => (form.on = String(value))}
+        />
+      {/if}
+      {#if offersBothKinds(form.on)}
+        <ParameterField
+          parameter={{
+            key: 'vm',
+            type: 'boolean',
+            title: words.options.vm,
+            help: words.options.vmHelp,
+            default: false,
+          }}
+          value={form.vm}
+          {...errorAt('vm')}
+          onValue={(value) => (form.vm = value === true)}
         />
       {/if}
       <ParameterField

@@ -14,6 +14,12 @@ export function requestLike(
   const settings = Object.entries({ ...request.settings, ...Object.fromEntries(texts) }).filter(([key]) =>
     known.has(key),
   );
-  const { nodes, memoryMiB, on } = request;
-  return { nodes, memoryMiB, settings: Object.fromEntries(settings), ...(on === undefined ? {} : { on }) };
+  const { nodes, memoryMiB, on, vm } = request;
+  return {
+    nodes,
+    memoryMiB,
+    settings: Object.fromEntries(settings),
+    ...(on === undefined ? {} : { on }),
+    ...(vm ? { vm } : {}),
+  };
 }

@@ -7,6 +7,7 @@
 #
 # Environment: with QUORATE_IDLE, nothing is started, since only files are to be read. QUORATE_NODE has the host name, QUORATE_ADDRESSES the
 # interfaces, e.g. "eth0=172.28.31.11/24 eth1=172.28.32.11/24", and QUORATE_HOSTS other hosts, e.g. "db.example=172.28.31.12".
+# Virtual machines also have QUORATE_CARDS, see resources/incus-vm/interfaces.
 # Nodes are Debian, where perl-base is essential. Some have no "ip".
 
 use strict;
@@ -48,6 +49,7 @@ sub write_file {
 my @addresses = map { [m{^(.+)=(.+)/(\d+)$}] } split ' ', $ENV{QUORATE_ADDRESSES} // '';
 
 if (($ARGV[0] // '') eq 'address') {
+  exit 1 if $ENV{QUORATE_CARDS} && system '/usr/lib/quorate/interfaces';
   # Not those that are turned on: programs may have moved their addresses.
   set_address(@$_) for grep { !((flags_of($_->[0]) // $up) & $up) } @addresses;
   exit 0;
@@ -64,7 +66,7 @@ if ($ENV{QUORATE_IDLE}) {
 
 my $name = $ENV{QUORATE_NODE} // 'node';
 my @hosts = map { [split /=/] } split ' ', $ENV{QUORATE_HOSTS} // '';
-delete @ENV{ 'QUORATE_NODE', 'QUORATE_ADDRESSES', 'QUORATE_HOSTS' };
+delete @ENV{ 'QUORATE_NODE', 'QUORATE_ADDRESSES', 'QUORATE_HOSTS', 'QUORATE_CARDS' };
 $ENV{PATH} //= '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 $ENV{HOME} //= '/root';
 

@@ -33,6 +33,15 @@ it('a token gives access to the cluster, once', async () => {
   expect(JSON.stringify(list)).not.toContain('PRIVATE KEY');
 });
 
+it('virtual machines are refused before anything is created, because no host can run them', async () => {
+  const refused = await quorate('deploy', 'ovn-raft', '--name', lab, '--on', `incus:${remote}`, '--vm');
+  expect(refused.exitCode).toBe(2);
+  expect(refused.stderr).toContain(
+    'No host of the cluster can run virtual machines (asked: node-1, node-2 and node-3).',
+  );
+  expect(await cluster.hosts.ok(1, 'incus profile list --project tests --format csv')).not.toContain(lab);
+});
+
 it('a lab is spread over the hosts, and can lose any one of them', async () => {
   const deployed = await quorate('deploy', 'ovn-raft', '--name', lab, '--on', `incus:${remote}`);
   expect(deployed, deployed.stderr).toMatchObject({ exitCode: 0, stdout: `${lab}\n` });

@@ -72,6 +72,10 @@ export class IncusCluster {
           tunnel.lab.id=${100 + index} tunnel.lab.group=239.9.0.1 tunnel.lab.interface=eth0`,
       ].join(' && '),
     );
+    // Btrfs does not copy an image for each node. Not every kernel has it.
+    const hasBtrfs = (await hosts.run(1, 'grep -qw btrfs /proc/filesystems && losetup --find')).exitCode === 0;
+    const pool = `incus storage create labs ${hasBtrfs ? 'btrfs' : 'dir'}`;
+    await hosts.ok(1, [...all.map((k) => `${pool} --target node-${k}`), pool].join(' && '));
     await hosts.ok(
       1,
       [
@@ -79,7 +83,7 @@ export class IncusCluster {
         ...networks,
         `incus project create ${project} -c restricted=true -c restricted.cluster.target=allow \\
           -c restricted.containers.nesting=allow -c restricted.networks.access=${bridges.join()}`,
-        `incus profile device add default root disk path=/ pool=local --project ${project}`,
+        `incus profile device add default root disk path=/ pool=labs --project ${project}`,
       ].join(' && '),
     );
   }

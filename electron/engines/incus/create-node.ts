@@ -1,12 +1,13 @@
-import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../engine.ts';
 import { label } from '../labels.ts';
-import { hostsWithoutDns } from '../node-names.ts';
 import { savedVolume } from '../snapshot-names.ts';
 import { listHosts } from './hosts.ts';
 import { aliasOf, type ClusterImages } from './images.ts';
 import type { IncusApi } from './incus-api.ts';
+import { instanceBody, type Attachment } from './instance-body.ts';
+import { newId } from './instance.ts';
+import { hostsForMachines } from './machines.ts';
 import {
   createRecord,
   findRecord,
@@ -23,34 +24,6 @@ import type { ClusterVolumes } from './volumes.ts';
 /** Milliseconds. The first node on a host also copies the image there. */
 const createTimeout = 300_000;
 
-/** `user.*` keys are in the record. These are the settings of the instance itself. */
-export type InstanceConfig = Readonly<Record<string, string>>;
-
-/** Limits and variables. Nodes are unprivileged, so root has all capabilities there, but none outside. */
-function instanceConfig(spec: NodeSpec, image: InstanceConfig, prefixes: ReadonlyMap<string, string>): InstanceConfig {
-  const interfaces = spec.networks.map(({ name, address }, index) => `eth${index}=${address}/${prefixes.get(name)}`);
-  const environment = {
-    ...{ ...image, ...spec.environment },
-    QUORATE_NODE: spec.hostname ?? spec.node,
-    QUORATE_ADDRESSES: interfaces.join(' '),
-    QUORATE_HOSTS: hostWords(hostsWithoutDns(spec)),
-  };
-  return {
-    ...Object.fromEntries(Object.entries(environment).map(([name, value]) => [`environment.${name}`, value])),
-    'limits.memory': `${spec.memoryMiB}MiB`,
-    'limits.processes': String(spec.pids),
-    // The same as in a container, see `limit` in `docker-needs.ts`.
-    'limits.kernel.nofile': '4096',
-    ...(spec.needs.includes('containers') ? { 'security.nesting': 'true' } : {}),
-  };
-}
-
-/** E.g. `db.example=172.28.31.12`. */
-const hostWords = (addresses: NonNullable<NodeSpec['hosts']>) =>
-  Object.entries(addresses)
-    .map(([name, address]) => `${name}=${address}`)
-    .join(' ');
-
 /** Creates nodes, spread over the hosts. */
 export class NodeMaker {
   /** Nodes that are being created and may not have a record yet. */
@@ -66,7 +39,7 @@ export class NodeMaker {
   async create(spec: NodeSpec, signal: AbortSignal): Promise<string> {
     const { api, volumes } = this;
     const [image, hosts, records, pool] = await Promise.all([
-      this.images.find(spec.image).catch((error: unknown) => {
+      this.images.find(spec.image, spec.vm).catch((error: unknown) => {
         // A restored node only needs its saved disk.
         if (spec.snapshot !== undefined && isCode(error, 'image/unavailable')) return null;
         throw error;
@@ -76,12 +49,14 @@ export class NodeMaker {
       volumes.pool(),
     ]);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const networks = spec.networks.map(({ name }) => networkOf(records, name));
+    const networks = await this.#attachments(spec, records);
     const saved = spec.snapshot === undefined ? null : savedNode(records, spec, spec.snapshot);
     const fixed = saved?.facts['host'] ?? (await this.#hostOfData(spec));
     const role = spec.labels[label.role] ?? 'node';
+    const online = spec.vm
+      ? await hostsForMachines(api, hosts)
+      : hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
     // No await from here until the host is reserved.
-    const online = hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
     const host = fixed ?? chooseHost(online, [...placedNodes(records), ...this.#placing], { lab: spec.lab, role });
     if (host === null) throw new LabError('engine/unreachable', 'No host of the Incus cluster responds.');
     const placed = { lab: spec.lab, role, host };
@@ -92,25 +67,16 @@ export class NodeMaker {
       const data = await volumes.prepare(spec, host);
       made = data.made;
       if (spec.snapshot !== undefined) await this.#restoreVolumes(spec, spec.snapshot, host, signal);
-      const id = `${spec.name}.${randomBytes(4).toString('hex')}`;
+      const id = newId(spec);
       await this.#record(spec, { id, host }, data.labels, records);
       hasRecord = true;
-      const devices = {
-        root: { type: 'disk', path: '/', pool },
-        ...Object.fromEntries(networks.map(({ name, bridge }, index) => [name, nic(bridge, index)])),
-        ...Object.fromEntries(
-          (spec.volumes ?? []).map(({ name, path }) => [name, { type: 'disk', pool, source: name, path }]),
-        ),
-      };
-      const prefixes = new Map(networks.map(({ name, prefix }) => [name, prefix]));
       await api.operation({
         ...{ method: 'POST', path: '/instances', query: { target: host }, what: `create the node ${spec.name}` },
         body: {
-          ...{ name: spec.name, type: 'container', profiles: [spec.name], devices },
-          config: instanceConfig(spec, image?.environment ?? {}, prefixes),
+          ...instanceBody(spec, networks, pool, image?.environment ?? {}),
           source:
             saved === null
-              ? { type: 'image', alias: aliasOf(spec.image) }
+              ? { type: 'image', alias: aliasOf(spec.image, spec.vm) }
               : { type: 'copy', source: savedInstance(saved.name), instance_only: true },
         },
         ...{ timeout: createTimeout, signal },
@@ -125,6 +91,21 @@ export class NodeMaker {
     }
   }
 
+  #attachments({ networks, vm }: NodeSpec, records: readonly ObjectRecord[]): Promise<readonly Attachment[]> {
+    const all = networks.map(async ({ name, address }) => {
+      const network = { ...networkOf(records, name), address };
+      if (vm !== true) return network;
+      const path = `/networks/${encodeURIComponent(network.bridge)}/state`;
+      const { mtu } = await this.api.json<{ readonly mtu: number }>({
+        method: 'GET',
+        path,
+        what: `read the MTU of ${name}`,
+      });
+      return { ...network, mtu };
+    });
+    return Promise.all(all);
+  }
+
   /** The host of the data that a node takes over. */
   async #hostOfData({ takesOver, volumes = [] }: NodeSpec): Promise<string | null> {
     if (takesOver !== true || volumes.length === 0) return null;
@@ -136,7 +117,7 @@ export class NodeMaker {
     const labels = { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node };
     for (const volume of spec.volumes ?? []) {
       const from = savedVolume(volume.name, { lab: spec.lab, name });
-      await this.volumes.copy({ from, to: volume.name, host }, labels, signal);
+      await this.volumes.copy({ from, to: volume.name, host, isDisk: spec.vm === true }, labels, signal);
     }
   }
 
@@ -175,8 +156,6 @@ export class NodeMaker {
     await removeRecord(this.api, name);
   }
 }
-
-export const nic = (bridge: string, index: number) => ({ type: 'nic', network: bridge, name: `eth${index}` });
 
 /** @throws LabError 'engine/not-found' */
 export function networkOf(

@@ -4,7 +4,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { ClusterImages } from './images.ts';
 import { aliasOf } from './images.ts';
 import type { IncusApi } from './incus-api.ts';
-import { findInstance, instancePath, type InstanceAnswer } from './instance.ts';
+import { instanceType } from './instance-body.ts';
+import { findInstance, instancePath, isMachine, type InstanceAnswer } from './instance.ts';
+import { machineConfig, volumePaths, whenBooted } from './machines.ts';
 import { recordOf } from './nodes.ts';
 import { ignoreMissing, isCode } from './records.ts';
 
@@ -14,7 +16,12 @@ interface NewFile {
   readonly mode: number;
 }
 
-/** Writes and reads files of nodes, which may be stopped. */
+const noAgent = () =>
+  new LabError('node/not-running', 'Incus only reaches the files of a virtual machine while it runs.', {
+    fix: 'Start or resume the node.',
+  });
+
+/** Writes and reads files of nodes, which may be stopped. Of a virtual machine that does not run, only the volumes can be read. */
 export class NodeFiles {
   constructor(
     private readonly api: IncusApi,
@@ -26,19 +33,19 @@ export class NodeFiles {
     for (const { path } of files)
       if (!path.startsWith('/') || /^\/(var\/)?run\//.test(path))
         throw new LabError('input/invalid', `Files cannot be copied to ${path}.`, { field: 'path' });
-    for (const file of files) await this.#write(id, file);
+    if (isMachine(id) && (await findInstance(this.api, id))?.status !== 'Running') throw noAgent();
+    for (const file of files) await whenBooted(this.api, () => this.#write(id, file));
   }
 
   /** Contents of one file; null if there is no regular file at that path. */
   async read(id: string, path: string): Promise<Uint8Array | null> {
     const instance = await findInstance(this.api, id);
     if (instance === null) throw new LabError('engine/not-found', 'There is no such node.');
-    const volumes = Object.values(instance.expanded_devices ?? {}).filter(
-      ({ type, path: at = '/' }) => type === 'disk' && at !== '/' && path.startsWith(`${at}/`),
-    );
-    if (volumes.length === 0 || instance.status === 'Running' || instance.status === 'Frozen')
-      return this.#read(instancePath(id), path);
-    return this.#readInVolume(instance, path);
+    const mounts = Object.values(instance.expanded_devices ?? {}).flatMap((device) => device['path'] ?? []);
+    const isInVolume = [...mounts, ...volumePaths(instance)].some((at) => path.startsWith(`${at}/`));
+    if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, path, isMachine(id));
+    if (isMachine(id) && instance.status !== 'Running') throw noAgent();
+    return this.#read(instancePath(id), path);
   }
 
   async #write(id: string, { path, content, mode }: NewFile): Promise<void> {
@@ -98,7 +105,7 @@ export class NodeFiles {
       what: 'read a file of the node',
     } as const;
     try {
-      return await this.api.file(call);
+      return await whenBooted(this.api, () => this.api.file(call));
     } catch (error) {
       if (isCode(error, 'engine/not-found') || /no such file|not exist/i.test(String(error))) return null;
       throw error;
@@ -106,10 +113,10 @@ export class NodeFiles {
   }
 
   /** Incus only reads the root disk of a stopped instance. So this starts another one with the same volumes, which does nothing, and removes it. */
-  async #readInVolume(instance: InstanceAnswer, path: string): Promise<Uint8Array | null> {
+  async #readInVolume(instance: InstanceAnswer, path: string, isVirtual: boolean): Promise<Uint8Array | null> {
     const { api } = this;
     const tag = recordOf(instance)?.facts['image'] ?? '';
-    await this.images.find(tag);
+    await this.images.find(tag, isVirtual);
     const name = `reader-${randomBytes(6).toString('hex')}`;
     const own = `/instances/${name}`;
     const what = 'read a volume of the node';
@@ -117,9 +124,11 @@ export class NodeFiles {
     await api.operation({
       ...{ method: 'POST', path: '/instances', query: { target: instance.location }, what, timeout: 120_000 },
       body: {
-        ...{ name, type: 'container', profiles: [], ephemeral: true, devices: Object.fromEntries(disks) },
-        config: { 'environment.QUORATE_IDLE': 'yes', 'limits.memory': '64MiB', 'limits.processes': '20' },
-        source: { type: 'image', alias: aliasOf(tag) },
+        ...{ name, type: instanceType(isVirtual), profiles: [], ephemeral: true, devices: Object.fromEntries(disks) },
+        config: isVirtual
+          ? machineConfig(128, { QUORATE_IDLE: 'yes' }, volumePaths(instance))
+          : { 'environment.QUORATE_IDLE': 'yes', 'limits.memory': '64MiB', 'limits.processes': '20' },
+        source: { type: 'image', alias: aliasOf(tag, isVirtual) },
       },
     });
     try {

@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
+import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../package-root.ts';
-import type { ImageFiles } from '../engine.ts';
+import type { Engine, ImageFiles } from '../engine.ts';
 import { packTar } from '../tar.ts';
 
 /** The part of an OCI image configuration that says how to start its program. */
@@ -24,17 +25,16 @@ function imageEnvironment({ Env: variables }: ImageConfig): Readonly<Record<stri
 /** Two blocks of zeros end a tar. */
 const endOfTar = 1024;
 
-/**
- * What a node needs beside the files of the container image, as the beginning of a tar that these files can follow. `/sbin` is a link to `/usr/sbin`
- * in Debian.
- */
-async function initFiles(config: ImageConfig): Promise<Buffer> {
+export const initProgram = join(packageRoot, 'resources', 'node-programs', 'init.pl');
+
+/** A tar with what a node needs beside the files of the container image. `/sbin` is a link to `/usr/sbin` in Debian. */
+export async function initFiles(config: ImageConfig): Promise<Buffer> {
   const program = [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])];
   const fields = [config.User ?? '', config.WorkingDir || '/', ...program];
-  const files = await packTar([
+  return packTar([
     {
       path: 'usr/sbin/init',
-      content: await readFile(join(packageRoot, 'resources', 'node-programs', 'init.pl')),
+      content: await readFile(initProgram),
       mode: 0o755,
     },
     {
@@ -43,7 +43,6 @@ async function initFiles(config: ImageConfig): Promise<Buffer> {
       mode: 0o644,
     },
   ]);
-  return files.subarray(0, -endOfTar);
 }
 
 /** Properties of an image in Incus, beside those that are shown to people. */
@@ -53,43 +52,72 @@ export interface ImageProperties {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/**
- * A container image as an image of Incus: the body of an upload with a tar of metadata and one of the files (doc/reference/image_format.md, "Split
- * tarballs").
- */
-export async function packImage(
-  tag: string,
-  files: ImageFiles,
-  signal: AbortSignal,
-): Promise<{ readonly content: Readable; readonly headers: Readonly<Record<string, string>> }> {
-  const config: ImageConfig = files.config;
-  const { tag: name, environment }: ImageProperties = { tag, environment: imageEnvironment(config) };
+/** @throws LabError 'image/unavailable' */
+export async function filesOf(containers: Engine, tag: string): Promise<ImageFiles> {
+  const files = await containers.imageFiles?.(tag);
+  if (files === undefined) throw new LabError('image/unavailable', `There is no container engine with ${tag}.`);
+  return files;
+}
+
+/** The body of a request that creates an image. */
+export interface Upload {
+  readonly content: Readable;
+  readonly headers: Readonly<Record<string, string>>;
+  /** Ends the export from the container engine, which would wait for ever after a failed request. */
+  close(): Promise<void>;
+}
+
+/** A container image as an image for containers of Incus. */
+export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): Promise<Upload> {
+  const write = async (target: NodeJS.WritableStream) => {
+    target.write((await initFiles(files.config)).subarray(0, -endOfTar));
+    await files.writeTo(target, signal);
+  };
+  return packUpload({ tag, config: files.config, field: 'rootfs', write });
+}
+
+interface UploadedImage {
+  readonly tag: string;
+  readonly config: ImageConfig;
+  /** `rootfs`: a tar for containers. `rootfs.img`: a disk for virtual machines. */
+  readonly field: 'rootfs' | 'rootfs.img';
+  readonly write: (target: NodeJS.WritableStream) => Promise<void>;
+  readonly properties?: Readonly<Record<string, string>>;
+  /** A file that Incus writes at each start. */
+  readonly template?: { readonly path: string; readonly name: string; readonly text: string };
+}
+
+/** A tar of metadata, then the files (doc/reference/image_format.md, "Split tarballs"). */
+export async function packUpload({ tag, config, field, write, properties, template }: UploadedImage): Promise<Upload> {
   // JSON is also YAML.
   const metadata = JSON.stringify({
     architecture: process.arch === 'arm64' ? 'aarch64' : 'x86_64',
     creation_date: Math.floor(Date.now() / 1000),
     properties: {
       description: `Node image ${tag}`,
-      'quorate.tag': name,
-      'quorate.environment': JSON.stringify(environment),
+      'quorate.tag': tag,
+      'quorate.environment': JSON.stringify(imageEnvironment(config)),
+      ...properties,
     },
+    templates: template && { [template.path]: { when: ['start'], template: template.name } },
   });
+  const file = (path: string, text: string) => ({ path, content: Buffer.from(text), mode: 0o644 });
+  const templates = template === undefined ? [] : [file(`templates/${template.name}`, template.text)];
   const boundary = 'quorate-image';
-  const part = (field: string) =>
-    `--${boundary}\r\nContent-Disposition: form-data; name="${field}"; filename="${field}.tar"\r\n` +
+  const part = (name: string) =>
+    `--${boundary}\r\nContent-Disposition: form-data; name="${name}"; filename="${name}"\r\n` +
     'Content-Type: application/octet-stream\r\n\r\n';
-  const head = [
-    part('metadata'),
-    await packTar([{ path: 'metadata.yaml', content: Buffer.from(metadata), mode: 0o644 }]),
-    `\r\n${part('rootfs')}`,
-    await initFiles(config),
-  ];
+  const head = [part('metadata'), await packTar([file('metadata.yaml', metadata), ...templates]), `\r\n${part(field)}`];
   const content = new PassThrough();
   for (const piece of head) content.write(piece);
   const exported = new PassThrough();
   exported.on('end', () => content.end(`\r\n--${boundary}--\r\n`)).pipe(content, { end: false });
   // Whoever reads it gets the error (`errored`), maybe only later.
   content.on('error', () => undefined);
-  files.writeTo(exported, signal).catch((error: unknown) => content.destroy(error as Error));
-  return { content, headers: { 'content-type': `multipart/form-data; boundary=${boundary}` } };
+  const written = write(exported).catch((error: unknown) => void content.destroy(error as Error));
+  const close = () => {
+    exported.destroy();
+    return written;
+  };
+  return { content, headers: { 'content-type': `multipart/form-data; boundary=${boundary}` }, close };
 }

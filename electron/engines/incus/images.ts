@@ -1,7 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
+import { SharedWork } from '../../images/shared-work.ts';
 import type { Engine, FoundImage, ImageSource } from '../engine.ts';
 import type { IncusApi } from './incus-api.ts';
-import { packImage, type ImageProperties } from './image-files.ts';
+import { filesOf, packImage, type ImageProperties, type Upload } from './image-files.ts';
+import { diskVersion, withMachineImage } from './machine-image.ts';
 import { ignoreMissing, listRecords } from './records.ts';
 
 /** Milliseconds to copy an image to the cluster. Most have 200 to 400 MB. */
@@ -20,18 +22,22 @@ export interface ClusterImage extends ImageProperties {
   readonly fingerprint: string;
   /** In bytes. */
   readonly size: number;
+  /** `diskVersion` of an image for virtual machines. */
+  readonly disk: string | null;
 }
 
 /** Aliases have no colons: `incus` would take what is before one for a server. */
-export const aliasOf = (tag: string): string => tag.replaceAll(/[/:]/g, '-');
+export const aliasOf = (tag: string, isMachine = false): string =>
+  tag.replaceAll(/[/:]/g, '-') + (isMachine ? '-vm' : '');
 
 /** Base images are only needed to build others, so they stay in the container engine. */
 const isBase = (tag: string) => /^(quorate\/base|debian):/.test(tag);
 
 /** The node images of a project. They are built by the container engine of this computer, and copied to the cluster once. */
 export class ClusterImages {
-  /** By tag. What has a tag never changes. */
+  /** By alias. */
   readonly #known = new Map<string, ClusterImage>();
+  readonly #disks = new SharedWork<void>();
 
   /** @param containers the engine that builds images. Its calls fail while there is none */
   constructor(
@@ -40,12 +46,13 @@ export class ClusterImages {
   ) {}
 
   async has(tag: string): Promise<boolean> {
-    return isBase(tag) ? this.containers.hasImage(tag) : (await this.#ask(tag)) !== null;
+    return isBase(tag) ? this.containers.hasImage(tag) : (await this.#ask(aliasOf(tag))) !== null;
   }
 
   /** @throws LabError 'image/unavailable' */
-  async find(tag: string): Promise<ClusterImage> {
-    const found = this.#known.get(tag) ?? (await this.#ask(tag));
+  async find(tag: string, isMachine = false): Promise<ClusterImage> {
+    const alias = aliasOf(tag, isMachine);
+    const found = this.#known.get(alias) ?? (await this.#ask(alias));
     if (found !== null) return found;
     throw new LabError('image/unavailable', `The cluster does not have the image ${tag}.`);
   }
@@ -54,28 +61,29 @@ export class ClusterImages {
     const { tag } = source;
     if (!(await this.containers.hasImage(tag))) await this.containers.buildImage(source, onLine, signal);
     onLine(`Copy ${tag} to the cluster`);
-    await this.copy(tag, signal);
+    await this.#upload(aliasOf(tag), await packImage(tag, await filesOf(this.containers, tag), signal), signal);
   }
 
-  /** Copies an image from the container engine. Succeeds if the cluster has it. */
-  async copy(tag: string, signal: AbortSignal): Promise<void> {
-    const what = `copy the image ${tag}`;
-    const files = await this.containers.imageFiles?.(tag);
-    if (files === undefined) throw new LabError('image/unavailable', `There is no container engine with ${tag}.`);
-    // An upload cannot be repeated, so this first finds a server that responds.
-    await this.#ask(tag);
-    const sent = { method: 'POST', path: '/images', timeout: copyTimeout, what, signal } as const;
-    const { metadata } = await this.api.operation({ ...sent, upload: await packImage(tag, files, signal) });
-    const body = { name: aliasOf(tag), target: String(metadata?.['fingerprint']) };
-    await this.api.json({ method: 'POST', path: '/images/aliases', body, what, signal });
+  /** Makes an image for virtual machines of one that the container engine has, unless the cluster has it. */
+  prepareDisk(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
+    const alias = aliasOf(tag, true);
+    const make = async (say: (line: string) => void, abort: AbortSignal) => {
+      if ((await this.#ask(alias))?.disk === (await diskVersion())) return;
+      await this.#remove(alias);
+      const upload = (image: Upload) => {
+        say(`Copy the disk of ${tag} to the cluster`);
+        return this.#upload(alias, image, abort);
+      };
+      await withMachineImage({ containers: this.containers, tag }, upload, say, abort);
+    };
+    return this.#disks.join(tag, make, onLine, signal);
   }
 
   /** Includes what nodes use them, also nodes on a host that does not respond. */
   async list(): Promise<readonly FoundImage[]> {
     const call = { method: 'GET', path: '/images', query: { recursion: 1 }, what: 'list images' } as const;
     const [images, records] = await Promise.all([this.api.json<readonly ImageAnswer[]>(call), listRecords(this.api)]);
-    return images
-      .flatMap((image) => readImage(image)?.tag ?? [])
+    return [...new Set(images.flatMap((image) => readImage(image)?.tag ?? []))]
       .toSorted((a, b) => a.localeCompare(b, 'en'))
       .map((tag) => {
         const users = records.filter(
@@ -87,23 +95,40 @@ export class ClusterImages {
 
   /** @throws LabError 'engine/conflict' while a node uses it */
   async remove(tag: string): Promise<void> {
-    const image = await this.#ask(tag);
-    if (image === null) return;
     const users = (await this.list()).find((one) => one.tag === tag)?.usedBy ?? [];
     if (users.length > 0) throw new LabError('engine/conflict', `The image ${tag} is used by ${users.join(', ')}.`);
-    this.#known.delete(tag);
-    const what = `remove the image ${tag}`;
+    for (const isMachine of [false, true]) await this.#remove(aliasOf(tag, isMachine));
+  }
+
+  async #upload(name: string, upload: Upload, signal: AbortSignal): Promise<void> {
+    const what = `copy the image ${name}`;
+    try {
+      // An upload cannot be repeated, so this first finds a server that responds.
+      await this.#ask(name);
+      const sent = { method: 'POST', path: '/images', timeout: copyTimeout, upload, what, signal } as const;
+      const body = { name, target: String((await this.api.operation(sent)).metadata?.['fingerprint']) };
+      await this.api.json({ method: 'POST', path: '/images/aliases', body, what, signal });
+    } finally {
+      await upload.close();
+    }
+  }
+
+  async #remove(name: string): Promise<void> {
+    const image = await this.#ask(name);
+    this.#known.delete(name);
+    if (image === null) return;
+    const what = `remove the image ${name}`;
     await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/images/${image.fingerprint}`, what }));
   }
 
-  async #ask(tag: string): Promise<ClusterImage | null> {
-    const what = `look for the image ${tag}`;
-    const path = `/images/aliases/${encodeURIComponent(aliasOf(tag))}`;
+  async #ask(name: string): Promise<ClusterImage | null> {
+    const what = `look for the image ${name}`;
+    const path = `/images/aliases/${encodeURIComponent(name)}`;
     const alias = await ignoreMissing(this.api.json<{ readonly target: string }>({ method: 'GET', path, what }));
     if (alias === null) return null;
     const answer = await this.api.json<ImageAnswer>({ method: 'GET', path: `/images/${alias.target}`, what });
     const image = readImage(answer);
-    if (image !== null) this.#known.set(tag, image);
+    if (image !== null) this.#known.set(name, image);
     return image;
   }
 }
@@ -113,5 +138,5 @@ function readImage({ fingerprint, size, properties }: ImageAnswer): ClusterImage
   const tag = properties?.['quorate.tag'];
   if (tag === undefined) return null;
   const environment = JSON.parse(properties?.['quorate.environment'] ?? '{}') as ImageProperties['environment'];
-  return { fingerprint, size, tag, environment };
+  return { fingerprint, size, tag, environment, disk: properties?.['quorate.disk'] ?? null };
 }

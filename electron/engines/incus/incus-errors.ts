@@ -2,7 +2,7 @@ import { LabError, type ErrorCode } from '../../../shared/errors.ts';
 
 /** Codes by the words of Incus, since most of its errors have the HTTP status 400 or 500. The first match counts. */
 const codes: readonly (readonly [RegExp, ErrorCode])[] = [
-  [/is not running|is frozen|not running/i, 'node/not-running'],
+  [/is not running|is frozen|not running|qemu\.monitor/i, 'node/not-running'],
   [/already exists|already in use|UNIQUE constraint/i, 'engine/conflict'],
   [/not found|doesn't exist/i, 'engine/not-found'],
   // Errors of one member about another one.
@@ -16,6 +16,8 @@ const codes: readonly (readonly [RegExp, ErrorCode])[] = [
 const fixes: readonly (readonly [RegExp, string])[] = [
   [/doesn't allow cluster member targeting/i, 'incus project set PROJECT restricted.cluster.target=allow'],
   [/nesting is forbidden/i, 'incus project set PROJECT restricted.containers.nesting=allow'],
+  [/number of instances of type "virtual-machine"/i, 'incus project set PROJECT limits.virtual-machines=NUMBER'],
+  [/Neither mkisofs nor genisoimage/i, 'apt-get install genisoimage'],
   [/Reached maximum number of instances/i, 'incus project set PROJECT limits.instances=NUMBER'],
   [/Reached maximum aggregate value .* for "limits\.memory"/i, 'incus project set PROJECT limits.memory=SIZE'],
 ];

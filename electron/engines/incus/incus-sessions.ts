@@ -5,7 +5,8 @@ import type { FoundNode } from '../engine.ts';
 import { markName, type NodeSessions, type Session, type SessionOptions } from '../node-sessions.ts';
 import { ExecStream, type ExecSockets } from './exec-stream.ts';
 import type { IncusApi, Operation } from './incus-api.ts';
-import { instancePath } from './instance.ts';
+import { instancePath, isMachine } from './instance.ts';
+import { whenBooted } from './machines.ts';
 
 /**
  * Starts a command in a session of its own, and returns its exit code. Incus kills the process that it started when the client is gone. So this is a
@@ -22,6 +23,8 @@ export class IncusSessions implements NodeSessions {
   readonly #running = new Map<ExecStream, string>();
   /** The last known host of each node, by its id. */
   readonly #hosts = new Map<string, string>();
+  /** When each machine was started whose agent has responded since, by its id. */
+  readonly #booted = new Map<string, FoundNode['since']>();
 
   constructor(
     private readonly api: IncusApi,
@@ -39,7 +42,17 @@ export class IncusSessions implements NodeSessions {
     if (host !== undefined) this.#hosts.set(id, host);
   }
 
+  /** Waits for the agent of a virtual machine that boots. A command would only fail after it was accepted, so this reads a file. */
+  async booted(id: string, signal?: AbortSignal): Promise<void> {
+    const node = isMachine(id) ? await this.look(id) : null;
+    if (node?.state !== 'running' || this.#booted.get(id) === node.since) return;
+    const call = { method: 'GET', path: `${instancePath(id)}/files`, query: { path: '/etc/hostname' } } as const;
+    await whenBooted(this.api, () => this.api.file({ ...call, what: `reach ${node.node}` }), signal);
+    this.#booted.set(id, node.since);
+  }
+
   async start(id: string, command: readonly string[], options: SessionOptions): Promise<Session> {
+    await this.booted(id, options.signal);
     const session = await start(this.api, id, command, options);
     this.#running.set(session.stream, id);
     session.stream.once('close', () => this.#running.delete(session.stream));

@@ -10,10 +10,12 @@ import { followEvents } from './events.ts';
 import { NodeFiles } from './files.ts';
 import { readHealth } from './health.ts';
 import { HostWatch } from './host-watch.ts';
+import { listHosts } from './hosts.ts';
 import { ClusterImages } from './images.ts';
 import { IncusApi } from './incus-api.ts';
 import { IncusSessions } from './incus-sessions.ts';
 import { list } from './list.ts';
+import { hostsForMachines } from './machines.ts';
 import { createNetwork, listNetworks, removeNetwork } from './networks.ts';
 import { ClusterNodes } from './nodes.ts';
 import { listRecords } from './records.ts';
@@ -36,7 +38,7 @@ export function createIncusEngine(remote: Remote, containers: Engine): Engine {
   const images = new ClusterImages(api, containers);
   const volumes = new ClusterVolumes(api);
   const nodes: ClusterNodes = new ClusterNodes(api, volumes, (id, command) =>
-    exec({ sessions, agents }, id, command, { timeout: commandTimeout }),
+    exec({ sessions, agents }, id, command, { timeout: commandTimeout * api.patience }),
   );
   const maker = new NodeMaker(api, images, volumes);
   const files = new NodeFiles(api, images);
@@ -59,7 +61,9 @@ export function createIncusEngine(remote: Remote, containers: Engine): Engine {
       .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
 
   return {
-    traits: { kind: 'incus', cli: 'incus' },
+    get traits() {
+      return { kind: 'incus', cli: 'incus', patience: api.patience } as const;
+    },
     health: () => health(api, place),
 
     hasImage: (tag) => images.has(tag),
@@ -68,13 +72,15 @@ export function createIncusEngine(remote: Remote, containers: Engine): Engine {
     buildImage: (source, onLine, signal) => images.build(source, onLine, signal),
     removeImage: (tag) => images.remove(tag),
     listImages: () => images.list(),
+    checkMachines: async () => void (await hostsForMachines(api, await listHosts(api))),
+    prepareDisk: (tag, onLine, signal) => images.prepareDisk(tag, onLine, signal),
 
     createNetwork: (spec, signal) => createNetwork(api, spec, signal),
     removeNetwork: (name) => removeNetwork(api, name, attachedNodes),
     subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
 
     createNode: (spec, signal) => maker.create(spec, signal),
-    start: (id) => nodes.start(id),
+    start: (id) => nodes.start(id).then(() => sessions.booted(id)),
     stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
     kill: (id) => nodes.kill(id),
     pause: (id) => nodes.pause(id),

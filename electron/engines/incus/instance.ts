@@ -1,5 +1,6 @@
+import { randomBytes } from 'node:crypto';
 import type { NodeState } from '../../../shared/lab.ts';
-import type { FoundNode } from '../engine.ts';
+import type { FoundNode, NodeSpec } from '../engine.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './incus-api.ts';
 import { ignoreMissing, type ObjectRecord } from './records.ts';
@@ -20,7 +21,11 @@ export interface InstanceAnswer {
 /** Milliseconds. A host that was just lost still counts as online, and requests to it hang. */
 const lookTimeout = 4000;
 
-/** Ids of nodes are `<name of the instance>.<random part>`, so that a new node with the name of an old one has another id. */
+/** Ids of nodes are `<name of the instance>.<random part>`, so that a new node with the name of an old one has another id. Those of virtual machines end with `.vm`. */
+export const newId = ({ name, vm }: NodeSpec): string => `${name}.${randomBytes(4).toString('hex')}${vm ? '.vm' : ''}`;
+
+export const isMachine = (id: string): boolean => id.endsWith('.vm');
+
 export const nameOf = (id: string): string => id.replace(/\..*$/, '');
 
 export const instancePath = (id: string): string => `/instances/${encodeURIComponent(nameOf(id))}`;
@@ -32,7 +37,7 @@ export function findInstance(api: IncusApi, id: string): Promise<InstanceAnswer 
 }
 
 /** @param instance null while its host does not respond */
-export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null): FoundNode {
+export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null, patience: number): FoundNode {
   const { name, facts, labels } = record;
   const isKnown = instance !== null && instance.status !== 'Error';
   const startedAt = Date.parse(instance?.last_used_at ?? '');
@@ -53,6 +58,7 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null)
     createdAt: Number(facts['createdAt']),
     memoryMiB: Number(facts['memoryMiB']),
     labels,
+    patience,
     host: instance?.location ?? facts['host'] ?? '',
     attached: Object.entries(addresses)
       .filter(([network]) => devices === undefined || devices?.[network]?.['type'] === 'nic')

@@ -28,7 +28,7 @@ async function listNodes(api: IncusApi, records: readonly ObjectRecord[]): Promi
   const instances = await allInstances(api, own);
   return own
     .filter(({ name }) => instances.has(name))
-    .map((record) => foundNode(record, instances.get(record.name) ?? null))
+    .map((record) => foundNode(record, instances.get(record.name) ?? null, api.patience))
     .toSorted((a, b) => compareNames(a.name, b.name));
 }
 

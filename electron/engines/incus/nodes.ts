@@ -1,11 +1,21 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeState } from '../../../shared/lab.ts';
+import { macOf } from '../../../shared/mac-address.ts';
 import type { ExecResult, FoundNode } from '../engine.ts';
 import { label } from '../labels.ts';
-import { networkOf, nic } from './create-node.ts';
+import { networkOf } from './create-node.ts';
 import { hostAway, listHosts } from './hosts.ts';
 import type { IncusApi, IncusCall } from './incus-api.ts';
-import { findInstance, foundNode, instancePath, nameOf, readAddresses, type InstanceAnswer } from './instance.ts';
+import { nic } from './instance-body.ts';
+import {
+  findInstance,
+  foundNode,
+  instancePath,
+  isMachine,
+  nameOf,
+  readAddresses,
+  type InstanceAnswer,
+} from './instance.ts';
 import {
   findRecord,
   ignoreMissing,
@@ -19,6 +29,9 @@ import type { ClusterVolumes } from './volumes.ts';
 
 /** Milliseconds beyond the grace period for a node to stop. */
 const stopTimeout = 30_000;
+
+/** A machine needs a moment to find a new network card. */
+const whenPlugged = 'until grep -qsx "$1" /sys/class/net/*/address; do sleep 0.1; done; init address';
 
 /** Runs a command in a node. */
 export type Run = (id: string, command: readonly string[]) => Promise<ExecResult>;
@@ -39,7 +52,7 @@ export class ClusterNodes {
     if (record === null || instance === null || record.kind !== 'node') return null;
     // Another node has this name now.
     if (record.facts['id'] !== id) return null;
-    return foundNode(record, instance === 'away' ? null : instance);
+    return foundNode(record, instance === 'away' ? null : instance, this.api.patience);
   }
 
   /** Succeeds if the node is already running. */
@@ -49,7 +62,7 @@ export class ClusterNodes {
 
   /** Shuts the node down, and kills it after the grace period. Succeeds if it is not running. */
   async stop(id: string, graceSeconds: number): Promise<void> {
-    const body = { action: 'stop', timeout: Math.max(1, graceSeconds), force: false };
+    const body = { action: 'stop', timeout: Math.ceil(Math.max(1, graceSeconds) * this.api.patience), force: false };
     const timeout = graceSeconds * 1000 + stopTimeout;
     try {
       await this.#put(id, { body, what: 'stop the node', timeout });
@@ -71,8 +84,13 @@ export class ClusterNodes {
   }
 
   /** Succeeds if the node is already running. @throws LabError 'node/not-running' */
-  unpause(id: string): Promise<void> {
-    return this.#change(id, 'unfreeze', 'resume the node', ['running']);
+  async unpause(id: string): Promise<void> {
+    await this.#change(id, 'unfreeze', 'resume the node', ['running']);
+    if (!isMachine(id)) return;
+    // Its clock stood still.
+    const { exitCode, stderr } = await this.run(id, ['busybox', 'hwclock', '--hctosys', '--utc']);
+    if (exitCode !== 0)
+      throw new LabError('engine/refused', 'The node was resumed, but its clock could not be set.', { detail: stderr });
   }
 
   /** Removes the node, running or not, and by default its volumes. @throws LabError 'engine/unreachable' if its host does not respond */
@@ -105,9 +123,12 @@ export class ClusterNodes {
     // The node sets its own addresses, which never change.
     if (index === -1 || readAddresses(node.labels)[network] !== address)
       throw new LabError('engine/refused', `${node.node} was not created with the address ${address} in ${network}.`);
-    await this.#setDevice(id, network, nic(bridge, index), `attach the node to ${network}`);
+    await this.#setDevice(id, network, nic({ bridge, address }, index), `attach the node to ${network}`);
     if (node.state !== 'running') return;
-    const result = await this.run(id, ['init', 'address']);
+    const result = await this.run(
+      id,
+      isMachine(id) ? ['sh', '-c', whenPlugged, 'sh', macOf(address)] : ['init', 'address'],
+    );
     if (result.exitCode !== 0)
       throw new LabError('engine/refused', `${node.node} did not get its address in ${network} back.`, {
         detail: result.stderr,

@@ -27,6 +27,7 @@ export class PinnedAgent extends Agent {
     callback?: (error: Error | null, stream: Duplex) => void,
   ): undefined {
     const socket = connect({ ...(options as ConnectionOptions), rejectUnauthorized: false });
+    socket.setNoDelay(true);
     const finish = (error: Error | null) => {
       clearTimeout(timer);
       socket.off('error', finish);

@@ -5,7 +5,9 @@ import { recordVolume, savedVolume, snapshotNote } from '../snapshot-names.ts';
 import { hostAway } from './hosts.ts';
 import type { ClusterImages } from './images.ts';
 import type { IncusApi } from './incus-api.ts';
-import { findInstance, nameOf, readAddresses } from './instance.ts';
+import { instanceType } from './instance-body.ts';
+import { findInstance, isMachine, nameOf, readAddresses } from './instance.ts';
+import { volumeDevice } from './machines.ts';
 import { createRecord, findRecord, ignoreMissing, listRecords, removeRecord, type ObjectRecord } from './records.ts';
 import { savedInstance } from './saved-instance.ts';
 import type { ClusterVolumes } from './volumes.ts';
@@ -41,18 +43,28 @@ export class ClusterSnapshots {
     const volumes = JSON.parse(node.labels[label.volumes] ?? '[]') as readonly string[];
     for (const volume of volumes) {
       const labels = { ...labelsOf(snapshot), [label.node]: short, [label.copyOf]: volume };
-      await this.volumes.copy({ from: volume, to: savedVolume(volume, snapshot), host }, labels, signal);
+      await this.volumes.copy(
+        { from: volume, to: savedVolume(volume, snapshot), host, isDisk: isMachine(id) },
+        labels,
+        signal,
+      );
     }
     const name = savedVolume(node.name, snapshot);
     const labels = { ...labelsOf(snapshot), [label.node]: short };
-    await createRecord(this.api, { name, kind: 'saved', facts: { host, image }, labels });
-    const none = [...Object.keys(readAddresses(node.labels)), ...volumes].map((device) => [device, { type: 'none' }]);
+    await createRecord(this.api, { name, kind: 'saved', facts: { host, image, of: id }, labels });
+    const disks = isMachine(id) ? volumes.map((_name, index) => volumeDevice(index)) : volumes;
+    const none = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [device, { type: 'none' }]);
     await this.api.operation({
       ...{ method: 'POST', path: '/instances', query: { target: host }, what: `save the disk of ${short}` },
       body: {
-        ...{ name: savedInstance(name), type: 'container', profiles: [name], devices: Object.fromEntries(none) },
+        ...{
+          name: savedInstance(name),
+          type: instanceType(isMachine(id)),
+          profiles: [name],
+          devices: Object.fromEntries(none),
+        },
         // Limits of projects also count instances that never run.
-        config: { 'limits.memory': '1MiB', 'limits.processes': '1' },
+        config: { 'limits.memory': '1MiB', ...(isMachine(id) ? {} : { 'limits.processes': '1' }) },
         source: { type: 'copy', source: node.name, instance_only: true, allow_inconsistent: true },
       },
       ...{ timeout: copyTimeout, signal },
@@ -124,7 +136,7 @@ export class ClusterSnapshots {
       .catch(() => null);
     const usage = state?.disk?.['root']?.usage ?? 0;
     if (usage > 0) return usage;
-    return (await this.images.find(facts['image'] ?? '').catch(() => null))?.size ?? 0;
+    return (await this.images.find(facts['image'] ?? '', isMachine(facts['of'] ?? '')).catch(() => null))?.size ?? 0;
   }
 }
 

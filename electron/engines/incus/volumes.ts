@@ -59,24 +59,24 @@ export class ClusterVolumes {
       .filter(({ labels }) => Object.keys(labels).length > 0);
   }
 
-  async create(name: string, host: string, labels: Readonly<Record<string, string>>): Promise<void> {
+  async create(name: string, host: string, labels: Readonly<Record<string, string>>, isDisk: boolean): Promise<void> {
     await this.api.operation({
       ...{ method: 'POST', path: await this.#path(), query: { target: host }, what: `create the volume ${name}` },
-      body: { name, type: 'custom', content_type: 'filesystem', config: configOf(labels) },
+      body: volumeBody(name, labels, isDisk),
     });
   }
 
   /** Copies a volume on the same host. */
   async copy(
-    copy: { readonly from: string; readonly to: string; readonly host: string },
+    copy: { readonly from: string; readonly to: string; readonly host: string; readonly isDisk: boolean },
     labels: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { from, to, host } = copy;
+    const { from, to, host, isDisk } = copy;
     const source = { type: 'copy', name: from, pool: await this.pool(), volume_only: true, location: host };
     await this.api.operation({
       ...{ method: 'POST', path: await this.#path(), query: { target: host }, what: `copy the volume ${from}` },
-      body: { name: to, type: 'custom', content_type: 'filesystem', config: configOf(labels), source },
+      body: { ...volumeBody(to, labels, isDisk), source },
       ...{ timeout: copyTimeout, signal },
     });
   }
@@ -121,7 +121,12 @@ export class ClusterVolumes {
       if (old !== undefined) await this.remove(name);
       // A restored volume is created as a copy of the saved one.
       if (spec.snapshot === undefined)
-        await this.create(name, host, { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node });
+        await this.create(
+          name,
+          host,
+          { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node },
+          spec.vm === true,
+        );
       made.push(name);
     }
     return { made, labels: inherited };
@@ -132,5 +137,10 @@ export class ClusterVolumes {
   }
 }
 
-const configOf = (labels: Readonly<Record<string, string>>) =>
-  Object.fromEntries(Object.entries(labels).map(([key, value]) => [labelPrefix + key, value]));
+/** @param isDisk for a virtual machine. A second one reads it while the first is stopped, see `files.ts` */
+function volumeBody(name: string, labels: Readonly<Record<string, string>>, isDisk: boolean): object {
+  const config = Object.fromEntries(Object.entries(labels).map(([key, value]) => [labelPrefix + key, value]));
+  return isDisk
+    ? { name, type: 'custom', content_type: 'block', config: { ...config, 'security.shared': 'true' } }
+    : { name, type: 'custom', content_type: 'filesystem', config };
+}

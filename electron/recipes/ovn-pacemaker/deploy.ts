@@ -68,6 +68,7 @@ function balancerImageStep(lab: OvnLab): Step {
     timeout: 1_800_000,
     image: balancerImage,
     tag: balancerTag(lab),
+    vm: lab.request.vm,
   };
 }
 

@@ -3,6 +3,7 @@ import type { Engine, Found, NodeSpec } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import type { Step } from '../../flows/step.ts';
 import type { Images } from '../../images/images.ts';
+import { prepareImage } from '../../images/prepare-image.ts';
 import type { Recipe, Subnets } from '../../recipes/recipe.ts';
 import type { Inventory } from '../lab-inventory.ts';
 import { emptyLab } from '../read-lab.ts';
@@ -113,7 +114,7 @@ export async function recreateNodes(
   let created: readonly NewNode[] = [];
   const create = async ({ folder, tag }: NodeImage, specs: readonly NodeSpec[]) => {
     if (specs.length === 0) return;
-    await images.ensure(folder, () => undefined, signal, engine);
+    await prepareImage({ engine, images }, { image: folder, vm: specs[0]?.vm }, () => undefined, signal);
     const creations = specs.map(async (spec) => {
       const id = await engine.createNode({ ...spec, image: tag }, signal);
       created = [...created, { node: spec.node, spec, id }];

@@ -84,9 +84,3 @@ export function newNode(
 /** Words before a command that run it as the user of the image (setpriv(1)). */
 const asUser = (user = ''): readonly string[] =>
   user === '' ? [] : ['/usr/bin/setpriv', '--reuid', user, '--regid', user, '--init-groups'];
-
-/** The Ethernet address that Docker would choose, too. */
-export function macOf(address: string): string {
-  const bytes = address.split('.').map((byte) => Number(byte).toString(16).padStart(2, '0'));
-  return ['02', '42', ...bytes].join(':');
-}

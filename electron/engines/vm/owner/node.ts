@@ -1,4 +1,5 @@
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { macOf } from '../../../../shared/mac-address.ts';
 import { label } from '../../labels.ts';
 import { withWaitingClock, type Accelerator } from '../accelerator.ts';
 import { topLayer } from './disk.ts';
@@ -11,7 +12,6 @@ import { machineFiles, machineWords, type MachineDisks } from './machine-words.t
 import { Machine } from './machine.ts';
 import { loadMemory } from './memory-file.ts';
 import type { Networks } from './networks.ts';
-import { macOf } from './node-body.ts';
 import { Refusal } from './refusal.ts';
 import type { StoredNode } from './stored-node.ts';
 import { Turns } from './turns.ts';

@@ -79,6 +79,7 @@ function upgrade(dialect: Dialect, lab: FlowRequest): readonly Step[] {
       timeout: 1_800_000,
       image: `${dialect.kind}-next`,
       tag: nextImage,
+      vm: request.vm,
     },
     // When the last member is upgraded, no other responds, because they wait for it.
     ...(witness === undefined

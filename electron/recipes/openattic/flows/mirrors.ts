@@ -1,4 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
+import { hasMachines } from '../../../../shared/request.ts';
 import type { EntityView, LabView } from '../../../../shared/lab.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { hostOf } from '../../postgres/present.ts';
@@ -41,7 +42,7 @@ export const createMirrorFlow: RecipeFlow = {
   },
   check: (asked) => {
     for (const key of ['name', 'pool', 'peer']) nameFrom(asked, key);
-    if (asked.request.on === 'vm') return;
+    if (hasMachines(asked.request)) return;
     throw new LabError('input/invalid', 'DRBD needs virtual machines: containers use the kernel of your machine.', {
       field: 'flow',
       fix: 'Deploy with `--on vm`',

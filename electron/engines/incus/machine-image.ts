@@ -1,0 +1,68 @@
+import { randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { extract } from 'tar-stream';
+import { LabError } from '../../../shared/errors.ts';
+import { allOf } from '../../flows/flow.ts';
+import { hashContext, packContext, readContext } from '../../images/context.ts';
+import { packageRoot } from '../../package-root.ts';
+import type { Engine, ImageFiles } from '../engine.ts';
+import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';
+
+const sources = () => readContext(join(packageRoot, 'resources', 'incus-vm'), 'incus-vm');
+
+/** Changes with everything that a disk has beside the files of its container image. */
+export async function diskVersion(): Promise<string> {
+  return hashContext(await sources(), await readFile(initProgram, 'utf8'));
+}
+
+/**
+ * Makes a disk that boots of a container image, and passes it to `upload`. The container engine builds it, so this computer needs neither QEMU nor Linux.
+ * @throws LabError 'image/unavailable' | 'image/build-failed'
+ */
+export async function withMachineImage<T>(
+  { containers, tag }: { readonly containers: Engine; readonly tag: string },
+  upload: (image: Upload) => Promise<T>,
+  onLine: (line: string) => void,
+  signal: AbortSignal,
+): Promise<T> {
+  const { config } = await filesOf(containers, tag);
+  const context = await sources();
+  const files = [...context.files, { path: 'init-files.tar', content: await initFiles(config), mode: 0o644 }];
+  // With such a name, `doctor` finds it as an old image if this process is killed.
+  const built = `quorate/disk:${randomBytes(4).toString('hex')}`;
+  try {
+    const tar = Readable.from([await packContext({ ...context, files }, tag)]);
+    await containers.buildImage({ tag: built, tar }, onLine, signal);
+    const disk = await filesOf(containers, built);
+    return await upload(
+      await packUpload({
+        ...{ tag, config, field: 'rootfs.img', write: (target) => writeDisk(disk, target, signal) },
+        properties: { 'quorate.disk': await diskVersion() },
+        // Incus passes no variables to a machine, but it puts filled templates on the drive of its agent.
+        template: { path: '/usr/lib/quorate/node', name: 'node.tpl', text: '{{ config_get("user.node", "") }}' },
+      }),
+    );
+  } finally {
+    await containers.removeImage(built);
+  }
+}
+
+async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signal: AbortSignal): Promise<void> {
+  const entries = extract();
+  const copy = async () => {
+    let isFound = false;
+    for await (const entry of entries) {
+      const isDisk = entry.header.name === 'disk.qcow2';
+      if (isDisk) await pipeline(entry, target, { end: false, signal });
+      else entry.resume();
+      isFound ||= isDisk;
+    }
+    if (!isFound) throw new LabError('image/build-failed', 'The build of a disk for virtual machines has made none.');
+  };
+  // The image cannot be removed before its export has ended.
+  await allOf([files.writeTo(entries, signal), copy()]);
+  target.end();
+}

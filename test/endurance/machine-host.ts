@@ -1,0 +1,133 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { promisify } from 'node:util';
+import { thisHost } from '../../electron/engines/host.ts';
+import { packTar } from '../../electron/engines/tar.ts';
+import { imageFolder, kitFolder, vmFolders } from '../../electron/engines/vm/folders.ts';
+import { ensureImageDisk } from '../../electron/engines/vm/image-disk.ts';
+import { shellLine } from '../../electron/flows/shell-words.ts';
+import { Images } from '../../electron/images/images.ts';
+import { packageRoot } from '../../electron/package-root.ts';
+import { openEngine } from '../engine/open-engine.ts';
+import { until } from '../engine/until.ts';
+
+const folders = vmFolders(thisHost());
+const packages = 'qemu-system-x86 qemu-system-modules-spice qemu-utils ovmf incus-agent genisoimage gdisk e2fsprogs';
+
+/** QEMU also emulates AMD's virtualisation, so this host has a KVM that works even if this computer has none. */
+const cpu = 'qemu64,+svm,+npt,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,model-id=QEMU TCG';
+const kernelWords =
+  'console=ttyS0 quiet panic=-1 mitigations=off no_timer_check norandmaps tsc=reliable cryptomgr.notests init_on_alloc=0';
+
+const docker = (...words: readonly string[]) => promisify(execFile)('docker', words);
+
+/** The first program of the host. It prints a token, or ends the machine. */
+const setUp = (port: number) => `
+# Incus needs this command, which the image lacks.
+ln -s /lib/modules/quorate/bin/busybox /usr/local/sbin/modprobe
+for module in kvm-amd vhost_vsock crc32c_generic btrfs; do modprobe $module; done
+mkfs.btrfs -q /dev/vdc
+mount -t btrfs -o nodatacow /dev/vdc /mnt
+node-init &
+incus admin waitready
+incus config set core.https_address=127.0.0.1:${port}
+incus storage create local btrfs source=/mnt
+for n in 1 2 3; do incus network create lab$n ipv4.address=none ipv6.address=none bridge.mtu=1450; done
+incus cluster enable host-1
+incus config set core.https_address=10.0.2.15:${port} cluster.offline_threshold=600
+# Only then does it listen on both addresses.
+sv -w 60 restart incus
+incus admin waitready
+incus project create tests -c restricted=true -c restricted.cluster.target=allow -c restricted.networks.access=lab1,lab2,lab3 -c user.time-factor=10
+incus profile device add default root disk path=/ pool=local --project tests
+echo "token $(incus config trust add tests --restricted --projects tests --quiet) end"
+wait`;
+
+/** An Incus cluster of one host that can run virtual machines. */
+export interface MachineHost {
+  readonly token: string;
+  close(): Promise<void>;
+}
+
+/**
+ * The host is an emulated machine itself. Only its API can be reached, on a port of the loopback address. It runs in a container of its own image,
+ * so that the version of QEMU is the same everywhere.
+ */
+export async function openMachineHost(): Promise<MachineHost> {
+  const image = await hostImage(new AbortController().signal);
+  const port = await freePort();
+  const name = `quorate-test-host-${port}`;
+  const settings = Object.entries({
+    ...{ hostname: 'host-1', addresses: '10.0.2.15/24' },
+    environment: 'export HOME=/root PATH=/usr/libexec/incus:/usr/local/sbin:/usr/sbin:/usr/bin; directory=/',
+    command: `${shellLine(['sh', '-exc', setUp(port)])} </dev/null`,
+  }).map(([key, value]) => `${key}=${shellLine([value])}\n`);
+  const qemu = [
+    ...['qemu-system-x86_64', '-nodefaults', '-display', 'none', '-no-reboot', '-serial', 'stdio'],
+    ...['-machine', 'q35', '-accel', 'tcg', '-cpu', cpu, '-m', '4096', '-smp', '2'],
+    ...['-kernel', '/kit/vmlinuz', '-initrd', '/kit/boot.cpio', '-append', kernelWords],
+    ...['-fw_cfg', 'name=opt/quorate/node,file=/settings'],
+    ...['-drive', 'if=virtio,snapshot=on,file=/image/disk.qcow2'],
+    ...['-drive', 'if=virtio,format=raw,readonly=on,file=/kit/kit.img'],
+    ...['-drive', 'if=virtio,format=raw,cache=unsafe,file=/pool'],
+    ...['-device', 'virtio-rng-pci', '-device', 'virtio-serial-pci'],
+    // The kit needs the port of its agent, although nobody connects.
+    ...['-chardev', 'socket,id=agent,path=/agent,server=on,wait=off'],
+    ...['-device', 'virtserialport,chardev=agent,name=quorate.agent'],
+    ...['-nic', `user,model=virtio-net-pci,restrict=on,hostfwd=tcp:127.0.0.1:${port}-10.0.2.15:${port}`],
+  ];
+  await docker(
+    ...['run', '--detach', '--name', name, '--cap-drop', 'ALL', '--cap-add', 'DAC_OVERRIDE', '--network', 'host'],
+    ...['--volume', `${kitFolder(folders)}:/kit:ro`, '--volume', `${imageFolder(folders, image)}:/image:ro`],
+    ...[
+      image,
+      'sh',
+      '-ec',
+      'echo "$0" >/settings; truncate -s 16G /pool; exec timeout 2h "$@"',
+      settings.join(''),
+      ...qemu,
+    ],
+  );
+  const close = async () => void (await docker('rm', '--force', name));
+  let log = '';
+  const readToken = async () => {
+    log = Object.values(await docker('logs', name)).join('');
+    if (/Power down|Kernel panic|^qemu-system/m.test(log)) throw new Error(`The host has ended.\n${log}`);
+    return /^token (\S+) end/m.exec(log)?.[1] ?? null;
+  };
+  try {
+    const token = JSON.parse(atob(await until(readToken, () => log, 600_000))) as object;
+    return { token: btoa(JSON.stringify({ ...token, addresses: [`127.0.0.1:${port}`] })), close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** The node image of Incus with what it needs for virtual machines, and its disk. @returns its tag */
+async function hostImage(signal: AbortSignal): Promise<string> {
+  const engine = await openEngine();
+  try {
+    const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
+    const parent = await images.ensure('incus', () => undefined, signal);
+    const tag = parent.replace('incus', 'test-host');
+    const text = `FROM ${parent}\nRUN apt-get update && apt-get install -y --no-install-recommends ${packages} && apt-get clean\n`;
+    const tar = Readable.from([await packTar([{ path: 'Dockerfile', content: Buffer.from(text), mode: 0o644 }])]);
+    if (!(await engine.hasImage(tag))) await engine.buildImage({ tag, tar }, () => undefined, signal);
+    await ensureImageDisk(engine, folders, tag, signal);
+    return tag;
+  } finally {
+    engine.close();
+  }
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}

@@ -1,0 +1,61 @@
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { answer, buildCli, quorate } from '../engine/quorate.ts';
+import { inNode } from '../engine/recipe-rows.ts';
+import { openMachineHost, type MachineHost } from './machine-host.ts';
+import { run, seen } from './place-suite.ts';
+
+vi.setConfig({ testTimeout: 1_800_000 });
+
+const remote = `machines-${process.pid}`;
+const place = ['--on', `incus:${remote}`, '--vm'];
+const [ovn, lxd] = [`${remote}-ovn`, `${remote}-lxd`];
+let host: MachineHost;
+
+beforeAll(async () => {
+  [host] = await Promise.all([openMachineHost(), buildCli()]);
+  await run('remote', 'add', remote, host.token);
+}, 1_200_000);
+afterAll(async () => {
+  await quorate('remote', 'remove', remote);
+  await host.close();
+});
+
+const destroyed = async (lab: string) =>
+  expect(await answer('destroy', lab, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
+
+it('forms OVN on machines of an Incus cluster, whose kernels forward its packets', async () => {
+  const settings = ['--set', 'datapath=kernel', '--set', 'electionTimer=20000'];
+  await run('deploy', 'ovn-raft', '--name', ovn, '--nodes', '2', ...place, ...settings);
+  await inNode(ovn, 'node-1', 'ping -c 1 -W 10 -I vm1 10.0.0.2');
+  expect(await inNode(ovn, 'node-1', 'ip -o link show master ovs-system')).toContain('genev_sys_6081');
+});
+
+it('gives a machine that was cut off its interfaces back', async () => {
+  const interfaces = () =>
+    inNode(ovn, 'node-2', 'ip -br -4 address | grep ^eth | sort; cat /sys/class/net/eth?/mtu || :');
+  const before = await interfaces();
+  expect(before).toMatch(/^eth0 .*\neth1 .*\n1450\n1450$/);
+  await run('cut', ovn, 'node-2');
+  expect(await interfaces()).toBe('');
+  await run('restore', ovn, 'node-2');
+  expect(await interfaces()).toBe(before);
+  await inNode(ovn, 'node-1', 'ping -c 1 -W 10 node-2');
+});
+
+it('stops, kills and destroys machines', async () => {
+  await run('stop', ovn, 'node-2');
+  await run('kill', ovn, 'node-1');
+  await seen(ovn, ({ nodes }) => nodes.every(({ state }) => state === 'stopped'));
+  await destroyed(ovn);
+});
+
+it('restores the disk and the volume of a machine', async () => {
+  const notes = '/root/note /var/lib/lxd/note';
+  await run('deploy', 'lxd', '--name', lxd, '--nodes', '1', ...place, '--set', 'offlineThreshold=600');
+  await inNode(lxd, 'node-1', `mountpoint /var/lib/lxd && echo then | tee ${notes} && sync`);
+  await run('snapshot', 'take', lxd, 'first');
+  await inNode(lxd, 'node-1', `echo later | tee ${notes} && sync`);
+  await run('snapshot', 'restore', lxd, 'first', '--yes');
+  expect(await inNode(lxd, 'node-1', `cat ${notes}`)).toBe('then\nthen');
+  await destroyed(lxd);
+});
