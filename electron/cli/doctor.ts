@@ -60,7 +60,7 @@ function snapshotLines(snapshots: readonly Snapshot[]): string[] {
 function placeLines({ name, health }: PlaceInfo): string[] {
   if (health === undefined) return [];
   return [
-    `--on ${name}: ${health.state === 'ready' ? 'ready' : health.message}`,
+    `--on ${name}: ${health.state === 'ready' && health.engine !== 'vm' ? 'ready' : health.message}`,
     ...(health.fix === '' ? [] : [`  fix: ${health.fix}`]),
     ...noteLines(health),
   ];

@@ -191,6 +191,8 @@ export interface EngineTraits {
   readonly cli: string;
   /** How many times as long as in containers on this computer work can take. Limits are multiplied by this. Default 1. */
   readonly patience?: number;
+  /** What users should know while nodes start, e.g. `emulated: slow`. */
+  readonly note?: string;
 }
 
 export interface ImageSource {

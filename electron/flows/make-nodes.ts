@@ -13,6 +13,7 @@ import { skipCommand, track } from './track.ts';
 export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, flow: Flow): Promise<void> {
   const { nodes } = step;
   const count = nodes.length;
+  record.note = flow.engine.traits.note ?? record.note;
   const missing = await missingNetworks(nodes, flow);
   const creations = nodes.map((spec, index) => {
     const command = record.commands[index];

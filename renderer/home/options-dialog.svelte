@@ -9,7 +9,6 @@
     type LabRequest,
     type Parameter,
   } from '../../shared/request.ts';
-  import type { PlaceInfo } from '../../shared/engine.ts';
   import type { RecipeCard } from '../../shared/rpc.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
@@ -20,6 +19,7 @@
   import Notice from '../parts/notice.svelte';
   import ParameterField from '../parts/parameter-field.svelte';
   import { errorsOf, formOf, inputOf } from './form.ts';
+  import PlaceFields from './place-fields.svelte';
 
   interface Props {
     recipe: RecipeCard;
@@ -38,13 +38,6 @@
   let error = $state.raw<WireError | null>(null);
   let deploying = $state(false);
   let nameField = $state<HTMLInputElement | null>(null);
-  /** Where labs can run. Only shown if there is a choice. */
-  let places = $state.raw<readonly PlaceInfo[]>([]);
-  // Without an answer there is no choice, and the lab runs on the default engine.
-  shell.client.call('engine.places', {}).then(
-    (found) => (places = found),
-    () => undefined,
-  );
 
   /** Flows of a lab file that run after the deploy. The form only shows them. */
   const followUps = $derived(asked.then ?? []);
@@ -69,15 +62,6 @@
     ...{ key: 'memoryMiB', type: 'integer', title: words.options.memory, unit: words.options.mib, ...memoryLimits },
     ...{ help: words.options.memoryHelp, default: checked?.memoryMiB ?? recipe.memoryMiB ?? memoryLimits.default },
   });
-  const place = $derived<Parameter>({
-    ...{ key: 'on', type: 'choice', title: words.options.on, help: '' },
-    default: places.find(({ isDefault }) => isDefault)?.name ?? '',
-    choices: [
-      ...places.map(({ name, title }) => ({ value: name, title })),
-      // A lab file can name an engine that this machine does not have. The check says so.
-      ...(form.on === '' || places.some(({ name }) => name === form.on) ? [] : [{ value: form.on, title: form.on }]),
-    ],
-  });
   /** Long texts that are filled in, e.g. preseeds of another lab, have a column of their own, so that they can be read and changed. */
   const texts = untrack(() =>
     recipe.parameters.filter((one) => one.type === 'text' && one.lines && (asked.settings?.[one.key] ?? '') !== ''),
@@ -85,9 +69,9 @@
   const others = $derived(recipe.parameters.filter((one) => !texts.includes(one)));
   const usual = $derived(others.filter(({ rare }) => rare !== true));
   const rare = $derived(others.filter(({ rare }) => rare === true));
-  const privileges = $derived(
-    recipe.privileges.filter((one) => one.with === undefined || form.settings[one.with] === true),
-  );
+  /** Virtual machines and the nodes of an Incus cluster get no rights outside of themselves. */
+  const possible = $derived(form.on === 'vm' || offersBothKinds(form.on) ? [] : recipe.privileges);
+  const privileges = $derived(possible.filter((one) => one.with === undefined || form.settings[one.with] === true));
   /** Rare settings are folded away, unless one of them was filled in or is invalid. */
   let isUnfolded = $state(
     untrack(() => rare.some(({ key, default: usually }) => (asked.settings?.[key] ?? usually) !== usually)),
@@ -132,7 +116,7 @@
     {parameter}
     value={form.settings[parameter.key]}
     {...errorAt(parameter.key)}
-    grants={recipe.privileges.filter((one) => one.with === parameter.key).map(({ text }) => text)}
+    grants={possible.filter((one) => one.with === parameter.key).map(({ text }) => text)}
     onValue={(value) => (form.settings[parameter.key] = value)}
   />
 {/snippet}
@@ -182,28 +166,7 @@
           />
         {/snippet}
       </Field>
-      {#if places.length > 1 || form.on !== ''}
-        <ParameterField
-          parameter={place}
-          value={form.on === '' ? undefined : form.on}
-          {...errorAt('on')}
-          onValue={(value) => (form.on = String(value))}
-        />
-      {/if}
-      {#if offersBothKinds(form.on)}
-        <ParameterField
-          parameter={{
-            key: 'vm',
-            type: 'boolean',
-            title: words.options.vm,
-            help: words.options.vmHelp,
-            default: false,
-          }}
-          value={form.vm}
-          {...errorAt('vm')}
-          onValue={(value) => (form.vm = value === true)}
-        />
-      {/if}
+      <PlaceFields bind:on={form.on} bind:vm={form.vm} {errorAt} />
       <ParameterField
         parameter={nodes}
         value={form.nodes}

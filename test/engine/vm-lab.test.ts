@@ -54,6 +54,8 @@ it('deploys OVN on three machines, each with a kernel of its own', { timeout: 60
     'electionTimer=4000',
   ]).ended;
   expect(deployed).toMatchObject({ exitCode: 0, stdout: `${lab}\n` });
+  const isEmulated = (await inNode('node-1', 'cat', '/proc/cmdline')).includes('quorate.emulated');
+  expect(deployed.stderr.includes('emulated: slow')).toBe(isEmulated);
   const boots = await Promise.all(nodes.map((node) => inNode(node, 'cat', '/proc/sys/kernel/random/boot_id')));
   expect(new Set([...boots, (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()]).size).toBe(4);
   const asked = Date.now() / 1000;

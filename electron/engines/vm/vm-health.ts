@@ -55,7 +55,7 @@ export async function lookForQemu(
     version,
     cores: cpus().length,
     memoryMiB: Math.round(totalmem() / (1024 * 1024)),
-    message: `QEMU ${version} is ready${accelerator.kind === 'kvm' ? '' : ', but slow: it emulates the processor'}.`,
+    message: `QEMU ${version} is ready${accelerator.kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor'}.`,
     fix: '',
     ...(accelerator.kind === 'kvm' ? {} : { notes: [slowNote(accelerator)] }),
   };

@@ -38,7 +38,7 @@ export async function openVmEngine({ host, accelerator, containers }: VmEngineOp
   const disks = new SharedWork<void>();
   return {
     ...machines,
-    traits: { kind: 'vm', cli, patience },
+    traits: { kind: 'vm', cli, patience, ...(accelerator.kind === 'emulated' ? { note: 'emulated: slow' } : {}) },
     health: async () => {
       const { health } = await lookForQemu(host);
       if (health.state === 'ready') await ensureOwner(folders);

@@ -73,7 +73,7 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
     {
       key: 'instances',
       title: 'Run instances',
-      help: 'Allows instances to start. This needs more privileges. Without it you can still create instances, and everything else in the cluster works.',
+      help: 'Allows instances to start. With Docker or Podman, this needs more privileges. Without it you can still create instances, and everything else in the cluster works.',
       type: 'boolean',
       default: false,
     },

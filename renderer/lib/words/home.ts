@@ -107,7 +107,7 @@ export const homeWords = {
     nameHelp: 'Lowercase letters, digits and hyphens, at most 32. Leave it empty for the next free name.',
     on: 'Runs on',
     vm: 'Virtual machines',
-    vmHelp: 'Each node gets a kernel of its own. They start more slowly and need more memory.',
+    vmHelp: 'Each node gets a kernel of its own. It starts more slowly and needs more memory.',
     nodes: 'Nodes',
     nodesHelp: (min: number, max: number) => `${min} to ${max}`,
     memory: 'Memory per node',

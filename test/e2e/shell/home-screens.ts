@@ -3,6 +3,12 @@ import { LabError } from '../../../shared/errors.ts';
 import { button, chooseFile, fromMenu, labs, type Screen } from './screen.ts';
 import { lab, missing, ready } from './stage.ts';
 
+const emulated = {
+  ...{ engine: 'vm', version: '7.2', apiVersion: null, cores: 2, memoryMiB: 8192, tried: [], message: '', fix: '' },
+  state: 'ready' as const,
+  notes: [{ message: 'Virtual machines are emulated: slow.', why: '', fix: 'sudo usermod -aG kvm $USER' }],
+};
+
 const severalWrong = new LabError(
   'input/invalid',
   '"my_lab" is not a valid lab name: use letters, digits and hyphens.',
@@ -104,6 +110,30 @@ export const homeScreens: readonly Screen[] = [
       await page.getByLabel('Runs on').selectOption('Podman');
     },
     says: 'Podman is not responding.',
+  },
+  {
+    name: 'options-machines',
+    scene: {
+      labs,
+      calls: {
+        'engine.places': ({ check }) =>
+          Promise.resolve([
+            { name: 'docker', title: 'Docker', isDefault: true },
+            {
+              name: 'vm',
+              title: 'Virtual machines',
+              isDefault: false,
+              ...(check === true ? { health: emulated } : {}),
+            },
+          ]),
+      },
+    },
+    act: async (page) => {
+      await button('Options… OVN on Raft')(page);
+      await page.getByLabel('Runs on').selectOption('vm');
+      await page.getByText('Container privileges').waitFor({ state: 'detached' });
+    },
+    says: 'Virtual machines are emulated: slow.',
   },
   { name: 'options', scene: { labs }, act: button('Options… OVN on Raft'), says: 'Memory per node' },
   {
