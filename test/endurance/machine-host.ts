@@ -67,7 +67,8 @@ export async function openMachineHost(): Promise<MachineHost> {
   }).map(([key, value]) => `${key}=${shellLine([value])}\n`);
   const qemu = [
     ...['qemu-system-x86_64', '-nodefaults', '-display', 'none', '-no-reboot', '-serial', 'stdio'],
-    ...['-machine', 'q35', '-accel', 'tcg', '-cpu', cpu, '-m', '4096', '-smp', '2'],
+    // One processor: with two, the host and its machines crashed.
+    ...['-machine', 'q35', '-accel', 'tcg', '-cpu', cpu, '-m', '4096'],
     ...['-kernel', '/kit/vmlinuz', '-initrd', '/kit/boot.cpio', '-append', kernelWords],
     ...['-fw_cfg', 'name=opt/quorate/node,file=/settings'],
     ...['-drive', 'if=virtio,snapshot=on,file=/image/disk.qcow2'],

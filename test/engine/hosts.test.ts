@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
 import type { LabView } from '../../shared/lab.ts';
 import { verdictOf } from '../../shared/verdict.ts';
 import { IncusCluster } from './incus-cluster.ts';
@@ -57,6 +58,17 @@ it('a lab is spread over the hosts, and can lose any one of them', async () => {
   );
   // The workloads reach each other through tunnels between the hosts.
   expect((await quorate('exec', lab, 'node-1', 'ping', '-c1', '-W5', '-I', 'vm1', '10.0.0.3')).exitCode).toBe(0);
+});
+
+it('another user can neither see the lab nor kill its nodes', async () => {
+  await cluster.hosts.ok(1, 'incus project create other -c restricted=true');
+  const access = await cluster.addRemote('other', 'other');
+  for (const project of ['other', 'tests']) {
+    const engine = createIncusEngine({ ...access, project }, cluster.hosts.engine);
+    expect((await engine.list()).nodes).toEqual([]);
+    await expect(engine.kill(`${lab}-node-1`)).rejects.toThrow(project === 'other' ? 'not found' : 'permission');
+    engine.close();
+  }
 });
 
 it('a lost host is shown as such, and its nodes come back with it', async () => {

@@ -89,14 +89,14 @@ export class IncusCluster {
   }
 
   /** A new token for the project. */
-  token(name: string): Promise<string> {
-    return this.hosts.ok(1, `incus config trust add ${name} --restricted --projects ${project} --quiet`);
+  token(name: string, of = project): Promise<string> {
+    return this.hosts.ok(1, `incus config trust add ${name} --restricted --projects ${of} --quiet`);
   }
 
   /** Adds the cluster, as `quorate remote add` does, for this test only. */
-  async addRemote(name: string): Promise<Remote> {
+  async addRemote(name: string, of = project): Promise<Remote> {
     const remotes = new Remotes({ platform: 'linux', env: { XDG_STATE_HOME: this.stateHome }, home: '/' });
-    return (await addRemote(remotes, { name, token: await this.token(name) })).remote;
+    return (await addRemote(remotes, { name, token: await this.token(name, of) })).remote;
   }
 
   async engine(): Promise<Engine> {

@@ -36,7 +36,7 @@ test.each(someOf([...recipes.keys()], String, 'script'))(
     for (const database of view.databases) {
       const quorum = { state: 'quorum', answering: servers };
       if (hasVotes(database.protocol)) expect(quorumOf(database)).toMatchObject({ ...quorum, canLose: 1 });
-      else expect([quorumOf(database), followers(database).length]).toMatchObject([quorum, 2]);
+      else expect([quorumOf(database), followers(database).length]).toMatchObject([quorum, servers - 1]);
     }
   },
 );

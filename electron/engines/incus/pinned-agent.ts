@@ -1,6 +1,6 @@
 import { Agent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
-import { connect, type ConnectionOptions } from 'node:tls';
+import { connect, createSecureContext, type ConnectionOptions } from 'node:tls';
 import { LabError } from '../../../shared/errors.ts';
 
 /** Milliseconds for a connection with its TLS handshake. */
@@ -18,7 +18,9 @@ export class PinnedAgent extends Agent {
    * @param client certificate and key, in PEM format
    */
   constructor(server: string, client: { readonly certificate: string; readonly key: string }, keepAlive: boolean) {
-    super({ cert: client.certificate, key: client.key, keepAlive, maxFreeSockets: 8, scheduling: 'lifo' });
+    // Each command opens four connections, which would each load the key again.
+    const secureContext = createSecureContext({ cert: client.certificate, key: client.key, ca: [] });
+    super({ secureContext, keepAlive, maxFreeSockets: 8, scheduling: 'lifo' });
     this.#fingerprint = server;
   }
 
