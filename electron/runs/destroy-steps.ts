@@ -1,8 +1,12 @@
+import { setTimeout } from 'node:timers/promises';
 import type { Engine } from '../engines/engine.ts';
-import { recordVolume } from '../engines/snapshot-names.ts';
+import { recordVolume, snapshotNote } from '../engines/snapshot-names.ts';
 import { recordLine } from '../flows/snapshot-lines.ts';
 import type { Step } from '../flows/step.ts';
 import type { Inventory } from './lab-inventory.ts';
+
+/** Milliseconds in which Docker ends the save of a node that was removed meanwhile. It has no call or event that says whether one is running. */
+const lateSave = 3000;
 
 /** Removes everything in the inventory. There is no step for a kind of object that the lab does not have. */
 export function destroySteps(engine: Engine, lab: string, { found, volumes, snapshots }: Inventory): readonly Step[] {
@@ -19,7 +23,9 @@ export function destroySteps(engine: Engine, lab: string, { found, volumes, snap
         on: 'engine',
         line: recordLine(engine.traits.cli, 'remove', recordVolume({ lab, name })),
       })),
-      run: async () => {
+      run: async ({ signal }) => {
+        // The engine continues to save nodes for a process that was killed.
+        if (volumes.includes(snapshotNote(lab))) await setTimeout(lateSave, undefined, { signal });
         for (const name of snapshots) await engine.removeSnapshot({ lab, name });
       },
     },

@@ -88,6 +88,13 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
       await lab.expectAsSaved();
     });
 
+    test('a destroy also removes a snapshot that was killed just before', long, async () => {
+      await formed();
+      await killedAt(lab, nodes, ['snapshot', 'take', name, 'late']);
+      await lab.destroyed();
+      expect(await lab.engine.listSnapshots(name)).toEqual([]);
+    });
+
     test(
       'a lab can be used and destroyed if the backend is killed while it observes, drills or destroys the lab',
       long,
