@@ -41,12 +41,13 @@ incus config set core.https_address=10.0.2.15:${port} cluster.offline_threshold=
 # Only then does it listen on both addresses.
 sv -w 60 restart incus
 incus admin waitready
+ip address add 10.99.0.1/24 dev lab1
 incus project create tests -c restricted=true -c restricted.cluster.target=allow -c restricted.networks.access=lab1,lab2,lab3 -c user.time-factor=10
 incus profile device add default root disk path=/ pool=local --project tests
 echo "token $(incus config trust add tests --restricted --projects tests --quiet) end"
 wait`;
 
-/** An Incus cluster of one host that can run virtual machines. */
+/** An Incus cluster of one host that can run one virtual machine: with two, the emulator crashes. In the first network it has 10.99.0.1. */
 export interface MachineHost {
   readonly token: string;
   close(): Promise<void>;
@@ -67,8 +68,7 @@ export async function openMachineHost(): Promise<MachineHost> {
   }).map(([key, value]) => `${key}=${shellLine([value])}\n`);
   const qemu = [
     ...['qemu-system-x86_64', '-nodefaults', '-display', 'none', '-no-reboot', '-serial', 'stdio'],
-    // One processor: with two, the host and its machines crashed.
-    ...['-machine', 'q35', '-accel', 'tcg', '-cpu', cpu, '-m', '4096'],
+    ...['-machine', 'q35', '-accel', 'tcg', '-cpu', cpu, '-m', '4096', '-smp', '2'],
     ...['-kernel', '/kit/vmlinuz', '-initrd', '/kit/boot.cpio', '-append', kernelWords],
     ...['-fw_cfg', 'name=opt/quorate/node,file=/settings'],
     ...['-drive', 'if=virtio,snapshot=on,file=/image/disk.qcow2'],

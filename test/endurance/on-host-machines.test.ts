@@ -23,28 +23,26 @@ afterAll(async () => {
 const destroyed = async (lab: string) =>
   expect(await answer('destroy', lab, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
 
-it('forms OVN on machines of an Incus cluster, whose kernels forward its packets', async () => {
+it('forms OVN on a machine of an Incus cluster, with the datapath in its kernel', async () => {
   const settings = ['--set', 'datapath=kernel', '--set', 'electionTimer=20000'];
-  await run('deploy', 'ovn-raft', '--name', ovn, '--nodes', '2', ...place, ...settings);
-  await inNode(ovn, 'node-1', 'ping -c 1 -W 10 -I vm1 10.0.0.2');
-  expect(await inNode(ovn, 'node-1', 'ip -o link show master ovs-system')).toContain('genev_sys_6081');
+  await run('deploy', 'ovn-raft', '--name', ovn, '--nodes', '1', ...place, ...settings);
+  expect(await inNode(ovn, 'node-1', 'ovs-dpctl show')).toMatch(/^system@ovs-system.*vm1/s);
 });
 
 it('gives a machine that was cut off its interfaces back', async () => {
   const interfaces = () =>
-    inNode(ovn, 'node-2', 'ip -br -4 address | grep ^eth | sort; cat /sys/class/net/eth?/mtu || :');
+    inNode(ovn, 'node-1', 'ip -br -4 address | grep ^eth | sort; cat /sys/class/net/eth?/mtu || :');
   const before = await interfaces();
   expect(before).toMatch(/^eth0 .*\neth1 .*\n1450\n1450$/);
-  await run('cut', ovn, 'node-2');
+  await run('cut', ovn, 'node-1');
   expect(await interfaces()).toBe('');
-  await run('restore', ovn, 'node-2');
+  await run('restore', ovn, 'node-1');
   expect(await interfaces()).toBe(before);
-  await inNode(ovn, 'node-1', 'ping -c 1 -W 10 node-2');
+  await inNode(ovn, 'node-1', 'ip address replace 10.99.0.2/24 dev eth0 && ping -c 1 -W 10 -s 2000 10.99.0.1');
 });
 
-it('stops, kills and destroys machines', async () => {
-  await run('stop', ovn, 'node-2');
-  await run('kill', ovn, 'node-1');
+it('stops and destroys a machine', async () => {
+  await run('stop', ovn, 'node-1');
   await seen(ovn, ({ nodes }) => nodes.every(({ state }) => state === 'stopped'));
   await destroyed(ovn);
 });
