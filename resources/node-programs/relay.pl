@@ -27,8 +27,20 @@
 # The program ends with its input. Docker 20.10 does not close this input if Quorate is killed while the program is starting, so it
 # also ends if its first frame is not answered within 15 s, or the number of seconds in its first argument.
 
-use Socket;
 use Fcntl;
+
+# Numbers and structures of socket(7), ip(7) and unix(7) on x86-64 and ARM. The module Socket would take longer to load than this whole program.
+sub AF_UNIX () { 1 }
+sub AF_INET () { 2 }
+sub SOCK_STREAM () { 1 }
+sub SOL_SOCKET () { 1 }
+sub SO_ERROR () { 4 }
+sub SO_SNDTIMEO () { 21 }
+sub IPPROTO_TCP () { 6 }
+sub TCP_NODELAY () { 1 }
+sub pack_sockaddr_un { pack 'S Z108', AF_UNIX, @_ }
+sub pack_sockaddr_in { pack 'S n a4 x8', AF_INET, @_ }
+sub inet_aton { require Socket; Socket::inet_aton(@_) }
 
 $0 = 'quorate-relay';
 
@@ -77,7 +89,7 @@ sub fail {
 sub connect_to_self {
   my ($address, $port) = @_;
   my $host = inet_aton($address) or return;
-  socket(my $socket, PF_INET, SOCK_STREAM, 0) or return;
+  socket(my $socket, AF_INET, SOCK_STREAM, 0) or return;
   bind($socket, pack_sockaddr_in(0, $host)) or return;
   setsockopt $socket, SOL_SOCKET, SO_SNDTIMEO, pack('l!l!', 0, 200_000);
   return connect($socket, pack_sockaddr_in($port, $host)) ? $socket : undef;
@@ -86,8 +98,8 @@ sub connect_to_self {
 # Starts to connect to another node. The connection is finished by the main loop.
 sub start_connecting {
   my ($id, $address, $port) = @_;
-  socket(my $socket, PF_INET, SOCK_STREAM, 0) or return fail($id, "$!");
-  setsockopt $socket, Socket::IPPROTO_TCP(), Socket::TCP_NODELAY(), 1;
+  socket(my $socket, AF_INET, SOCK_STREAM, 0) or return fail($id, "$!");
+  setsockopt $socket, IPPROTO_TCP, TCP_NODELAY, 1;
   fcntl $socket, F_SETFL, O_NONBLOCK;
   connect $socket, pack_sockaddr_in($port, inet_aton($address));
   my $unsent = delete($waiting{$id})->{unsent};
@@ -108,7 +120,7 @@ sub finish_connecting {
 # Starts a command. Returns a socket that is its input and output.
 sub start_command {
   my ($id, @words) = @_;
-  socketpair(my $own, my $other, AF_UNIX, SOCK_STREAM, PF_UNSPEC) or return;
+  socketpair(my $own, my $other, AF_UNIX, SOCK_STREAM, 0) or return;
   my $pid = fork;
   return unless defined $pid;
   if (!$pid) {
@@ -198,7 +210,7 @@ sub opened {
 
 sub connect_to_unix_socket {
   my ($id, $path) = @_;
-  socket(my $socket, PF_UNIX, SOCK_STREAM, 0) or return;
+  socket(my $socket, AF_UNIX, SOCK_STREAM, 0) or return;
   my $flags = fcntl $socket, F_GETFL, 0;
   fcntl $socket, F_SETFL, $flags | O_NONBLOCK;
   if (connect $socket, pack_sockaddr_un($path)) {
