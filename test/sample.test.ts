@@ -25,6 +25,7 @@ it('has three endurance files in each sample, and over time all but the longest'
   expect(files.filter((file) => !sampled.has(file))).toEqual([
     'jumps.test.ts',
     'large-lab.test.ts',
+    'on-host-machines.test.ts',
     'on-hosts.test.ts',
     'on-machines.test.ts',
     'vm-contract.test.ts',
