@@ -1,6 +1,5 @@
-import { writeFile } from 'node:fs/promises';
 import { utils } from 'ssh2';
-import { exists, readJson } from './json-file.ts';
+import { readJson, writeJson } from './json-file.ts';
 
 /** Keys of an agent, in OpenSSH format. */
 export interface Keys {
@@ -9,13 +8,18 @@ export interface Keys {
 }
 
 /** The keys for the agents of all machines. They stay the same, because saved memory contains the public one. */
-export async function openKeys(): Promise<Keys> {
-  const file = 'keys.json';
-  if (!(await exists(file))) {
-    const keys = utils.generateKeyPairSync('ed25519', { comment: 'quorate' });
-    await writeFile(file, JSON.stringify(keys), { mode: 0o600 });
-  }
-  const keys = await readJson<Keys>(file);
-  if (keys === null) throw new Error(`${file} was removed.`);
+export async function openKeys(file: string): Promise<Keys> {
+  const kept = await readJson<Keys>(file);
+  if (kept !== null && areUsable(kept)) return kept;
+  const keys = newKeys();
+  await writeJson(file, keys);
   return keys;
 }
+
+function newKeys(): Keys {
+  const keys = utils.generateKeyPairSync('ed25519', { comment: 'quorate' });
+  return areUsable(keys) ? keys : newKeys();
+}
+
+/** ssh2 drops the first byte of a public key if it is zero, so it cannot read one in 256 of its own keys. */
+const areUsable = (keys: Keys): boolean => !(utils.parseKey(keys.private) instanceof Error);

@@ -38,7 +38,7 @@ const volumes: Volumes = new Volumes((volume) =>
   namesOf(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
 );
 const nodes = new Nodes({
-  ...{ events, networks, volumes, saved, kit, keys: await openKeys() },
+  ...{ events, networks, volumes, saved, kit, keys: await openKeys('keys.json') },
   accelerator: () => (accelerator ??= findAccelerator(kit)),
   imageFolder: (tag) => imageFolder(folders, tag),
 });
