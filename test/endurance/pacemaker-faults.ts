@@ -1,3 +1,4 @@
+import { until } from '../engine/until.ts';
 import type { Fault, FaultLab, FaultSuite } from './fault-suite.ts';
 
 const file = '/var/lib/ovn/ovnnb_db.db';
@@ -130,6 +131,13 @@ export const resourceFaults: readonly Fault[] = [
     title: 'a backup is blocked after a failure',
     strike: async ({ sh, followers: [node] }) => {
       await sh(node, `chmod -x /usr/share/ovn/scripts/ovn-ctl; pkill -KILL -F ${pidFile}`);
+      // It is blocked when its next start has timed out. Until then, a promotion would wait for that start.
+      let count = '';
+      await until(
+        async () => /INFINITY/.exec((count = await sh(node, `crm_failcount --query --resource ${resource}`))),
+        () => count,
+        300_000,
+      );
       return [];
     },
     canLose: 1,
