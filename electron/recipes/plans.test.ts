@@ -37,6 +37,28 @@ describe('the plan of a deploy', () => {
     expect(plan).toThrow('node-2 does not respond, so it is unknown whether it is a member.');
   });
 
+  /** The commands of ovn-raft if the servers of some nodes do not run. */
+  function finishWith(kinds: Readonly<Record<string, 'stopped' | 'none'>>): string {
+    const view = viewOf(names, Object.keys(kinds));
+    const databases = view.databases.map((database) => ({
+      ...database,
+      replicas: database.replicas.map((one) => ({ ...one, kind: kinds[one.node] ?? one.kind })),
+    }));
+    const lab = labOf('ovn-raft', { found: running, view: { ...view, databases } });
+    return typed(recipes.get('ovn-raft')?.deploy(lab) ?? []).join('\n');
+  }
+
+  it('starts a server that has its file but does not run, and keeps the file', () => {
+    const lines = finishWith({ 'node-2': 'stopped' });
+    expect(lines).toMatch(/node-2.*sv up ovn-nb ovn-sb/);
+    expect(lines).not.toMatch(/create-cluster|join-cluster| rm /);
+  });
+
+  it('checks that no stopped server has a cluster before it creates one', () => {
+    const lines = finishWith({ 'node-1': 'none', 'node-2': 'stopped', 'node-3': 'none' });
+    expect(lines).toMatch(/node-2.*db-cid.*\n.*node-1.*create-cluster/);
+  });
+
   it("uses the kernel's datapath only in virtual machines", () => {
     const recipe = recipes.get('ovn-raft');
     const lab = labOf('ovn-raft', emptyLab, { datapath: 'kernel' });

@@ -92,10 +92,10 @@ export function formChain(
   if (!hasServers(request, place.node)) return chassisChain(request, place, places);
   const { transport, electionTimer } = readSettings(request);
   const missing = databases.filter((database) => !ran || !serves(view, database, place.node));
-  const files = missing.map((database) => {
+  const files = missing.flatMap((database) => {
     const remote = serverToJoin(view, database, place, places);
     return remote === null
-      ? createCluster(database, place, transport, electionTimer)
+      ? [...refuseSecondCluster(view, database), createCluster(database, place, transport, electionTimer)]
       : joinCluster(database, place, remote, transport);
   });
   return [
@@ -108,6 +108,14 @@ export function formChain(
     on(place.node, 'sv', 'up', ...services.servers),
     ...chassisChain(request, place, places),
   ];
+}
+
+/** Fails if a stopped server belongs to a cluster. Only its file says so: one that has yet to join has no cluster ID (ovsdb-tool(1)). */
+function refuseSecondCluster(view: LabView | null, database: OvnDatabase): readonly NodeCommand[] {
+  const replicas = view?.databases.find(({ id }) => id === database.id)?.replicas ?? [];
+  const refusal = `This stopped server belongs to a cluster. Run sv up ovn-${database.id}, then finish the lab.`;
+  const check = `if ovsdb-tool db-cid ${databaseFile(database)} >/dev/null; then echo "${refusal}" >&2; exit 1; fi`;
+  return replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => on(node, 'sh', '-c', check));
 }
 
 /** Connects a node to the databases on these servers. */
@@ -149,6 +157,8 @@ function serverToJoin(
 function serves(view: LabView | null, database: OvnDatabase, node: string): boolean {
   const replica = replicaOf(view?.databases ?? [], database.id, node);
   if (replica?.kind === 'none') return false;
+  // It has its file and only has to be started, e.g. if the deploy was killed between these two commands.
+  if (replica?.kind === 'stopped') return true;
   if (replica === undefined || !replica.answers) {
     throw new LabError('source/silent', `${node} does not respond, so it is unknown whether it is a member.`, {
       fix: `Restart ${node}, then finish the lab.`,
