@@ -18,16 +18,22 @@
   let places = $state.raw<readonly PlaceInfo[]>([]);
   /** Asking the engines for their state can take seconds, so this waits until one is chosen. */
   const check = $derived(on !== '');
+  let isChecking = $state(false);
   $effect(() => {
+    isChecking = check;
     // Without an answer there is no choice, and the lab runs on the default engine.
-    shell.client.call('engine.places', { check }).then(
-      (found) => (places = found),
-      () => undefined,
-    );
+    shell.client
+      .call('engine.places', { check })
+      .then(
+        (found) => (places = found),
+        () => undefined,
+      )
+      .finally(() => (isChecking = false));
   });
 
   /** Why an engine is not ready is in the error of the field. */
   const help = $derived.by(() => {
+    if (isChecking) return words.options.checkingPlace;
     const health = places.find(({ name }) => name === on)?.health;
     if (health?.state !== 'ready') return '';
     const notes = (health.notes ?? []).map(({ message, fix }) => (fix === '' ? message : `${message} \`${fix}\``));

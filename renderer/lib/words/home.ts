@@ -106,6 +106,7 @@ export const homeWords = {
     name: 'Name',
     nameHelp: 'Lowercase letters, digits and hyphens, at most 32. Leave it empty for the next free name.',
     on: 'Runs on',
+    checkingPlace: 'Checking whether labs can run there…',
     vm: 'Virtual machines',
     vmHelp: 'Each node gets a kernel of its own. It starts more slowly and needs more memory.',
     nodes: 'Nodes',
