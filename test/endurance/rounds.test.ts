@@ -76,11 +76,12 @@ async function kept() {
   const [containers, networks, volumes, images] = await Promise.all([
     lines('ps', '--all', '--quiet', ...ours),
     lines('network', 'ls', '--quiet', ...ours),
-    lines('volume', 'ls', '--format', '{{.Name}} {{.Label "io.quorate.lab"}}'),
-    lines('images', '--all', '--quiet', '--no-trunc'),
+    lines('volume', 'ls', '--format', '{{.Name}} {{.Label "io.quorate.lab"}}{{.Label "io.quorate.snapshot-of"}}'),
+    lines('images', '--all', '--format', '{{.Repository}} {{.ID}}'),
   ]);
   const isOurs = (volume: string) => [undefined, '', lab].includes(volume.split(' ')[1]);
-  return { containers, networks, volumes: volumes.filter(isOurs), images };
+  const isNoSnapshot = (image: string) => !image.startsWith('quorate-snapshot/');
+  return { containers, networks, volumes: volumes.filter(isOurs), images: images.filter(isNoSnapshot) };
 }
 
 /** More than the maximum number of idle connections to the engine. */
