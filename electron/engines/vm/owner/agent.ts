@@ -37,7 +37,8 @@ export class Agent {
   async start(command: AgentCommand): Promise<ClientChannel> {
     const { tty } = command;
     const lines = scriptOf(command);
-    const line = shellLine(['/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
+    // A command is only found and ended if the agent is its parent (`node-sessions.ts`), so no shell may stay between them.
+    const line = shellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
     if (line.length > longestLine)
       throw new Refusal(400, 'The command is too long for a terminal of a virtual machine.');
     const channel = await this.#open(line, tty);
