@@ -3,6 +3,8 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
 import { cluster } from '../../shared/fakes/replicas.ts';
 import { ScriptedLab } from '../../test/fakes/scripted-lab.ts';
+import { deferred } from '../deferred.ts';
+import type { Found } from '../engines/engine.ts';
 
 let lab: ScriptedLab;
 beforeEach(async () => {
@@ -52,6 +54,26 @@ test('inspect waits for warnings that need time, and a plan does not', async () 
     lab.script.update({ warnings: [split] });
   }, 50);
   expect((await inspecting).warnings).toEqual([split]);
+});
+
+test('sends a new listener no list while a slow engine is still being listed', async () => {
+  const lists: number[] = [];
+  const first = vi.fn();
+  lab.labs.watchList(first);
+  await vi.waitFor(() => expect(first).toHaveBeenCalled());
+  const slow = deferred<Found>();
+  const listing = vi.spyOn(lab.engine, 'list');
+  lab.engine.goAway();
+  lab.engine.comeBack();
+  listing.mockReturnValueOnce(slow.promise);
+  lab.labs.watchList((labs) => lists.push(labs.length));
+  await vi.waitFor(() => expect(listing).toHaveBeenCalled());
+  first.mockClear();
+  await lab.engine.pause(lab.idOf('node-1'));
+  await vi.waitFor(() => expect(first).toHaveBeenCalled());
+  expect(lists).toEqual([]);
+  slow.resolve(await lab.engine.list());
+  await vi.waitFor(() => expect(lists[0]).toBe(1));
 });
 
 test('records node events while the lab is not watched', async () => {

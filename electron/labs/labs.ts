@@ -51,11 +51,17 @@ export class Labs {
    * the engine does not respond, because an empty list would be wrong. Returns a function that unsubscribes.
    */
   watchList(onValue: (labs: readonly LabSummary[]) => void): () => void {
-    this.#listeners.add(onValue);
+    let isWanted = true;
+    // Not earlier: an event of one engine would send a list without the labs of a slower one.
     void this.#inventory.look().then(() => {
-      if (this.#listeners.has(onValue) && this.#inventory.missing.length === 0) onValue(this.#summaries());
+      if (!isWanted) return;
+      this.#listeners.add(onValue);
+      if (this.#inventory.missing.length === 0) onValue(this.#summaries());
     });
-    return () => this.#listeners.delete(onValue);
+    return () => {
+      isWanted = false;
+      this.#listeners.delete(onValue);
+    };
   }
 
   /**
