@@ -55,6 +55,7 @@ function observation(dialect: Dialect): void {
 
   test('sees the whole lab', async () => {
     await healthy();
+    await seen(({ entities }) => ((entities?.entities.length ?? 0) > 0 ? null : 'no storage pool'));
     expect(view()).toMatchObject({ state: 'complete', observed: true, warnings: [] });
     expect(verdictOf(view(), Date.now()).text).toBe('Can lose any 1 node');
     expect(view().nodes.map(({ name, services, answers }) => ({ name, services, answers: answers.answers }))).toEqual(
