@@ -74,6 +74,7 @@ for (const name of someOf(['first-lab', 'ovn-leaders'], String, 'walkthrough')) 
     const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
     if (walkthrough === null) throw new Error(`${name} has mistakes.`);
     await app.open(page);
+    await expect(page.getByRole('button', { name: `Start: ${walkthrough.title}` })).toBeEnabled({ timeout: 60_000 });
     await tabTo(page, `Start: ${walkthrough.title}`);
     await page.keyboard.press('Enter');
     await expect(page).toHaveURL(/#\/lab\//);
