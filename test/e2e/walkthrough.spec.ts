@@ -1,3 +1,5 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts';
 import { pathOf, textOf } from '../../electron/walkthroughs/shipped.ts';
 import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
@@ -7,7 +9,10 @@ import type { Page } from '@playwright/test';
 import { someOf } from '../sample.ts';
 import { expect, test, useApp } from './app.ts';
 import { expectAccessible } from './axe.ts';
+import { ownState } from './backend.ts';
 
+// A walkthrough that an earlier run has finished has another button.
+test.beforeAll(() => rm(join(ownState.XDG_STATE_HOME, 'quorate', 'walkthroughs.json'), { force: true }));
 const app = useApp();
 const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough' });
 
@@ -74,7 +79,6 @@ for (const name of someOf(['first-lab', 'ovn-leaders'], String, 'walkthrough')) 
     const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
     if (walkthrough === null) throw new Error(`${name} has mistakes.`);
     await app.open(page);
-    await expect(page.getByRole('button', { name: `Start: ${walkthrough.title}` })).toBeEnabled({ timeout: 60_000 });
     await tabTo(page, `Start: ${walkthrough.title}`);
     await page.keyboard.press('Enter');
     await expect(page).toHaveURL(/#\/lab\//);
