@@ -52,7 +52,7 @@ export class Labs {
    */
   watchList(onValue: (labs: readonly LabSummary[]) => void): () => void {
     let isWanted = true;
-    // Not earlier: an event of one engine would send a list without the labs of a slower one.
+    // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs of a slower one.
     void this.#inventory.look().then(() => {
       if (!isWanted) return;
       this.#listeners.add(onValue);

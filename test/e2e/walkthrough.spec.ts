@@ -11,7 +11,7 @@ import { expect, test, useApp } from './app.ts';
 import { expectAccessible } from './axe.ts';
 import { ownState } from './backend.ts';
 
-// A walkthrough that an earlier run has finished has another button.
+// With the progress of an earlier run, the button would say "Start again".
 test.beforeAll(() => rm(join(ownState.XDG_STATE_HOME, 'quorate', 'walkthroughs.json'), { force: true }));
 const app = useApp();
 const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough' });

@@ -157,7 +157,7 @@ function serverToJoin(
 function serves(view: LabView | null, database: OvnDatabase, node: string): boolean {
   const replica = replicaOf(view?.databases ?? [], database.id, node);
   if (replica?.kind === 'none') return false;
-  // It has its file and only has to be started, e.g. if the deploy was killed between these two commands.
+  // It has its file and only has to be started, e.g. if the deploy was killed just before `sv up`.
   if (replica?.kind === 'stopped') return true;
   if (replica === undefined || !replica.answers) {
     throw new LabError('source/silent', `${node} does not respond, so it is unknown whether it is a member.`, {
