@@ -1,0 +1,41 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { catalog, type OtherEngineName } from './catalog.ts';
+import { startOtherEngine, whyUnavailable } from './other-engine.ts';
+
+const usage = `Usage: node test/other-engines/start.mjs ${Object.keys(catalog).join('|')} [IMAGE…] [-- COMMAND…]`;
+const say = (line: string) => process.stderr.write(`${line}\n`);
+const isName = (word: string): word is OtherEngineName => Object.hasOwn(catalog, word);
+
+/** Runs an engine until the command has ended, or without one until a signal. Returns the exit code. */
+async function byHand(words: readonly string[]): Promise<number> {
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const [name = '', ...images] = words.slice(0, end);
+  const [program, ...rest] = words.slice(end + 1);
+  if (!isName(name)) {
+    say(usage);
+    return 2;
+  }
+  const why = await whyUnavailable(name);
+  if (why !== null) {
+    say(`${name} cannot run here: ${why}.`);
+    return 3;
+  }
+  const other = await startOtherEngine(name);
+  try {
+    await other.provideImages(images);
+    say(`${name} ${other.version} is ready. A shell beside it: nsenter --all --target $(pgrep -P ${other.pid}) sh`);
+    if (program !== undefined) {
+      const child = spawn(program, rest, { stdio: 'inherit', env: { ...process.env, ...other.environment } });
+      const [code] = (await once(child, 'exit')) as [number | null];
+      return code ?? 1;
+    }
+    for (const [key, value] of Object.entries(other.environment)) process.stdout.write(`export ${key}='${value}'\n`);
+    await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
+    return 0;
+  } finally {
+    await other.stop();
+  }
+}
+
+process.exitCode = await byHand(process.argv.slice(2));

@@ -1,0 +1,75 @@
+import { join } from 'node:path';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import { detectEngine, notReady } from '../../electron/engines/detect.ts';
+import type { DockerApi } from '../../electron/engines/docker-api.ts';
+import { hasImage } from '../../electron/engines/docker-images.ts';
+import { listNetworks, removeNetwork } from '../../electron/engines/docker-networks.ts';
+import { removeNode } from '../../electron/engines/docker-nodes.ts';
+import { listSnapshots, removeSnapshot } from '../../electron/engines/docker-snapshots.ts';
+import { removeVolume } from '../../electron/engines/docker-volumes.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { Host } from '../../electron/engines/host.ts';
+import { Images } from '../../electron/images/images.ts';
+
+const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
+
+/** Removes the labs and snapshots of an earlier run. The node images stay. */
+export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Promise<void> {
+  const containers = await api.json<readonly { readonly Id: string }[]>({
+    ...{ method: 'GET', path: '/containers/json', query: { all: true }, what: 'list containers' },
+  });
+  for (const { Id: id } of containers) await removeNode(api, id);
+  for (const { name } of await listNetworks(api)) await removeNetwork(api, name);
+  for (const snapshot of await listSnapshots(api)) await removeSnapshot(api, kind, snapshot);
+  const { Volumes: volumes } = await api.json<{ readonly Volumes: readonly { readonly Name: string }[] | null }>({
+    ...{ method: 'GET', path: '/volumes', what: 'list volumes' },
+  });
+  for (const { Name: name } of volumes ?? []) await removeVolume(api, name);
+}
+
+/**
+ * Copies the node images that an engine lacks from the Docker of the machine, which builds them first if necessary. Removes the copies of
+ * images that the machine no longer has.
+ * @param names folders of `resources/images`
+ */
+export async function copyImages(
+  machine: Host,
+  to: { readonly api: DockerApi; readonly engine: Engine },
+  names: readonly string[],
+): Promise<void> {
+  const { engine, health, close } = await detectEngine({
+    ...machine,
+    env: { ...machine.env, QUORATE_ENGINE: 'docker' },
+  });
+  if (engine === null) throw notReady(health);
+  try {
+    const images = new Images({ engine, resources });
+    for (const name of names) {
+      if (await hasImage(to.api, await images.tag(name))) continue;
+      await copyImage(machine, to.api, await images.ensure(name, () => undefined, AbortSignal.timeout(900_000)));
+    }
+    for (const { tag, usedBy } of await to.engine.listImages())
+      if (usedBy.length === 0 && !(await engine.hasImage(tag))) await to.engine.removeImage(tag);
+  } finally {
+    await close();
+  }
+}
+
+async function copyImage(machine: Host, api: DockerApi, tag: string): Promise<void> {
+  const save = spawn('docker', ['save', tag], { env: { ...machine.env }, stdio: ['ignore', 'pipe', 'pipe'] });
+  const load = api.stream({
+    method: 'POST',
+    path: '/images/load',
+    file: save.stdout,
+    what: `load ${tag}`,
+    timeout: 600_000,
+  });
+  try {
+    const [saved, loaded] = await Promise.all([text(save.stderr), load.then(text), once(save, 'exit')]);
+    if (!(await hasImage(api, tag))) throw new Error(`${tag} could not be copied: ${saved} ${loaded}`);
+  } finally {
+    save.kill();
+  }
+}

@@ -1,0 +1,47 @@
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type { DebianPackages } from './catalog.ts';
+
+const run = promisify(execFile);
+const script = join(import.meta.dirname, 'unpack.sh');
+
+/** Shared by all clones. Not below a home folder, since the path of a socket has at most 107 bytes. */
+export const cache = process.env['QUORATE_ENGINES_CACHE'] ?? '/var/cache/quorate-engines';
+
+/** This machine cannot provide an engine. The message says why. */
+export class Unavailable extends Error {}
+
+/**
+ * The folder with these packages and all that they depend on. Downloads them if they are not in the cache.
+ * @throws Unavailable if there is no mirror, or the packages cannot be downloaded
+ */
+export async function debianTree({ suite, packages }: DebianPackages): Promise<string> {
+  const hash = createHash('sha256')
+    .update(await readFile(script))
+    .update(packages.join(' '));
+  const tree = join(cache, `${suite}-${hash.digest('hex').slice(0, 8)}`);
+  if (existsSync(tree)) return tree;
+  const mirror = await debianMirror();
+  await mkdir(cache, { recursive: true });
+  try {
+    await run('sh', [script, tree, mirror, suite, ...packages], { timeout: 600_000 });
+  } catch (cause) {
+    const { stderr = '', killed = false } = cause as { stderr?: string; killed?: boolean };
+    const why = killed ? 'not within 10 minutes' : stderr.trim().split('\n').slice(-3).join(' ');
+    throw new Unavailable(`the packages of Debian ${suite} could not be downloaded: ${why}`, { cause });
+  }
+  return tree;
+}
+
+async function debianMirror(): Promise<string> {
+  const ask = () =>
+    run('apt-get', ['indextargets', '--format', '$(REPO_URI)', 'Created-By: Packages', 'Label: Debian']);
+  const chosen = process.env['QUORATE_DEBIAN_MIRROR'];
+  const mirror = chosen ?? (await ask()).stdout.split('\n')[0] ?? '';
+  if (mirror !== '') return mirror;
+  throw new Unavailable('apt knows no mirror of Debian: run `apt-get update`, or set QUORATE_DEBIAN_MIRROR');
+}

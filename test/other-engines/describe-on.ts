@@ -1,0 +1,38 @@
+import { afterAll, beforeAll, describe } from 'vitest';
+import type { OtherEngineName } from './catalog.ts';
+import { startOtherEngine, whyUnavailable, type OtherEngine } from './other-engine.ts';
+
+/**
+ * A suite whose tests run with an engine beside the machine's own. Meanwhile `process.env` selects that engine, so `quorate()` and
+ * `openEngine()` use it. If this machine cannot provide it, the reason is printed and the tests are skipped.
+ * @param images folders of `resources/images` that the tests need
+ * @param define defines the tests. Its argument returns the engine while they run
+ */
+export async function describeOn(
+  name: OtherEngineName,
+  images: readonly string[],
+  define: (other: () => OtherEngine) => void,
+): Promise<void> {
+  const why = await whyUnavailable(name);
+  if (why !== null) process.stderr.write(`The tests on the other engine "${name}" are skipped: ${why}.\n`);
+  describe.skipIf(why !== null)(why === null ? `on ${name}` : `on ${name} (${why})`, () => {
+    let other: OtherEngine | undefined;
+    const before = { ...process.env };
+    beforeAll(async () => {
+      other = await startOtherEngine(name);
+      await other.provideImages(images);
+      Object.assign(process.env, other.environment);
+    }, 1_200_000);
+    afterAll(async () => {
+      for (const key of Object.keys(other?.environment ?? {})) {
+        if (before[key] === undefined) delete process.env[key];
+        else process.env[key] = before[key];
+      }
+      await other?.stop();
+    });
+    define(() => {
+      if (other === undefined) throw new Error(`${name} only runs during its tests.`);
+      return other;
+    });
+  });
+}

@@ -1,0 +1,58 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
+import { accepts } from '../../electron/engines/accepts.ts';
+import type { OtherEngineName } from './catalog.ts';
+import { cache } from './debian-tree.ts';
+
+/** An engine that runs until `release`, or until this process ends. */
+export interface HeldEngine {
+  /** The folder with its data and its log. No other engine uses it meanwhile. */
+  readonly slot: string;
+  readonly socketPath: string;
+  /** Resolves when all its processes have ended. */
+  release(): Promise<void>;
+}
+
+/** Exit code of `hold.sh` if another process has the slot. */
+const taken = 75;
+/** Milliseconds until the socket must accept connections. */
+const startTimeout = 90_000;
+
+/** Starts an engine in the first of its slots that is free. @throws with the end of its log if it does not listen */
+export async function holdEngine(name: OtherEngineName, tree: string): Promise<HeldEngine> {
+  for (let number = 1; ; number++) {
+    const held = await holdSlot(join(cache, `${name}-${number}`), name, tree);
+    if (held !== null) return held;
+  }
+}
+
+async function holdSlot(slot: string, name: OtherEngineName, tree: string): Promise<HeldEngine | null> {
+  // In a process group of its own, so that it can still clean up when ours is killed.
+  const child = spawn('sh', [join(import.meta.dirname, 'hold.sh'), slot, tree, name], { detached: true });
+  child.stdin.on('error', () => undefined);
+  const ended = Promise.all([text(child.stderr), once(child, 'exit')]).then(([printed]) => printed.trim());
+  const isHeld = await Promise.race([once(child.stdout, 'data').then(() => true), ended.then(() => false)]);
+  if (child.exitCode === taken) return null;
+  if (!isHeld) throw new Error(`${name} could not use ${slot}: ${await ended}`);
+
+  const release = async () => {
+    child.stdin.end();
+    const printed = await ended;
+    if (child.exitCode !== 0) throw new Error(`${name} did not end cleanly: ${printed}`);
+  };
+  const socketPath = join(slot, 'run', 'socket');
+  const until = Date.now() + startTimeout;
+  while (!(await accepts(socketPath))) {
+    if (child.exitCode !== null || Date.now() > until) {
+      await release();
+      const log = await readFile(join(slot, 'log'), 'utf8');
+      throw new Error(`${name} did not start. The end of its log:\n${log.slice(-2000)}`);
+    }
+    await setTimeout(50);
+  }
+  return { slot, socketPath, release };
+}

@@ -1,0 +1,97 @@
+import { execFile } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { createDockerEngine } from '../../electron/engines/docker.ts';
+import { DockerApi } from '../../electron/engines/docker-api.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import { hasProgram, thisHost } from '../../electron/engines/host.ts';
+import { catalog, type OtherEngineName } from './catalog.ts';
+import { copyImages, emptyEngine } from './contents.ts';
+import { debianTree, Unavailable } from './debian-tree.ts';
+import { holdEngine } from './hold-engine.ts';
+
+/** An engine beside the machine's own, without labs. */
+export interface OtherEngine {
+  /** E.g. `28.5.2+dfsg4`. */
+  readonly version: string;
+  /** With these variables, `quorate` uses this engine and no other. */
+  readonly environment: Readonly<Record<string, string>>;
+  readonly engine: Engine;
+  /** Process whose children are in the namespaces of the engine. */
+  readonly pid: number;
+  /** Makes sure that it has these images, e.g. `ovn`. It cannot build them, since its network leads nowhere. */
+  provideImages(names: readonly string[]): Promise<void>;
+  /** Ends the engine and its containers. This also happens when this process ends in any way. */
+  stop(): Promise<void>;
+}
+
+/** As it is before a test changes its environment. */
+const machine = { ...thisHost(), env: { ...process.env } };
+
+/** Why this machine cannot provide an engine; null if it can. Downloads the engine if it is not in the cache. */
+export async function whyUnavailable(name: OtherEngineName): Promise<string | null> {
+  try {
+    await prepare(name);
+    return null;
+  } catch (error) {
+    if (error instanceof Unavailable) return error.message;
+    throw error;
+  }
+}
+
+/** @throws Unavailable if this machine cannot provide it; another error if it should start, but does not */
+export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngine> {
+  const { kind, oldest } = catalog[name];
+  const { slot, socketPath, release } = await holdEngine(name, await prepare(name));
+  const api = new DockerApi({ socketPath });
+  const engine = createDockerEngine({ address: { socketPath }, kind });
+  const stop = () => {
+    api.close();
+    engine.close();
+    return release();
+  };
+  try {
+    // Docker listens before it has loaded its containers.
+    const { Version: version } = await api.json<{ readonly Version: string }>({
+      ...{ method: 'GET', path: '/version', what: 'read its version', timeout: 120_000 },
+    });
+    if (!(Number.parseInt(version) >= oldest))
+      throw new Error(`${name} has version ${version}, not ${oldest} or later.`);
+    await emptyEngine(api, kind);
+    const environment = {
+      QUORATE_ENGINE: kind,
+      [kind === 'docker' ? 'DOCKER_HOST' : 'CONTAINER_HOST']: `unix://${socketPath}`,
+      // What Quorate remembers of an engine named `docker` must not mix with that of the machine's own.
+      XDG_STATE_HOME: join(slot, 'run', 'state'),
+    };
+    const pid = Number(await readFile(join(slot, 'pid'), 'utf8'));
+    return {
+      version,
+      environment,
+      engine,
+      pid,
+      stop,
+      provideImages: (names) => copyImages(machine, { api, engine }, names),
+    };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+async function prepare(name: OtherEngineName): Promise<string> {
+  if (machine.platform !== 'linux') throw new Unavailable('it needs Linux');
+  if (machine.uid !== 0) throw new Unavailable('only root can give it namespaces and cgroups of its own');
+  for (const program of ['apt-get', 'dpkg-deb', 'unshare', 'setpriv', 'flock', 'findmnt', 'pivot_root'])
+    if (!(await hasProgram(machine, program))) throw new Unavailable(`${program} is not installed`);
+  const asUser = catalog[name].kind === 'podman' && name !== 'podman' ? ['--user'] : [];
+  await promisify(execFile)('unshare', [...asUser, '--cgroup', '--mount', '--net', '--pid', '--fork', 'true']).catch(
+    (cause: { stderr: string }) => {
+      throw new Unavailable(`this machine allows no namespaces: ${cause.stderr.trim()}`, { cause });
+    },
+  );
+  if (name === 'podman-rootless' && !(await readFile('/proc/self/cgroup', 'utf8')).includes('0::'))
+    throw new Unavailable('cgroup v2 is not mounted');
+  return debianTree(catalog[name].from);
+}
