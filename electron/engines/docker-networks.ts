@@ -3,6 +3,7 @@ import type { LinkState } from '../../shared/lab.ts';
 import type { FoundNetwork, NetworkSpec } from './engine.ts';
 import type { DockerApi } from './docker-api.ts';
 import { LabError } from '../../shared/errors.ts';
+import { networkOptions } from './docker-network-options.ts';
 import { label } from './labels.ts';
 
 /** A network in the response to `GET /networks` (Engine API v1.41 NetworkList). */
@@ -25,7 +26,12 @@ const routeTimeout = 10_000;
 const pause = 50;
 
 /** @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
-export async function createNetwork(api: DockerApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
+export async function createNetwork(
+  api: DockerApi,
+  kind: 'docker' | 'podman',
+  spec: NetworkSpec,
+  signal: AbortSignal,
+): Promise<FoundNetwork> {
   const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
   const answer = await api.json<{ readonly Id: string }>({
     method: 'POST',
@@ -37,6 +43,7 @@ export async function createNetwork(api: DockerApi, spec: NetworkSpec, signal: A
       Driver: 'bridge',
       Internal: spec.internal,
       IPAM: { Driver: 'default', Config: [{ Subnet: spec.subnet }] },
+      Options: networkOptions(spec, kind),
       Labels: labels,
     },
     what: `create the network ${spec.name}`,

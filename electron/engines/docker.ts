@@ -55,7 +55,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     listImages: () => listImages(api),
     imageFiles: (tag) => imageFiles(api, tag),
 
-    createNetwork: (spec, signal) => createNetwork(api, spec, signal),
+    createNetwork: (spec, signal) => createNetwork(api, kind, spec, signal),
     removeNetwork: (name) => removeNetwork(api, name),
     subnets: () => subnets(api),
 

@@ -1,5 +1,6 @@
 import type { NetworkSpec, NodeSpec } from '../engines/engine.ts';
 import { needsWords } from '../engines/docker-needs.ts';
+import { networkOptions } from '../engines/docker-network-options.ts';
 import { label } from '../engines/labels.ts';
 import { savedImage, savedVolume } from '../engines/snapshot-names.ts';
 import { assertNever } from '../../shared/errors.ts';
@@ -63,12 +64,14 @@ export function ledger(step: Step, cli: string, lab: string): readonly LedgerCom
 
 /** E.g. `docker network create --subnet 172.28.31.0/24 --label … ovn-raft-1-mgmt`. */
 function networkLine(cli: string, network: NetworkSpec): string {
+  const options = networkOptions(network, cli === 'podman' ? 'podman' : 'docker');
   return engineLine(cli, [
     'network',
     'create',
     '--subnet',
     network.subnet,
     ...(network.internal ? ['--internal'] : []),
+    ...Object.entries(options).flatMap(([key, value]) => ['--opt', `${key}=${value}`]),
     ...labelWords(network.labels),
     network.name,
   ]);
