@@ -15,7 +15,6 @@ export class FileReport implements Reporter {
 
 function fileOf(module: TestModule) {
   const tests = [...module.children.allTests()];
-  const count = (state: string) => tests.filter((test) => test.result().state === state).length;
   const failed = tests.flatMap((test) => {
     const { state, errors } = test.result();
     return state === 'failed' ? [{ name: test.fullName, text: textOf(errors) }] : [];
@@ -25,13 +24,20 @@ function fileOf(module: TestModule) {
     const name = part.type === 'module' ? 'the file itself' : part.fullName;
     return part.errors().length > 0 ? [{ name, text: textOf(part.errors()) }] : [];
   });
+  const skips = tests.flatMap((test) => {
+    const result = test.result();
+    if (result.state === 'passed' || result.state === 'failed') return [];
+    const note = result.state === 'skipped' ? result.note : undefined;
+    return [{ name: test.fullName, reason: note ?? (around.length > 0 ? 'A hook failed, see below.' : '') }];
+  });
   const { collectDuration, duration } = module.diagnostic();
   return {
     file: module.moduleId,
     seconds: (collectDuration + duration) / 1000,
-    passed: count('passed'),
+    passed: tests.filter((test) => test.result().state === 'passed').length,
     failed: failed.length + around.length,
-    skipped: tests.length - count('passed') - failed.length,
+    skipped: skips.length,
+    skips,
     failures: [...failed, ...around],
   };
 }

@@ -1,21 +1,19 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { engineFiles } from './engine-files.ts';
 
-/** Of `test/endurance/`. */
-const endurance = [
-  'on-machines',
-  'walkthroughs',
-  'kill-pacemaker',
-  'rounds',
-  'kill-microovn',
-  'kill-lxd-upgrade',
-  'kill-lxd',
-];
+/**
+ * Files of `test/engine/` and `test/endurance/` that take more than about a minute, the longest first. Only the order within a part
+ * matters, and the summary of a run lists its slowest files.
+ */
+const longest = `
+  walkthroughs rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts
+  recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-flows script labs-apart other-engines recipe-lxd-life
+  cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-flows recipe-microovn-life cli-input install
+  postgres-safety hosts cli-lab openattic-database recipe-ovn-raft-life lxd-upgrade-away postgres-roles recipe-lxd recipe-incus
+  recipe-microovn recipe-ovn-raft`
+  .trim()
+  .split(/\s+/);
 
-/** Vitest would begin with the biggest file. The longest ones are small, so one of them would run alone at the end. */
-const longest = [...endurance, ...Object.keys(engineFiles)];
-
-/** Begins with the files that take longest. */
+/** Begins with the files that take longest. Vitest would begin with the biggest, and a small, long one would run alone at the end. */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification) => {

@@ -7,6 +7,7 @@ interface FileResult {
   passed: number;
   failed: number;
   skipped: number;
+  skips: { name: string; reason: string }[];
   failures: { name: string; text: string }[];
 }
 
@@ -25,15 +26,25 @@ export default class PageReport implements Reporter {
 
   onTestEnd(test: TestCase, result: TestResult): void {
     const { file } = test.location;
-    const sum = this.#files.get(file) ?? { file, seconds: 0, passed: 0, failed: 0, skipped: 0, failures: [] };
+    const sum = this.#files.get(file) ?? {
+      file,
+      seconds: 0,
+      passed: 0,
+      failed: 0,
+      skipped: 0,
+      skips: [],
+      failures: [],
+    };
     this.#files.set(file, sum);
     sum.seconds += (Date.now() - (this.#begun.get(result) ?? Date.now())) / 1000;
-    if (result.status === 'skipped') sum.skipped++;
-    else if (test.outcome() === 'expected') sum.passed++;
+    // From the project down, without the file, which is told beside it.
+    const name = test.titlePath().slice(1).toSpliced(1, 1).join(' › ');
+    if (result.status === 'skipped') {
+      sum.skipped++;
+      sum.skips.push({ name, reason: test.annotations.find(({ type }) => type === 'skip')?.description ?? '' });
+    } else if (test.outcome() === 'expected') sum.passed++;
     else {
       sum.failed++;
-      // From the project down, without the file, which is told beside it.
-      const name = test.titlePath().slice(1).toSpliced(1, 1).join(' › ');
       sum.failures.push({ name, text: textOf(result.errors) });
     }
   }

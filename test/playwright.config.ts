@@ -2,7 +2,6 @@ import { defineConfig } from '@playwright/test';
 import { chromiumPath } from './chromium.ts';
 import { electronBinary } from './e2e/electron-binary.ts';
 import type { Options } from './e2e/app.ts';
-import { leftOutOfBrowser } from './sample.ts';
 
 const ofElectron = /electron\.spec\.ts$/;
 /** Tests of one screen against pushed views: a page of its own, no backend and no containers. */
@@ -33,12 +32,12 @@ export default defineConfig<Options>({
   },
   projects: [
     { name: 'screens', testMatch: ofPage },
-    { name: 'browser', testIgnore: [ofElectron, ofPage, ...leftOutOfBrowser()] },
+    { name: 'browser', testIgnore: [ofElectron, ofPage] },
     electronBinary() === null
       ? { name: 'electron', testMatch: ofElectron }
       : {
           name: 'electron',
-          testIgnore: [ofPage, ...leftOutOfBrowser()],
+          testIgnore: [ofPage],
           grepInvert: /@browser/,
           use: { door: 'desktop' },
         },

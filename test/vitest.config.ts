@@ -1,7 +1,18 @@
 import { defineConfig } from 'vitest/config';
 import { FileReport } from './file-report.ts';
 import { LongestFirst } from './longest-first.ts';
-import { leftOut, leftOutOfEngine } from './sample.ts';
+
+/** The files of `test/endurance/` that accept `KILL_POINT`. */
+const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,openattic}';
+
+const onContainers = {
+  setupFiles: ['test/engine/tunnels-after-each.ts'],
+  // Longer than any limit within, which tells what was waited for.
+  testTimeout: 300_000,
+  hookTimeout: 120_000,
+  // Two at a time: much of what they do is waiting, for elections and limits.
+  maxWorkers: 2,
+};
 
 export default defineConfig({
   root: new URL('..', import.meta.url).pathname,
@@ -12,33 +23,20 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          include: ['{shared,electron,renderer,resources}/**/*.test.ts', 'test/shell/**/*.test.ts', 'test/*.test.ts'],
+          include: ['{shared,electron,renderer,resources,test}/**/*.test.ts'],
+          exclude: ['test/{engine,endurance,e2e,output}/**', '**/node_modules/**'],
           // Most files take milliseconds: a process of its own for each would take four times as long as the tests.
           isolate: false,
           // Some start npm or a browser, which a busy machine takes long for.
           testTimeout: 60_000,
         },
       },
+      { test: { ...onContainers, name: 'engine', include: ['test/engine/**/*.test.ts'] } },
       {
         test: {
-          name: 'engine',
-          include: ['test/engine/**/*.test.ts'],
-          exclude: leftOutOfEngine().map((name) => `test/engine/${name}`),
-          // Longer than any limit within, which tells what was waited for.
-          testTimeout: 300_000,
-          hookTimeout: 120_000,
-          // Two at a time: much of what they do is waiting, for elections and limits.
-          maxWorkers: 2,
-        },
-      },
-      {
-        test: {
+          ...onContainers,
           name: 'endurance',
-          include: ['test/endurance/**/*.test.ts'],
-          exclude: leftOut().map((name) => `test/endurance/${name}`),
-          testTimeout: 300_000,
-          hookTimeout: 120_000,
-          maxWorkers: 2,
+          include: [`test/endurance/**/${process.env['KILL_POINT'] === undefined ? '*' : kills}.test.ts`],
         },
       },
     ],

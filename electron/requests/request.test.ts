@@ -133,11 +133,9 @@ describe('readRequest', () => {
   });
 
   it('suggests only valid names', () => {
-    for (const [, input] of bad) {
-      const { fix } = refusal(input);
-      const name = /^Use ([a-z][a-z0-9-]*)$/.exec(fix ?? '')?.[1];
-      if (name !== undefined) expect(read({ name }).name).toBe(name);
-    }
+    const names = bad.flatMap(([, input]) => /^Use ([a-z][a-z0-9-]*)$/.exec(refusal(input).fix ?? '')?.[1] ?? []);
+    expect(names).not.toEqual([]);
+    for (const name of names) expect(read({ name }).name).toBe(name);
   });
 });
 

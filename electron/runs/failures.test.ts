@@ -8,16 +8,22 @@ beforeEach(() => {
 });
 
 const calls = ['createNetwork', 'createNode', 'start', 'exec'] as const;
-const failures = (['ovn-raft', 'microovn'] as const).flatMap((recipe) =>
-  calls.flatMap((call) => [1, 2, 3, 4, 5].map((nth) => [recipe, call, nth] as const)),
-);
+/** Up to five of each kind of call that a deploy really makes, so that the failure always happens. */
+const failures: (readonly [string, (typeof calls)[number], number])[] = [];
+for (const recipe of ['ovn-raft', 'microovn']) {
+  const undisturbed = new RunsOnFake();
+  await undisturbed.deploy(recipe);
+  for (const call of calls) {
+    const count = undisturbed.engine.calls.filter((line) => line.startsWith(`${call} `)).length;
+    if (count === 0) throw new Error(`A deploy of ${recipe} has no call ${call}.`);
+    for (let nth = 1; nth <= Math.min(count, 5); nth++) failures.push([recipe, call, nth]);
+  }
+}
 
 describe('a deploy in which one call of the engine fails', () => {
   it.each(failures)('%s, %s number %i: can be undone completely', async (recipe, call, nth) => {
-    const { calls: before } = fake.engine;
     fake.engine.fail(call, nth);
     const run = await fake.deploy(recipe);
-    if (before.filter((line) => line.startsWith(call)).length < nth) return expect(run.state).toBe('done');
     expect(run.state).toBe('failed');
     expect(run.steps.filter(({ state }) => state === 'failed')).toHaveLength(1);
     await fake.runs.undo(run.id);
@@ -30,19 +36,19 @@ describe('a deploy in which one call of the engine fails', () => {
   it.each(failures)('%s, %s number %i: can be retried', async (recipe, call, nth) => {
     fake.engine.fail(call, nth);
     const run = await fake.deploy(recipe);
-    if (run.state === 'done') return;
+    expect(run.state).toBe('failed');
     const { runId } = await fake.runs.retry(run.id);
     expect((await fake.runs.done(runId)).state).toBe('done');
     expect(await fake.everything()).toBe(5);
   });
 
-  it.each(failures)(
+  it.for(failures)(
     '%s, %s number %i: can be finished and destroyed if the backend is killed then',
-    async (recipe, call, nth) => {
+    async ([recipe, call, nth], { skip }) => {
       fake.engine.fail(call, nth);
-      if ((await fake.deploy(recipe)).state === 'done') return;
+      expect((await fake.deploy(recipe)).state).toBe('failed');
       fake.runs = fake.makeRuns();
-      if ((await fake.everything()) === 0) return;
+      skip((await fake.everything()) === 0, 'Nothing was created before this call, so there is no lab to finish.');
       const finish = await fake.runs.finish('a');
       expect((await fake.runs.done(finish.runId)).state).toBe('done');
       expect(await fake.everything()).toBe(5);

@@ -9,6 +9,7 @@ import { readFileSync } from 'node:fs';
  * @property {number} failed as many as `failures`
  * @property {number} skipped tests
  * @property {Failure[]} failures
+ * @property {{ name: string; reason: string }[]} skips the skipped tests. The reason is empty if a test gave none
  * @property {Failure[]} [once] tests that failed only in the first of two runs
  * @typedef {{ files: FileResult[]; outside: Failure[]; checks?: number }} Report `outside`: failures that belong to no file, e.g. of a
  *   build; `checks`: number of passed checks that belong to no file

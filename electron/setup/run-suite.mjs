@@ -5,14 +5,14 @@ import { root } from './setup.mjs';
 import { countsOf, describeCounts } from './summary.mjs';
 
 /**
- * Runs a suite, or some of its files, and prints the result.
+ * Runs a suite, or one of its files once more, and prints the result.
  * @param {import('./suites.mjs').Suite} suite
  * @param {string} label for the output and for names of files
- * @param {string[]} [files]
+ * @param {string} [again] path of that file
  * @returns {Promise<import('./summary.mjs').Result | null>} null if it was stopped
  */
-export async function runSuite(suite, label, files) {
-  const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), files);
+export async function runSuite(suite, label, again) {
+  const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), again);
   const title = `\n— ${label} —`;
   const startedAt = Date.now();
   if (!suite.parallel) say(title);

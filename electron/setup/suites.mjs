@@ -1,5 +1,6 @@
 import { join, relative } from 'node:path';
 import { root } from './setup.mjs';
+import { everyCommit, filesOf, parts, wordsOf } from './test-parts.mjs';
 
 /** Folder for reports, screenshots and traces of the tests. */
 export const output = join(root, 'test', 'output');
@@ -11,54 +12,80 @@ export const output = join(root, 'test', 'output');
  * @property {string} [report] path of the report that it writes
  *
  * @typedef {object} Suite
- * @property {string} name what `npm test -- NAME` runs
- * @property {(label: string, files?: string[]) => Run} run how to run all of it, or these files one at a time; `label` is the name of its
- *   output
+ * @property {string} name by which it is chosen. A part that needs both test runners is two suites with one name
+ * @property {(label: string, again?: string) => Run} run how to run all of it, or one file once more; `label` is the name of its output
  * @property {boolean} [parallel] uses one processor, so other such suites can run at the same time
  * @property {boolean} [retry] files that failed run once more, since they test real containers or a real browser
- * @property {boolean} [needsImages]
+ * @property {string[]} [packages] of Debian
+ * @property {string[] | 'all'} [images] folders of node images. Only set if it needs a container engine
  */
 
-/**
- * All suites, in the order in which they start.
- * @param {string} seed selects the sample of the long tests
- * @returns {Suite[]}
- */
-export const suites = (seed) => [
-  { name: 'unit', parallel: true, run: vitest('unit') },
+const browser = ['chromium-headless-shell', 'fonts-dejavu-core'];
+
+/** The suites of `npm test`, in the order in which they start. @returns {Suite[]} */
+export const testSuites = () => [
+  { name: 'unit', parallel: true, packages: ['qemu-utils', ...browser], run: vitest(['unit']) },
   check('types', 'tsc -b'),
   check('format', 'prettier --check . --log-level warn'),
   check('lint', 'eslint . --config test/eslint.config.js --max-warnings 0'),
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
-  { name: 'screens', retry: true, run: playwright(['screens'], { TEST_SEED: seed }) },
-  { name: 'engine', retry: true, needsImages: true, run: vitest('engine', { TEST_SEED: seed }) },
-  { name: 'endurance', retry: true, needsImages: true, run: vitest('endurance', { TEST_SEED: seed }) },
-  { name: 'end to end', retry: true, needsImages: true, run: playwright(['browser', 'electron'], { TEST_SEED: seed }) },
+  { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
+  ...suitesOf(everyCommit, 'engine', 'end to end'),
 ];
+
+/** The suites of `npm run test:all`. @returns {Suite[]} */
+export const partSuites = () => parts.flatMap((part) => suitesOf(part, part.name, part.name));
+
+/**
+ * A suite for each test runner that has files in this part.
+ * @param {import('./test-parts.mjs').Part} part
+ * @returns {Suite[]}
+ */
+function suitesOf(part, backendName, browserName) {
+  const files = filesOf(part, root);
+  const specs = files.filter((file) => file.endsWith('.spec.ts'));
+  const tests = files.filter((file) => !specs.includes(file));
+  const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
+  // Builds the base image if it cannot be pulled from a registry.
+  const base = 'debootstrap';
+  const backend = {
+    ...{ ...common, name: backendName, packages: [base, ...wordsOf(part.packages)] },
+    run: vitest(['engine', 'endurance'], tests),
+  };
+  const pages = {
+    ...{ ...common, name: browserName, packages: [base, ...browser] },
+    run: playwright(['browser', 'electron'], specs),
+  };
+  return [...(tests.length > 0 ? [backend] : []), ...(specs.length > 0 ? [pages] : [])];
+}
 
 function check(name, line) {
   return { name, parallel: true, run: () => ({ command: split(line) }) };
 }
 
-/** @returns {Suite['run']} */
-function vitest(project, environment = {}) {
-  const line = `vitest run --config test/vitest.config.ts --project ${project}`;
-  return (label, files) => reported(label, split(line), environment, files, '--maxWorkers=1');
+/** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
+function vitest(projects, files = []) {
+  const line = [...split('vitest run --config test/vitest.config.ts'), ...projects.map((name) => `--project=${name}`)];
+  return (label, again) => reported(label, [...line, ...(again === undefined ? files : [relative(root, again)])]);
 }
 
-/** @returns {Suite['run']} */
-function playwright(projects, environment) {
-  const line = `playwright test --config test/playwright.config.ts ${projects.map((name) => `--project=${name}`).join(' ')}`;
-  // Playwright empties its output folder first, so each run gets its own.
-  const outputOption = (label) => `--output=${join(output, label)}`;
-  return (label, files) => reported(label, [...split(line), outputOption(label)], environment, files, '--workers=1');
+/** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
+function playwright(projects, files = []) {
+  const line = [
+    ...split('playwright test --config test/playwright.config.ts'),
+    ...projects.map((name) => `--project=${name}`),
+  ];
+  return (label, again) => {
+    const some = again === undefined ? files : ['--workers=1', relative(root, again)];
+    // Playwright empties its output folder first, so each run gets its own.
+    return reported(label, [...line, `--output=${join(output, label)}`, ...some]);
+  };
 }
 
 /** @returns {Run} */
-function reported(label, line, environment, files = [], alone) {
+function reported(label, command) {
   const report = join(output, `${label}.json`);
-  const some = files.length === 0 ? [] : [alone, ...files.map((file) => relative(root, file))];
-  return { command: [...line, ...some], environment: { ...environment, TEST_REPORT: report }, report };
+  return { command, environment: { TEST_REPORT: report }, report };
 }
 
 function split(line) {

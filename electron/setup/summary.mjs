@@ -25,6 +25,7 @@ export function summary(results, root) {
   ];
   const parts = [
     ['Slowest files', slow.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)],
+    ['Skipped', files.flatMap(describeSkips)],
     ['Flaky: failed, then passed alone', flaky],
     ['FAILED', failures],
   ];
@@ -49,6 +50,15 @@ export function countsOf(results) {
 
 /** E.g. `12 passed, 0 failed, 1 skipped`. */
 export const describeCounts = ({ passed, failed, skipped }) => `${passed} passed, ${failed} failed, ${skipped} skipped`;
+
+/** A line for each reason in a file. Tests without a reason are named, since their titles may have one. */
+function describeSkips({ file, skips = [] }) {
+  return [...new Set(skips.map(({ reason }) => reason))].flatMap((reason) => {
+    const names = skips.filter((skip) => skip.reason === reason).map(({ name }) => name);
+    if (reason === '') return names.map((name) => `${file} › ${name}`);
+    return `${file} › ${names.length === 1 ? names[0] : `${names.length} tests`}: ${reason}`;
+  });
+}
 
 const describeFailure = (where, { name, text }) =>
   `${where} › ${name}\n${text.split('\n').slice(0, lines).join('\n')}\n`;

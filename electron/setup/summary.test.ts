@@ -40,6 +40,23 @@ it('lists a flaky file with its first error, and is green', () => {
   expect({ last, isGreen }).toEqual({ last: '2 passed, 0 failed, 1 skipped', isGreen: true });
 });
 
+it('says why tests were skipped, once for each reason of a file', () => {
+  const skips = [
+    { name: 'deploys', reason: 'No Podman.' },
+    { name: 'destroys', reason: 'No Podman.' },
+    { name: 'pauses', reason: 'No cgroups.' },
+    { name: 'resumes', reason: '' },
+  ];
+  const engine = { suite: 'engine', report: { files: [file('a.test.ts', 1, { skips, skipped: 4 })], outside: [] } };
+  const { text, last } = summary([engine], '/project');
+  expect(text.split('\nSkipped\n')[1]?.split('\n')).toEqual([
+    'test/a.test.ts › 2 tests: No Podman.',
+    'test/a.test.ts › pauses: No cgroups.',
+    'test/a.test.ts › resumes',
+  ]);
+  expect(last).toBe('2 passed, 0 failed, 4 skipped');
+});
+
 it('is red after failures in and outside of tests, and shows at most thirty lines of each', () => {
   const failures = [{ name: 'elects', text: Array.from({ length: 40 }, (_, at) => `line ${at + 1}`).join('\n') }];
   const outside = [{ name: 'exit code 2', text: 'a.ts:1: wrong' }];

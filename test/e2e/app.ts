@@ -2,9 +2,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { _electron, expect, test as base, type Page } from '@playwright/test';
+import type { LabView } from '../../shared/lab.ts';
 import type { RequestInput } from '../../shared/request.ts';
+import { expectTunnels } from '../engine/tunnels.ts';
 import { ownState, root, startBackend, type Backend } from './backend.ts';
-import { sweep } from './docker.ts';
+import { objectsOf, sweep, tryInNode } from './docker.ts';
 import { electronBinary } from './electron-binary.ts';
 import { finished } from './runs.ts';
 
@@ -61,6 +63,8 @@ export interface App {
   deploy(input: RequestInput): Promise<string>;
   /** Registers a lab that was deployed on a page, so that it is removed at the end. */
   made(lab: string): void;
+  /** Pings between the workloads of a lab. This also happens after each test, for the complete labs that are left. */
+  expectTunnels(lab: string): Promise<void>;
 }
 
 /** A lab name that no other test run uses. */
@@ -90,9 +94,19 @@ export function useApp(environment: Readonly<Record<string, string>> = {}): App 
     if (backend === null) throw new Error('The backend runs only while tests do.');
     return backend;
   };
+  const ping = (view: LabView) => expectTunnels(view, (node, ...command) => tryInNode(view.name, node, ...command));
+  const inspect = (lab: string) => running().client.call('lab.inspect', { lab });
   test.use({ environment });
   test.beforeAll(async () => {
     backend = await startBackend(environment);
+  });
+  test.afterEach(async ({}, { status }) => {
+    if (status !== 'passed') return;
+    for (const lab of labs) {
+      if (!(await objectsOf(lab)).includes(`network ${lab}-underlay`)) continue;
+      const view = await inspect(lab);
+      if (view.state === 'complete') await ping(view);
+    }
   });
   test.afterAll(async () => {
     await Promise.all([...labs].map((lab) => sweep(lab)));
@@ -123,6 +137,7 @@ export function useApp(environment: Readonly<Record<string, string>> = {}): App 
       await finished(running().client, runId);
       return lab;
     },
+    expectTunnels: async (lab) => ping(await inspect(lab)),
     made: (lab) => void labs.add(lab),
   };
 }

@@ -1,6 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
+import type { Exec } from '../engine/tunnels.ts';
 
 const run = promisify(execFile);
 
@@ -35,6 +36,14 @@ export async function sweep(lab: string): Promise<void> {
 /** Runs a command on a node of a lab. Returns its output. */
 export function inNode(lab: string, node: string, ...words: readonly string[]): Promise<string> {
   return docker('exec', `${lab}-${node}`, ...words);
+}
+
+/** Like {@link inNode}, but also returns if the command fails. */
+export function tryInNode(lab: string, node: string, ...words: readonly string[]): ReturnType<Exec> {
+  return inNode(lab, node, ...words).then(
+    (stdout) => ({ exitCode: 0, stdout, stderr: '' }),
+    (error: unknown) => ({ exitCode: 1, stdout: '', stderr: String(error) }),
+  );
 }
 
 /** Reports when the database server of one of these nodes says that it leads OVN Northbound. Asks the servers directly, not Quorate. */

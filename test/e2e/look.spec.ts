@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { someOf } from '../sample.ts';
 import { expect, freshName, loaded, test, useApp } from './app.ts';
 import { expectAccessible, ofColours } from './axe.ts';
 import { root, startBackend } from './backend.ts';
@@ -11,14 +10,10 @@ import { repairLab, until } from './runs.ts';
 
 /** Takes pictures of every screen and dialog in both themes and two sizes, and checks them with axe. */
 const app = useApp();
-const sizes = someOf(
-  [
-    { width: 1440, height: 900 },
-    { width: 1024, height: 700 },
-  ],
-  ({ width }) => String(width),
-  'look',
-);
+const sizes = [
+  { width: 1440, height: 900 },
+  { width: 1024, height: 700 },
+];
 let name = '';
 
 test.beforeAll(async () => {

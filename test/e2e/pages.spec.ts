@@ -20,6 +20,7 @@ test('two pages show the same lab, and a destroyed lab leaves nothing but a rece
   await there.side.getByRole('button', { name: 'Resume' }).click();
   for (const lab of [here, there]) await lab.ready();
   await expect(here.node('node-2')).toHaveAccessibleName(/^node-2, running/);
+  await app.expectTunnels(name);
 
   await there.openShell('node-1');
   const pids = (await docker('inspect', '-f', '{{.State.Pid}}', ...[1, 2, 3].map((k) => `${name}-node-${k}`))).split(

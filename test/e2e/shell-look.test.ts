@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { test as base, expect } from '@playwright/test';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
-import { someOf } from '../sample.ts';
 import { screens } from './shell/screens.ts';
 import { setScene, type Scene } from './shell/stage.ts';
 
@@ -23,7 +22,10 @@ const looks = [
   { colorScheme: 'dark', width: 1024, height: 700 },
 ] as const;
 
-for (const { name, scene, hash, act, says } of someOf(screens, ({ name }) => name, 'look')) {
+// Otherwise one worker would still be busy with this file long after all others.
+test.describe.configure({ mode: 'parallel' });
+
+for (const { name, scene, hash, act, says } of screens) {
   test(`axe finds no serious problem on ${name}`, async ({ page, door }) => {
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.goto((await door(scene)).url);

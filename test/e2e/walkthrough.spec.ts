@@ -6,7 +6,6 @@ import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough.ts';
 import type { Page } from '@playwright/test';
-import { someOf } from '../sample.ts';
 import { expect, test, useApp } from './app.ts';
 import { expectAccessible } from './axe.ts';
 import { ownState } from './backend.ts';
@@ -73,7 +72,7 @@ async function play(page: Page, lab: string, step: WalkthroughStep): Promise<voi
   });
 }
 
-for (const name of someOf(['first-lab', 'ovn-leaders'], String, 'walkthrough')) {
+for (const name of ['first-lab', 'ovn-leaders']) {
   test(`"${name}" can be played with the keyboard alone`, async ({ page }) => {
     test.setTimeout(400_000);
     const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);

@@ -11,7 +11,6 @@ import { verdictOf } from '../../shared/verdict.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
 import { openLab, type OpenLab } from '../engine/recipe-suite-lab.ts';
 import { until } from '../engine/until.ts';
-import { drawn, seed } from '../sample.ts';
 
 /** A healthy lab with three nodes, to be broken by a fault. */
 export interface FaultLab {
@@ -65,9 +64,6 @@ const causes = [
   ...['database/leftover', 'database/one-domain', 'node/removed', 'resource/disabled'],
 ];
 
-/** Number of faults in a sample. With Pacemaker, each takes a minute. */
-const sampled = (recipe: string) => (recipe === 'ovn-pacemaker' ? 1 : 2);
-
 /**
  * Breaks a lab in each of these ways and checks Quorate's headline: it kills one more node, and a write must succeed or fail as the headline
  * said. All faults use the same lab, which is restored from a snapshot after each.
@@ -76,8 +72,6 @@ export function faultSuite(suite: FaultSuite): void {
   const { recipe: kind, settings, database, write, promote, refusal = 8000, faults } = suite;
   const name = `fault-${kind}-${process.pid}`;
   const recipe = recipes.get(kind) ?? expect.fail(`no recipe ${kind}`);
-  const by = (fault: Fault) => drawn(seed ?? '', kind, fault.title);
-  const chosen = seed === undefined ? faults : faults.toSorted((a, b) => by(a) - by(b)).slice(0, sampled(kind));
   let open: OpenLab;
 
   beforeAll(async () => {
@@ -100,7 +94,7 @@ export function faultSuite(suite: FaultSuite): void {
   };
 
   describe(`Quorate knows which nodes a lab of ${kind} can lose`, () => {
-    test.each(chosen.map((fault) => [fault.title, fault] as const))(
+    test.each(faults.map((fault) => [fault.title, fault] as const))(
       '%s',
       { timeout: 1_200_000 },
       async (_title, fault) => {

@@ -9,6 +9,7 @@ import { expectNobodyInside } from '../engine/killed-backend.ts';
 import { answer, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
+import { expectTunnels } from '../engine/tunnels.ts';
 import { until } from '../engine/until.ts';
 
 /** A lab whose backend is killed repeatedly. The test checks it with the command line, and directly in the engine. */
@@ -122,20 +123,22 @@ export class KillLab {
     return (found?.nodes ?? []).map(({ name }) => name);
   }
 
-  /** Waits until the lab has this number of nodes, is complete and healthy, and no backend is running anything on its nodes. */
+  /** Waits until the lab has this number of nodes, is complete and healthy, its tunnels work, and no backend is running anything on its nodes. */
   async expectHealthy(nodes: number): Promise<void> {
     let seen: unknown;
-    await until(
+    const healthy = await until(
       async () => {
         const view = await this.inspect();
         const unmet = missingByRecipe(this.recipe, await this.engine.list(this.name), view);
         seen = { unmet, state: view.state, nodes: view.nodes.length, warnings: view.warnings };
-        return unmet === null && view.state === 'complete' && view.nodes.length === nodes ? true : null;
+        return unmet === null && view.state === 'complete' && view.nodes.length === nodes ? view : null;
       },
       () => seen,
       60_000,
     );
     const { nodes: found } = await this.engine.list(this.name);
+    const idOf = (name: string) => found.find(({ node }) => node === name)?.id ?? '';
+    await expectTunnels(healthy, (node, ...command) => this.engine.exec(idOf(node), command, { timeout: 60_000 }));
     await Promise.all(found.map(({ id }) => expectNobodyInside(id)));
   }
 }

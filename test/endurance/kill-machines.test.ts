@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { processes } from '../engine/processes.ts';
 import { buildCli, startQuorate } from '../engine/quorate.ts';
 import { until } from '../engine/until.ts';
-import { picked, seed } from '../sample.ts';
 
 /** With an owner process of its own, since that is killed. */
 const environment = { XDG_STATE_HOME: mkdtempSync(join(tmpdir(), 'kill-vm-')) };
@@ -41,7 +40,7 @@ const all = [
 beforeAll(buildCli);
 afterAll(() => rmSync(environment.XDG_STATE_HOME, { recursive: true }));
 
-test.for(seed === undefined ? all : [picked<(typeof all)[number]>(all, seed, 'machines')])(
+test.for(all)(
   'a deploy can be finished and destroyed if %s is killed %s',
   { timeout: 600_000 },
   async ([victim, moment]) => {

@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
 import { killedAfter } from '../engine/killed-backend.ts';
-import { drawn, picked, seed } from '../sample.ts';
 import { done, type KillLab } from './kill-lab.ts';
 
 /** A run, and the step after which it is killed. */
 interface KillPoint {
   readonly kind: (typeof names)[number];
-  /** The number of the step, from 1. Below 1, it is a share of all steps, because their number is only known during the run. */
+  /** The number of the step, from 1. */
   readonly step: number;
 }
 
@@ -78,12 +77,10 @@ const kinds: Readonly<Record<KillPoint['kind'], Kind>> = {
   },
 };
 
-/** The point in `KILL_POINT`, e.g. `deploy 4`, otherwise that of the sample. Null if all points are to be tested. @throws if `KILL_POINT` is invalid */
-export function chosenPoint(recipe: string): KillPoint | null {
+/** The point in `KILL_POINT`, e.g. `deploy 4`. Null if all points are to be tested. @throws if `KILL_POINT` is invalid */
+export function chosenPoint(): KillPoint | null {
   const named = process.env['KILL_POINT'];
-  if (named === undefined && seed === undefined) return null;
-  if (named === undefined)
-    return { kind: picked(names, seed ?? '', recipe, 'kind'), step: drawn(seed ?? '', recipe, 'step') };
+  if (named === undefined) return null;
   const [kind, step] = named.split(' ');
   const found = names.find((name) => name === kind);
   if (found === undefined || !(Number(step) >= 1))
@@ -93,11 +90,10 @@ export function chosenPoint(recipe: string): KillPoint | null {
 
 /** Tests a single point. If the test fails, the error names the step after which the run was killed. */
 export function killOnce(lab: KillLab, nodes: number, { kind, step }: KillPoint): void {
-  const where = step < 1 ? `${Math.round(step * 100)} % of the way` : `after step ${step}`;
-  test(kinds[kind].title(where), { timeout: 300_000 }, async () => {
+  test(kinds[kind].title(`after step ${step}`), { timeout: 300_000 }, async () => {
     let reached = '';
     const isReached = (title: string, at: number, of: number) => {
-      if (reached === '' && at >= (step < 1 ? step * of : step))
+      if (reached === '' && at >= step)
         reached = `killed after step ${at} of ${of}, ${title} (KILL_POINT="${kind} ${at}")`;
       return reached !== '';
     };

@@ -20,7 +20,7 @@ const long = { timeout: 900_000 };
 /**
  * Kills the backend with SIGKILL after each step of each kind of run. It must then be possible to finish or destroy the lab, and a destroy
  * must leave nothing behind: no object in the engine, no process on this machine or in a node, no file. All tests share one lab if possible,
- * because some labs take a minute to deploy. A sample tests a single kill.
+ * because some labs take a minute to deploy. With `KILL_POINT`, it tests a single kill.
  */
 export function killSuite({ recipe, nodes, acts }: Killable): void {
   describe(recipe, () => {
@@ -45,7 +45,7 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
       await lab.close();
     });
 
-    const point = chosenPoint(recipe);
+    const point = chosenPoint();
     if (point !== null) return killOnce(lab, nodes, point);
 
     test('a deploy can be finished if it is killed after any step, and so can the finish itself', long, async () => {

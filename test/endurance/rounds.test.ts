@@ -8,7 +8,6 @@ import { createWorkbench } from '../../electron/workbench.ts';
 import { RpcClient } from '../../shared/rpc-client.ts';
 import type { RunView } from '../../shared/run.ts';
 import { until } from '../engine/until.ts';
-import { picked, seed } from '../sample.ts';
 
 /** One backend deploys and destroys this lab again and again, as in an app that stays open all day. Nothing may be left behind. */
 const lab = 'rel-rounds';
@@ -22,11 +21,6 @@ const recipes = [
   { recipe: 'ovn-active-backup', rounds: 20, fewest: 1, most: 3 },
   { recipe: 'ovn-pacemaker', rounds: 2, fewest: 2, most: 3 },
 ] as const;
-/** A sample has two rounds of one of the faster recipes. */
-const sampled = seed === undefined ? null : picked(['ovn-raft', 'lxd', 'ovn-active-backup'], seed, 'rounds');
-const wanted = recipes.flatMap((one) =>
-  sampled === null ? [one] : one.recipe === sampled ? [{ ...one, rounds: 2 }] : [],
-);
 const run = promisify(execFile);
 const workbench = createWorkbench();
 const [near, far] = memoryTransports();
@@ -99,7 +93,7 @@ async function openFiles(): Promise<{ sockets: number; others: number }> {
   return { sockets, others: targets.filter((target) => target !== '').length - sockets };
 }
 
-it.each(wanted)(
+it.each(recipes)(
   '$recipe: $rounds rounds leave nothing behind in the engine or in the backend',
   { timeout: 600_000 },
   async ({ recipe, rounds, fewest, most }) => {

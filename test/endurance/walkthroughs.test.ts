@@ -7,16 +7,8 @@ import { runWalkthrough } from '../../electron/walkthroughs/run-walkthrough.ts';
 import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/shipped.ts';
 import { createWorkbench } from '../../electron/workbench.ts';
 import { RpcClient } from '../../shared/rpc-client.ts';
-import { picked, seed } from '../sample.ts';
 
-/** Deploys four labs, which takes too long for a sample. */
-const longest = 'four-ways';
-/** A sample has the first two, which newcomers see first, and one of the others. */
-const [first = '', second = '', third = '', ...others] = (await shippedNames()).filter(
-  (name) => seed === undefined || name !== longest,
-);
-const chosen = seed === undefined || third === '' ? third : picked([third, ...others], seed, 'walkthroughs');
-const names = [first, second, chosen, ...(seed === undefined ? others : [])].filter((name) => name !== '');
+const names = await shippedNames();
 
 const workbench = createWorkbench();
 const [near, far] = memoryTransports();
@@ -34,7 +26,7 @@ it.each(names)(
   async (name) => {
     const { walkthrough, problems } = readWalkthrough(await textOf(await pathOf(name)), recipes);
     expect(problems).toEqual([]);
-    if (walkthrough === null) return;
+    if (walkthrough === null) expect.fail(`${name} cannot be read.`);
     const reports = await runWalkthrough(walkthrough, {
       ...{ client, engine: workbench.engine, signal: new AbortController().signal },
       ...{ lab: `rel-walk-${names.indexOf(name)}`, onProgress: () => undefined },

@@ -1,5 +1,5 @@
-import { describe } from 'vitest';
 import { testContract } from './contract.ts';
+import { eachSubject } from './each-subject.ts';
 import { findSubjects } from './subjects.ts';
 
-describe.each(await findSubjects())('engine contract on $name', testContract);
+eachSubject(await findSubjects(), testContract);

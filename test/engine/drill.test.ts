@@ -16,7 +16,7 @@ let witness: Witness | null = null;
 beforeAll(async () => {
   await buildCli();
   lab = await openLab(name, 'ovn');
-  await lab.done(lab.runs.deploy({ recipe: 'ovn-raft', name, settings: { demo: false } }));
+  await lab.done(lab.runs.deploy({ recipe: 'ovn-raft', name }));
 });
 
 afterEach(async () => {
@@ -154,9 +154,7 @@ test('a backend that is killed during a drill leaves no rows and no processes be
 test('a drill works over TLS with MicroOVN, where the killed server restarts by itself', async () => {
   const other = await openLab('drill-tls', 'microovn');
   try {
-    await other.done(
-      other.runs.deploy({ recipe: 'microovn', name: other.name, settings: { demo: false, electionTimer: 1000 } }),
-    );
+    await other.done(other.runs.deploy({ recipe: 'microovn', name: other.name, settings: { electionTimer: 1000 } }));
     const asked = { fault: 'process', target: 'leader', restore: true, limit: 60 } as const;
     const { drill } = await other.done(other.runs.drill(other.name, asked));
     expect(drill).toMatchObject({ recipe: 'microovn', outcome: 'recovered', left: null, writes: { lost: [] } });

@@ -2,18 +2,18 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/detect.ts';
 import { thisHost } from '../../electron/engines/host.ts';
 import { Images } from '../../electron/images/images.ts';
 import type { LabView } from '../../shared/lab.ts';
-import { someOf } from '../sample.ts';
+import { eachSubject } from './each-subject.ts';
 import { answer, quorate } from './quorate.ts';
 import { findSubjects } from './subjects.ts';
 
 /** Runs recipes on every engine of this machine, chosen with `--on` as by a user. The other commands find the engine by the lab's name. */
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
-const engines = (await findSubjects()).map(({ name }) => name).filter((name) => name !== 'fake');
+const engines = (await findSubjects()).filter(({ name }) => name !== 'fake');
 const lab = 'rel-engine';
 const run = promisify(execFile);
 
@@ -63,7 +63,7 @@ const cases: readonly Case[] = [
   },
 ];
 
-describe.each(engines)('%s', (name) => {
+eachSubject(engines, ({ name }) => {
   const open = () => detectEngine({ ...thisHost(), env: { ...process.env, QUORATE_ENGINE: name } });
 
   async function opened() {
@@ -110,7 +110,7 @@ describe.each(engines)('%s', (name) => {
   });
 
   const here = cases.filter(({ elsewhere }) => elsewhere !== true || name !== 'docker');
-  it.each(someOf(here, ({ recipe }) => recipe, name))(
+  it.each(here)(
     'deploys a lab of $recipe, shows it as complete, and destroys it',
     { timeout: 600_000 },
     async ({ recipe, image, nodes, list, names }) => {

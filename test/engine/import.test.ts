@@ -1,11 +1,12 @@
 import { Readable } from 'node:stream';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { packTar } from '../../electron/engines/tar.ts';
+import { eachSubject } from './each-subject.ts';
 import { findSubjects } from './subjects.ts';
 
 /** The base image is imported like this if no registry is reachable. */
-describe.each(await findSubjects())('a file system imported into $name', ({ open }) => {
+eachSubject(await findSubjects(), ({ open }) => {
   const tag = `quorate/imported-${process.pid}:second`;
   let engine: Engine;
   let close: () => Promise<void> = () => Promise.resolve();
@@ -19,7 +20,7 @@ describe.each(await findSubjects())('a file system imported into $name', ({ open
     await close();
   });
 
-  it('becomes an image with exactly this name and tag', async () => {
+  it('an imported file system becomes an image with exactly this name and tag', async () => {
     const tar = Readable.from([await packTar([{ path: 'etc/a', content: Buffer.from('a'), mode: 0o644 }])]);
     await engine.importImage({ tag, tar }, new AbortController().signal);
     const [name = ''] = tag.split(':');

@@ -6,7 +6,7 @@ import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
 import { Remotes, type Remote } from '../../electron/engines/incus/remotes.ts';
 import { addRemote } from '../../electron/engines/incus/trust.ts';
 import { LxdNodes } from './lxd-nodes.ts';
-import { buildImage, type SubjectSource } from './subjects.ts';
+import { buildImage, imageFor, type SubjectSource } from './subjects.ts';
 
 const needs: readonly Need[] = [
   ...(['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'] as const),
@@ -116,8 +116,7 @@ export const incusCluster: SubjectSource = {
   open: async () => {
     const cluster = await IncusCluster.open('10.218.5');
     const engine = await cluster.engine();
-    // Another name than in the contract of the container engine, which may run at the same time and remove its image.
-    const image = 'quorate/contract:incus';
+    const image = imageFor('incus');
     await buildImage(engine, image);
     return {
       engine,

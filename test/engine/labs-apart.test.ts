@@ -5,7 +5,6 @@ import { openEngine } from './open-engine.ts';
 import type { Engine, Found } from '../../electron/engines/engine.ts';
 import { chooseSubnets, hostSubnets, subnetsOf } from '../../electron/labs/subnets.ts';
 import type { LabView } from '../../shared/lab.ts';
-import { someOf } from '../sample.ts';
 import { answer, quorate } from './quorate.ts';
 
 /** Tests labs that independent processes deploy at the same time. */
@@ -119,7 +118,7 @@ async function inNode(lab: string, ...words: readonly string[]): Promise<string>
   return stdout;
 }
 
-it.each(someOf(pairs, ({ recipe }) => recipe, 'apart'))(
+it.each(pairs)(
   'two labs of $recipe that are deployed at the same time, next to an existing network, do not affect each other',
   { timeout: 240_000 },
   async ({ recipe, roles, list, secret, token, join, asks }) => {

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { inSample, picked, seed } from '../sample.ts';
 import { listMembers, quorumIn, type LxdFlowLab } from './lxd-flow-lab.ts';
 
 /**
@@ -7,13 +6,9 @@ import { listMembers, quorumIn, type LxdFlowLab } from './lxd-flow-lab.ts';
  * @param quick without power cuts, which take almost a minute
  */
 export function failureFlows(lab: LxdFlowLab, quick: boolean): void {
-  const { kind, client, admin, service } = lab.dialect;
-  // LXD and Incus share these flows, so a sample tries them on only one of the two.
-  const isWhole = seed === undefined || picked(['lxd', 'incus'], seed, 'flows') === kind;
-  const breaking = (title: string, run: () => Promise<void>) =>
-    it.skipIf(!isWhole || !inSample(kind, title))(title, run);
+  const { client, admin, service } = lab.dialect;
 
-  breaking('stop the leader without failed calls', async () => {
+  it('stop the leader without failed calls', async () => {
     await lab.threeVote();
     const old = await lab.leader();
     const output = await lab.do('stop-leader');
@@ -25,7 +20,7 @@ export function failureFlows(lab: LxdFlowLab, quick: boolean): void {
     await lab.do('start-daemon', old);
   });
 
-  breaking('kill the leader and measure the outage', async () => {
+  it('kill the leader and measure the outage', async () => {
     await lab.threeVote();
     const old = await lab.leader();
     const output = await lab.do('kill-leader');
@@ -34,7 +29,7 @@ export function failureFlows(lab: LxdFlowLab, quick: boolean): void {
     await lab.do('start-daemon', old);
   });
 
-  breaking('recover from the loss of a majority', async () => {
+  it('recover from the loss of a majority', async () => {
     await lab.threeVote();
     const survivor = (await lab.voters()).find((node) => node !== 'node-2') ?? '';
     const lost = (await lab.open.nodes()).filter((node) => node !== survivor);
@@ -56,7 +51,7 @@ export function failureFlows(lab: LxdFlowLab, quick: boolean): void {
     expect(names.toSorted()).toEqual([survivor, second].toSorted());
   });
 
-  breaking('make a leftover Raft node and remove it', async () => {
+  it('make a leftover Raft node and remove it', async () => {
     await lab.open.done(lab.open.runs.addMember(lab.name));
     await lab.threeVote();
     const now = await lab.leader();
@@ -78,7 +73,7 @@ export function failureFlows(lab: LxdFlowLab, quick: boolean): void {
     await lab.open.done(lab.open.runs.removeMember(lab.name, gone, true));
   });
 
-  breaking('move a role to another member and show its failure domain', async () => {
+  it('move a role to another member and show its failure domain', async () => {
     while ((await lab.open.nodes()).length < 4) await lab.open.done(lab.open.runs.addMember(lab.name));
     await lab.threeVote();
     const now = await lab.leader();
@@ -96,16 +91,14 @@ export function failureFlows(lab: LxdFlowLab, quick: boolean): void {
     await lab.do('start-daemon', gone);
   });
 
-  it.skipIf(quick || !isWhole || !inSample(kind, 'power'))(
-    'cut the power of the leader and measure the outage',
-    async () => {
-      await lab.threeVote();
-      const old = await lab.leader();
-      const output = await lab.do('cut-leader');
-      expect(Number(/answered after ([\d.]+) s/.exec(output['away'] ?? '')?.[1])).toBeGreaterThan(0.5);
-      const found = await lab.open.labs.find(lab.name);
-      expect(found.nodes.find(({ node }) => node === old)?.state).toBe('stopped');
-      expect(output['leader']).not.toContain(old);
-    },
-  );
+  it('cut the power of the leader and measure the outage', async ({ skip }) => {
+    skip(quick, 'It takes almost a minute, and `lxd-flows` tests the same plan.');
+    await lab.threeVote();
+    const old = await lab.leader();
+    const output = await lab.do('cut-leader');
+    expect(Number(/answered after ([\d.]+) s/.exec(output['away'] ?? '')?.[1])).toBeGreaterThan(0.5);
+    const found = await lab.open.labs.find(lab.name);
+    expect(found.nodes.find(({ node }) => node === old)?.state).toBe('stopped');
+    expect(output['leader']).not.toContain(old);
+  });
 }

@@ -5,7 +5,6 @@ import { promisify } from 'node:util';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import type { LabView } from '../../shared/lab.ts';
 import { verdictOf } from '../../shared/verdict.ts';
-import { someOf } from '../sample.ts';
 import { answer, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
@@ -22,7 +21,7 @@ const waysOut = [
   { way: 'upgrade', words: ['do', lab, 'upgrade', 'node-3', '--yes'], left: 3 },
 ];
 
-it.each(someOf(waysOut, ({ way }) => way))(
+it.each(waysOut)(
   'an upgrade of Incus with a stopped member is refused, then waits for that member, and continues after its $way',
   async ({ words, left }) => {
     expect(await quorate('deploy', 'incus', '--name', lab, '--nodes', '3')).toMatchObject({ exitCode: 0 });

@@ -3,13 +3,14 @@ import type { Dialect } from '../../electron/recipes/lxd/dialect.ts';
 import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
 
-/** The common part of the suites for LXD and Incus. */
-export function lxdSuite(dialect: Dialect): Omit<RecipeSuite, 'settings'> {
+/** The suite for LXD or Incus. */
+export function lxdSuite(dialect: Dialect): RecipeSuite {
   const { kind, daemon, service } = dialect;
   const ok = async (lab: SuiteLab, node: string, ...command: string[]) =>
     expect(await lab.exec(node, ...command)).toMatchObject({ exitCode: 0 });
   return {
     kind,
+    settings: { offlineThreshold: 11 },
     daemons: [daemon],
     capabilities: '00000000000034e3',
     networks: ['mgmt'],

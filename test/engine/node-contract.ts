@@ -63,7 +63,8 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       expect(await run('hostname; echo "$QUORATE_TEST"')).toBe('node-1\na b');
     });
 
-    it.runIf(isContainer)('has exactly the requested capabilities, no new privileges, and tun', async () => {
+    it('has exactly the requested capabilities, no new privileges, and tun', async ({ skip }) => {
+      skip(!isContainer, 'Only for containers of Docker and Podman.');
       const status = await run('grep -E "^(CapEff|CapBnd|NoNewPrivs)" /proc/1/status /proc/self/status');
       // Bits 12 and 13: CAP_NET_ADMIN, CAP_NET_RAW (linux/capability.h).
       const facts = [...status.matchAll(/(CapEff|CapBnd|NoNewPrivs):\s*(\w+)/g)].map(([, name, value]) => [
@@ -80,14 +81,16 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       expect(await run('test -c /dev/net/tun && echo tun')).toBe('tun');
     });
 
-    it.runIf(isContainer)('has limits on memory and processes', async () => {
+    it('has limits on memory and processes', async ({ skip }) => {
+      skip(!isContainer, 'Only for containers of Docker and Podman.');
       const either = (v1: string, v2: string) =>
         run(`cat /sys/fs/cgroup/${v1} 2>/dev/null || cat /sys/fs/cgroup/${v2}`);
       expect(await either('memory/memory.limit_in_bytes', 'memory.max')).toBe(String(64 * 1024 * 1024));
       expect(await either('pids/pids.max', 'pids.max')).toBe('50');
     });
 
-    it.runIf(isMachine)('has a kernel of its own, tun, and not more memory than it was given', async () => {
+    it('has a kernel of its own, tun, and not more memory than it was given', async ({ skip }) => {
+      skip(!isMachine, 'Only for virtual machines.');
       expect(await run('cat /proc/sys/kernel/random/boot_id')).not.toBe(
         (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim(),
       );
@@ -96,7 +99,8 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       expect(Number(kibibytes) / 1024).toBeLessThan(64 + 96);
     });
 
-    it.runIf(kind === 'incus')('is unprivileged, and has tun', async () => {
+    it('is unprivileged, and has tun', async ({ skip }) => {
+      skip(kind !== 'incus', 'Only for containers of Incus.');
       // Root in the node is another user outside of it.
       expect(await run('cat /proc/self/uid_map')).toMatch(/^0 +1\d+ /);
       expect(await run('test -c /dev/net/tun && echo tun')).toBe('tun');

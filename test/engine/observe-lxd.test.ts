@@ -4,12 +4,11 @@ import { incusDialect, lxdDialect, type Dialect } from '../../electron/recipes/l
 import type { LabView } from '../../shared/lab.ts';
 import { quorumOf } from '../../shared/quorum.ts';
 import { verdictOf } from '../../shared/verdict.ts';
-import { someOf } from '../sample.ts';
 import { observedLxd } from './observed-lxd.ts';
 import { relaysAre } from './relays.ts';
 import { until } from './until.ts';
 
-describe.each(someOf([lxdDialect, incusDialect], ({ kind }) => kind, 'observe'))('A cluster of $title', observation);
+describe.each([lxdDialect, incusDialect])('A cluster of $title', observation);
 
 function observation(dialect: Dialect): void {
   const { kind, client, service, daemon, admin, socket } = dialect;

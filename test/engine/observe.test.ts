@@ -14,17 +14,23 @@ import type { LabView, NodeView } from '../../shared/lab.ts';
 import { quorumOf } from '../../shared/quorum.ts';
 import { verdictOf } from '../../shared/verdict.ts';
 import { relaysAre } from './relays.ts';
+import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
 
 /** Tests the observation of a real OVN cluster with three nodes. */
 const lab = 'obs-see';
 const places = new EnginePlaces();
-const engine = joinEngines(places);
+const engine = noticingReturns(joinEngines(places), () => void broughtBack.set(lab, checkTunnels));
 const labs = new Labs({ engine, recipes });
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
 const runs = new Runs({ engine, labs, images, recipes, closeTerminals: () => 0 });
 let latest: LabView | null = null;
 let unwatch = () => {};
 const events: LabEvent[] = [];
+
+async function checkTunnels(): Promise<void> {
+  const view = await labs.inspect(lab, { timeout: 60_000 });
+  await expectTunnels(view, (name, ...command) => engine.exec(node(name).id, command, { timeout: 60_000 }));
+}
 
 beforeAll(async () => {
   await places.look();

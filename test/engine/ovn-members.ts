@@ -1,13 +1,10 @@
 import { expect, it } from 'vitest';
 import { hostOf, labelledAddresses } from '../../electron/observe/addresses.ts';
-import { recipes } from '../../electron/recipes/index.ts';
-import { missingByRecipe } from './recipe-health.ts';
-import type { OpenLab } from './recipe-suite-lab.ts';
+import type { RecipeTests } from './recipe-suite.ts';
 import { until } from './until.ts';
 
 /** Where a node of a recipe has its server of OVN Northbound. */
 export interface NorthboundServer {
-  readonly kind: string;
   /** Its service, as `sv` knows it. */
   readonly service: string;
   readonly file: string;
@@ -16,37 +13,33 @@ export interface NorthboundServer {
 }
 
 /** Tests adding and removing members while one is down, and after a server was rebuilt. Begins and ends with node-1, node-3 and node-5. */
-export function membersChange({ kind, service, file, control, protocol }: NorthboundServer) {
-  return (lab: () => OpenLab): void => {
+export function membersChange({ service, file, control, protocol }: NorthboundServer): RecipeTests {
+  return (lab) => {
     /** Addresses of the servers that node-1 lists, in their order. */
     async function listed(): Promise<readonly string[]> {
-      const { stdout } = await lab().exec('node-1', 'ovs-appctl', '-t', control, 'cluster/status', 'OVN_Northbound');
+      const { stdout } = await lab.open.exec('node-1', 'ovs-appctl', '-t', control, 'cluster/status', 'OVN_Northbound');
       return [...stdout.matchAll(/^ {4}\w+ \(\w+ at ([^)]+)\)/gm)].map((match) => hostOf(match[1] ?? '')).toSorted();
     }
 
     async function addressOf(name: string): Promise<string> {
-      const node = (await lab().labs.find(lab().name)).nodes.find((one) => one.node === name);
+      const node = (await lab.open.labs.find(lab.open.name)).nodes.find((one) => one.node === name);
       if (node === undefined) throw new Error(`There is no ${name}.`);
       return [...labelledAddresses(node)].find(([network]) => network.endsWith('-mgmt'))?.[1] ?? '';
     }
 
     it('lets a node join while another is down', { timeout: 240_000 }, async () => {
-      const { engine, labs, runs, name, done } = lab();
+      const { engine, labs, runs, name, done } = lab.open;
       const down = (await labs.find(name)).nodes.find(({ node }) => node === 'node-5');
       if (down === undefined) throw new Error('There is no node-5.');
       await engine.kill(down.id);
       await done(runs.addMember(name));
-      expect(await lab().nodes()).toEqual(['node-1', 'node-2', 'node-3', 'node-5']);
+      expect(await lab.open.nodes()).toEqual(['node-1', 'node-2', 'node-3', 'node-5']);
       await engine.start(down.id);
-      const recipe = recipes.get(kind);
-      if (recipe === undefined) throw new Error(`There is no recipe ${kind}.`);
-      const found = await labs.find(name);
-      const signal = new AbortController().signal;
-      await labs.waitFor(name, (view) => missingByRecipe(recipe, found, view), { timeout: 90_000, signal });
+      await lab.repaired();
     });
 
     it('removes a node whose server was rebuilt with both its servers', { timeout: 240_000 }, async () => {
-      const { runs, name, done, exec } = lab();
+      const { runs, name, done, exec } = lab.open;
       const [own, other] = [await addressOf('node-2'), await addressOf('node-1')];
       const before = await listed();
       expect(before).toContain(own);

@@ -1,4 +1,6 @@
-import type { SuiteLab, SuiteRows } from './recipe-suite.ts';
+import { pacemakerLog } from './pacemaker-lab.ts';
+import type { RecipeSuite, SuiteLab, SuiteRows } from './recipe-suite.ts';
+import { pingAll } from './tunnels.ts';
 import { until } from './until.ts';
 
 /** What the suites of recipes with OVN have in common. */
@@ -9,9 +11,29 @@ export const ovnSuite = {
   capabilities: '0000000000003000',
   networks: ['mgmt', 'underlay'],
   database: 'nb',
-  works: pingsCross,
+  works: async ({ nodes, exec }: SuiteLab) => pingAll(await nodes(), exec),
   rows: ovnRows('ovn-nbctl', '/var/run/ovn/ovnnb_db.sock'),
 } as const;
+
+export const raftSuite: RecipeSuite = { ...ovnSuite, kind: 'ovn-raft' };
+
+/** The folder in which MicroOVN has its files. */
+export const snapCommon = '/var/snap/microovn/common';
+
+export const microovnSuite: RecipeSuite = {
+  ...ovnSuite,
+  kind: 'microovn',
+  rows: ovnRows('microovn.ovn-nbctl', `${snapCommon}/run/ovn/ovnnb_db.sock`),
+};
+
+export const pacemakerSuite: RecipeSuite = {
+  ...ovnSuite,
+  kind: 'ovn-pacemaker',
+  settings: {},
+  daemons: ['corosync', 'pacemakerd', 'ovn-northd', 'ovn-controller', 'ovs-vswitchd'],
+  capabilities: '00000000000030eb',
+  log: pacemakerLog,
+};
 
 /** Logical switches, as rows of the Northbound. @param socket of a node's own server */
 export function ovnRows(nbctl: string, socket: string): SuiteRows {
@@ -35,30 +57,4 @@ export function ovnRows(nbctl: string, socket: string): SuiteRows {
       return stdout.split(/\s+/);
     },
   };
-}
-
-/**
- * Milliseconds for one port to reach another. An `ovn-controller` that found nobody at the Southbound's address tries again after 8 s, for 8 s
- * (OVN 23.03): where that address had to move first, its node has no flows for as long.
- */
-const limit = 60_000;
-
-/** Every workload port reaches every other; the first packet to a peer may be lost while its address is asked for. */
-async function pingsCross({ nodes, exec }: SuiteLab): Promise<void> {
-  const names = await nodes();
-  for (const from of names) {
-    for (const to of names.filter((name) => name !== from)) {
-      const [port, address] = [from.replace('node-', 'vm'), to.replace('node-', '10.0.0.')];
-      let last = '';
-      await until(
-        async () => {
-          const { exitCode, stdout } = await exec(from, 'ping', '-c', '1', '-W', '1', '-I', port, address);
-          last = stdout;
-          return exitCode === 0 ? true : null;
-        },
-        () => `${port} to ${address}: ${last}`,
-        limit,
-      );
-    }
-  }
 }

@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
+import type { LabSummary, LabView } from '../../shared/lab.ts';
+import { broughtBack, expectTunnels } from './tunnels.ts';
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, '..', '..');
@@ -25,6 +27,7 @@ export const ownState = { XDG_STATE_HOME: join(import.meta.dirname, '..', 'outpu
 
 /** Runs the command line in its own process, for up to four minutes. Does not throw if the exit code is not 0. */
 export async function quorate(...words: readonly string[]): Promise<Ended> {
+  noticeReturn(words);
   try {
     const { stdout, stderr } = await run(process.execPath, [cli, ...words], {
       timeout: 240_000,
@@ -56,10 +59,24 @@ export function startQuorate(
   words: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<Ended> } {
+  noticeReturn(words, environment);
   const child = spawn(process.execPath, [cli, ...words], { env: { ...process.env, ...ownState, ...environment } });
   const closed = once(child, 'close') as Promise<[number]>;
   const ended = Promise.all([closed, text(child.stdout), text(child.stderr)]).then(
     ([[exitCode], stdout, stderr]): Ended => ({ exitCode, stdout, stderr }),
   );
   return { child, ended };
+}
+
+/** If this command brings a node back, the tunnels of its lab are checked after the test, unless the lab is gone by then. */
+function noticeReturn(words: readonly string[], environment: Readonly<Record<string, string>> = {}): void {
+  const [verb = '', lab] = words[0] === 'snapshot' ? words.slice(1) : words;
+  if (lab === undefined || !['start', 'restart', 'resume', 'restore', 'drill'].includes(verb)) return;
+  const ask = (...asked: readonly string[]) => startQuorate(asked, environment);
+  broughtBack.set(lab, async () => {
+    const labs = JSON.parse((await ask('list', '--json').ended).stdout) as readonly LabSummary[];
+    if (!labs.some(({ name, nodes }) => name === lab && nodes.length > 1)) return;
+    const view = JSON.parse((await ask('inspect', lab, '--json').ended).stdout) as LabView;
+    await expectTunnels(view, (node, ...command) => ask('exec', lab, node, '--', ...command).ended);
+  });
 }

@@ -1,19 +1,24 @@
 import { ovnRows } from './ovn-works.ts';
+import { basics } from './recipe-basics.ts';
+import { failures, finishes, resizes } from './recipe-life.ts';
 import { recipeSuite, type SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
 
 // Nothing restarts killed servers or promotes a backup. The other tests of this recipe cover that.
-recipeSuite({
-  kind: 'ovn-active-backup',
-  settings: {},
-  daemons: [],
-  capabilities: '0000000000000000',
-  networks: ['mgmt'],
-  database: 'nb',
-  byHand: true,
-  works: replicates,
-  rows: ovnRows('ovn-nbctl', '/var/run/ovn/ovnnb_db.sock'),
-});
+recipeSuite(
+  {
+    kind: 'ovn-active-backup',
+    settings: {},
+    daemons: [],
+    capabilities: '0000000000000000',
+    networks: ['mgmt'],
+    database: 'nb',
+    byHand: true,
+    works: replicates,
+    rows: ovnRows('ovn-nbctl', '/var/run/ovn/ovnnb_db.sock'),
+  },
+  [basics, failures, resizes, finishes],
+);
 
 /** Writes on the active server, and waits until northd has processed the row and every copy has it. */
 async function replicates({ nodes, exec }: SuiteLab): Promise<void> {

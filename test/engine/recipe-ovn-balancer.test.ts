@@ -57,7 +57,7 @@ async function copyOn(node: string): Promise<ReadonlySet<string>> {
 }
 
 it('deploys in one run, and accepts writes through the balancer', async () => {
-  const settings = { demo: false, address: 'haproxy' };
+  const settings = { address: 'haproxy' };
   const run = await open.done(open.runs.deploy({ recipe: 'ovn-pacemaker', name: lab, nodes: 2, settings }));
   console.info(`${lab}: ${(run.endedAt ?? 0) - run.startedAt} ms`);
   const view = await look();

@@ -8,10 +8,11 @@ import { recipes as all } from '../../electron/recipes/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { Runs } from '../../electron/runs/runs.ts';
 import type { RunView } from '../../shared/run.ts';
+import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 
-/** A backend on this machine's engine that tests call directly, with one lab. */
+/** A backend on this machine's engine that tests call directly, with one lab. After a test that brought a node back, its tunnels are checked. */
 export interface OpenLab {
   readonly name: string;
   readonly engine: Engine;
@@ -38,13 +39,23 @@ export async function openLab(
   log?: string,
 ): Promise<OpenLab> {
   const detected = await detectEngine(thisHost());
-  const { engine } = detected;
-  if (engine === null) throw new Error(`No engine: ${detected.health.message}`);
+  if (detected.engine === null) throw new Error(`No engine: ${detected.health.message}`);
+  const engine = noticingReturns(detected.engine, () => void broughtBack.set(name, checkTunnels));
   const images = new Images({ engine, resources });
   const labs = new Labs({ engine, recipes });
   const only = () => Promise.resolve(engine);
   const runs = new Runs({ engine: { ...engine, at: only, of: only }, labs, images, recipes, closeTerminals: () => 0 });
   await images.ensure(image, () => undefined, new AbortController().signal);
+  const exec: OpenLab['exec'] = async (node, ...command) => {
+    const id = (await labs.find(name)).nodes.find((one) => one.node === node)?.id ?? '';
+    return engine.exec(id, command, { timeout: 60_000 });
+  };
+  async function checkTunnels(): Promise<void> {
+    const { nodes, networks } = await engine.list(name);
+    // A view can take seconds, so it is only asked for where there can be tunnels.
+    if (nodes.length > 1 && networks.some((network) => network.name === `${name}-underlay`))
+      await expectTunnels(await labs.inspect(name, { timeout: 60_000 }), exec);
+  }
   const printLogs = async () => {
     if (log === undefined) return;
     for (const { id, node, state } of (await engine.list(name)).nodes) {
@@ -65,11 +76,9 @@ export async function openLab(
       return run;
     },
     nodes: async () => (await labs.find(name)).nodes.map(({ node }) => node),
-    exec: async (node, ...command) => {
-      const id = (await labs.find(name)).nodes.find((one) => one.node === node)?.id ?? '';
-      return engine.exec(id, command, { timeout: 60_000 });
-    },
+    exec,
     close: async () => {
+      broughtBack.delete(name);
       const { nodes, networks } = await engine.list(name);
       for (const { id } of nodes) await engine.removeNode(id);
       for (const volume of await engine.volumes(name)) await engine.removeVolume(volume);

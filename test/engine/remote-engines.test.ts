@@ -1,14 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/detect.ts';
 import { thisHost } from '../../electron/engines/host.ts';
 import type { Detected } from '../../electron/engines/place.ts';
-import { packTar } from '../../electron/engines/tar.ts';
-import { findBaseImage } from '../../electron/images/base-image.ts';
 import { startSshServer, startTlsServer, type RemoteServer } from './remote-servers.ts';
+import { buildImage } from './subjects.ts';
 
 const { signal } = new AbortController();
 
@@ -46,10 +44,8 @@ describe.each(['ssh', 'tls'] as const)('an engine behind %s', (way) => {
       () => undefined,
       signal,
     );
-    const dockerfile = `FROM ${await findBaseImage(engine, null)}\nCMD ["sleep","infinity"]\n`;
-    const tar = await packTar([{ path: 'Dockerfile', content: Buffer.from(dockerfile), mode: 0o644 }]);
-    const image = 'quorate/remote:test';
-    await engine.buildImage({ tag: image, tar: Readable.from([tar]) }, () => undefined, signal);
+    const image = `quorate/${lab}:test`;
+    await buildImage(engine, image);
     const limits = { needs: [], memoryMiB: 64, pids: 64, environment: {}, labels: {} };
     const id = await engine.createNode(
       { name: `${lab}-node-1`, lab, node: 'node-1', image, networks: [], ...limits },

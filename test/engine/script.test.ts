@@ -6,7 +6,6 @@ import { followers } from '../../shared/activity.ts';
 import { hasVotes } from '../../shared/database.ts';
 import type { LabView } from '../../shared/lab.ts';
 import { quorumOf } from '../../shared/quorum.ts';
-import { someOf } from '../sample.ts';
 import { answer, quorate } from './quorate.ts';
 
 let lab: string | null = null;
@@ -16,7 +15,7 @@ afterEach(async () => {
   lab = null;
 });
 
-test.each(someOf([...recipes.keys()], String, 'script'))(
+test.each([...recipes.keys()])(
   'the exported script of %s deploys a lab without Quorate',
   { timeout: 240_000 },
   async (kind) => {

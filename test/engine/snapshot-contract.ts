@@ -89,12 +89,11 @@ export function testSnapshots(at: ContractLab): void {
       await at.engine.removeSnapshot(first);
     });
 
-    it('does not treat a container that someone else creates from a saved disk as a node', async () => {
+    it('does not treat a container that someone else creates from a saved disk as a node', async ({ skip }) => {
+      const { kind, cli } = at.engine.traits;
+      skip(kind === 'fake' || cli === 'incus', 'This engine has no images of saved disks.');
       await savedNode();
       await at.removeNodes();
-      const { kind, cli } = at.engine.traits;
-      // Incus has no images of saved disks.
-      if (kind === 'fake' || cli === 'incus') return;
       const run = promisify(execFile);
       const { stdout: id } = await run(cli, ['create', '--network', 'none', `quorate-snapshot/${lab}/node-1:first`]);
       try {

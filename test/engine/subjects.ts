@@ -22,12 +22,15 @@ export interface SubjectSource {
   readonly name: 'fake' | 'docker' | 'podman' | 'vm' | 'incus';
   /** First two bytes of its subnets. They differ, because both real engines are on the same machine. */
   readonly net: string;
+  /** Why this machine does not have it. Its tests are skipped then. */
+  readonly missing?: string;
   open(): Promise<Subject>;
 }
 
-export const image = 'quorate/contract:test';
+/** Each engine has its own, since virtual machines and Incus get theirs from the container engine, and remove it there. */
+export const imageFor = (name: SubjectSource['name']): string => `quorate/contract:${name}-${process.pid}`;
 
-/** The fake engine and each real one on this machine. @throws if there is no real one */
+/** The fake engine and the container engines. @throws if this machine has none of them */
 export async function findSubjects(): Promise<readonly SubjectSource[]> {
   const found: SubjectSource[] = [{ name: 'fake', net: '10.210', open: openFake }];
   const kinds = [
@@ -37,15 +40,17 @@ export async function findSubjects(): Promise<readonly SubjectSource[]> {
   for (const [name, net] of kinds) {
     const detected = await detectEngine({ ...thisHost(), env: { ...process.env, QUORATE_ENGINE: name } });
     await detected.close();
-    if (detected.engine === null) console.warn(`Skipping ${name}: ${detected.health.message}`);
-    else found.push({ name, net, open: () => openReal(name) });
+    const missing = detected.engine === null ? { missing: `${name}: ${detected.health.message}` } : {};
+    found.push({ name, net, open: () => openReal(name), ...missing });
   }
-  if (found.length === 1) throw new Error('These tests need Docker or Podman.');
+  if (found.filter(({ missing }) => missing === undefined).length === 1)
+    throw new Error('These tests need Docker or Podman.');
   return found;
 }
 
 function openFake(): Promise<Subject> {
   const engine = new FakeEngine();
+  const image = imageFor('fake');
   engine.images.add(image);
   engine.onExec = async ({ command, options, killed }) => {
     const [program, ...words] = command;
@@ -78,7 +83,8 @@ async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
   const { engine, health, close } = await detect(name);
   if (engine === null) throw new Error(`${name} is not available: ${health.message}`);
   if (name === 'podman' && (await findBaseImage(engine, null)) === null) await copyFromDocker();
-  await buildImage(engine);
+  const image = imageFor(name);
+  await buildImage(engine, image);
   return {
     engine,
     image,
@@ -89,12 +95,15 @@ async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
   };
 }
 
-/** Builds the image that only sleeps. */
-export async function buildImage(engine: Engine, tag = image): Promise<void> {
+/**
+ * Builds an image that only sleeps. The label makes it an image of its own: builds from one Dockerfile are one image with several tags, and
+ * Docker removes such a tag even while a container uses it.
+ */
+export async function buildImage(engine: Engine, tag: string): Promise<void> {
   const { signal } = new AbortController();
   const canBootstrap = process.getuid?.() === 0;
   const base = await ensureBaseImage({ engine, canBootstrap, suite: null }, () => undefined, signal);
-  const text = `FROM ${base}\nCMD ["sleep","infinity"]\n`;
+  const text = `FROM ${base}\nLABEL io.quorate.test-image=${tag}\nCMD ["sleep","infinity"]\n`;
   const context = await packTar([{ path: 'Dockerfile', content: Buffer.from(text), mode: 0o644 }]);
   await engine.buildImage({ tag, tar: Readable.from([context]) }, () => undefined, signal);
 }

@@ -1,13 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { Readable } from 'node:stream';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { labLabels } from '../../electron/engines/labels.ts';
-import { packTar } from '../../electron/engines/tar.ts';
-import { Images } from '../../electron/images/images.ts';
 import { Terminals } from '../../electron/terminals/terminals.ts';
 import { until } from './until.ts';
+import { buildImage } from './subjects.ts';
 
 export const size = { cols: 80, rows: 24 };
 
@@ -26,11 +24,7 @@ export function useNode() {
   beforeAll(async () => {
     engine = await openEngine();
     const signal = new AbortController().signal;
-    const images = new Images({ engine, resources: new URL('../../resources/images', import.meta.url).pathname });
-    const base = await images.ensure('base', () => undefined, signal);
-    const dockerfile = `FROM ${base}\nCMD ["sleep", "infinity"]\n`;
-    const tar = Readable.from([await packTar([{ path: 'Dockerfile', content: Buffer.from(dockerfile), mode: 0o644 }])]);
-    await engine.buildImage({ tag: image, tar }, () => undefined, signal);
+    await buildImage(engine, image);
     const labels = labLabels(request, { role: 'mgmt' });
     await engine.createNetwork(
       { name: network, lab, role: 'mgmt', subnet: `${subnet}.0/24`, internal: true, labels },

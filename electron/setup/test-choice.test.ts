@@ -1,0 +1,27 @@
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+
+/** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
+const { choose, needsOf } = (await import(join(import.meta.dirname, 'test-choice.mjs'))) as {
+  choose(all: readonly object[], words: readonly string[]): { chosen: readonly object[]; unknown: readonly string[] };
+  needsOf(suites: readonly object[]): object;
+};
+
+const lint = { name: 'lint' };
+const lxd = { name: 'lxd', packages: ['debootstrap'], images: ['lxd', 'incus'] };
+const machines = { name: 'machines', packages: ['debootstrap', 'qemu-utils'], images: 'all' };
+const all = [lint, lxd, machines];
+
+it.each(['--yes', '-y'])('%s is not the name of a suite', (word) => {
+  expect(choose(all, [word])).toEqual({ chosen: all, unknown: [] });
+  expect(choose(all, ['lxd', word, 'lnit'])).toEqual({ chosen: [lxd], unknown: ['lnit'] });
+});
+
+it('sets up only what the chosen suites need', () => {
+  expect(needsOf([lint])).toEqual({ packages: [], images: [], allRecipes: false, makesLabs: false });
+  expect(needsOf([lint, lxd])).toEqual({
+    ...{ packages: ['debootstrap'], images: ['lxd', 'incus'] },
+    ...{ allRecipes: false, makesLabs: true },
+  });
+  expect(needsOf(all)).toMatchObject({ packages: ['debootstrap', 'qemu-utils'], allRecipes: true });
+});

@@ -1,0 +1,116 @@
+import { readdirSync } from 'node:fs';
+import { join, sep } from 'node:path';
+
+/**
+ * @typedef {object} Part tests with real containers that run together
+ * @property {string} name
+ * @property {string} files patterns for paths below `test/` without `.test.ts` or `.spec.ts`, separated by white space. `*` is any text
+ * @property {string} [images] folders of the node images that are built beforehand. Without it, those of all recipes
+ * @property {string} [packages] Debian packages, apart from those for node images and the browser
+ */
+
+const podman = 'podman netavark aardvark-dns runc catatonit';
+const qemu = 'qemu-system-x86 qemu-utils';
+
+/**
+ * What `npm test` runs on real containers, for every commit. Each file that is added here delays every run by half its duration.
+ * @type {Part}
+ */
+export const everyCommit = {
+  name: 'npm test',
+  files: `
+    engine/contract engine/other-engines engine/cli-lab engine/terminals
+    engine/recipe-ovn-raft engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/ovn-tools
+    engine/recipe-lxd engine/recipe-incus
+    engine/recipe-postgres engine/postgres-safety engine/recipe-openattic engine/openattic-database
+    e2e/first-lab e2e/first-run e2e/keyboard e2e/electron`,
+  images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic',
+  packages: podman,
+};
+
+/**
+ * The parts of `npm run test:all`, each for at most 30 minutes. A file belongs to the first part that matches it, and the last one
+ * takes all that are left.
+ * @type {readonly Part[]}
+ */
+export const parts = [
+  {
+    name: 'ovn',
+    files: `engine/recipe-ovn-raft-* engine/recipe-microovn-* engine/recipe-ovn-active-backup-* engine/ovn-* engine/microovn-*
+      engine/observe engine/drill endurance/microovn-*`,
+    images: 'ovn microovn ovn-active-backup',
+  },
+  { name: 'pacemaker', files: 'engine/recipe-ovn-pacemaker-* engine/recipe-ovn-balancer', images: 'pacemaker haproxy' },
+  {
+    name: 'lxd',
+    files: 'engine/recipe-lxd-* engine/recipe-incus-* engine/lxd-* engine/incus-flows engine/observe-lxd*',
+    images: 'lxd incus lxd-next incus-next',
+  },
+  {
+    name: 'postgres',
+    files: 'engine/postgres-* engine/openattic-* endurance/faults-postgres',
+    images: 'postgres openattic',
+  },
+  {
+    name: 'faults-ovn',
+    files: 'endurance/faults-ovn-raft endurance/faults-microovn endurance/faults-ovn-active-backup',
+    images: 'ovn microovn ovn-active-backup',
+  },
+  {
+    name: 'faults-pacemaker',
+    files: 'endurance/faults-ovn-pacemaker endurance/faults-ovn-balancer',
+    images: 'pacemaker haproxy',
+  },
+  { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus', images: 'lxd incus' },
+  {
+    name: 'kill-ovn',
+    files: 'endurance/kill-ovn-raft endurance/kill-microovn endurance/kill-active-backup',
+    images: 'ovn microovn ovn-active-backup',
+  },
+  { name: 'kill-pacemaker', files: 'endurance/kill-pacemaker', images: 'pacemaker' },
+  { name: 'kill-lxd', files: 'endurance/kill-lxd*', images: 'lxd incus lxd-next incus-next' },
+  { name: 'kill-postgres', files: 'endurance/kill-postgres endurance/kill-openattic', images: 'postgres openattic' },
+  {
+    name: 'machines',
+    files: 'engine/vm-* endurance/vm-* endurance/kill-machines',
+    images: 'ovn',
+    packages: qemu,
+  },
+  { name: 'on-machines', files: 'endurance/on-machines', packages: qemu },
+  { name: 'on-hosts', files: 'engine/hosts engine/incus-contract endurance/on-hosts' },
+  { name: 'on-host-machines', files: 'endurance/on-host-machines', images: 'ovn lxd', packages: qemu },
+  { name: 'on-new-docker', files: 'endurance/on-new-docker' },
+  { name: 'on-podman', files: 'endurance/on-podman', packages: podman },
+  { name: 'on-podman-rootless', files: 'endurance/on-podman-rootless', packages: podman },
+  // It has to build its own images.
+  { name: 'fresh-machine', files: 'endurance/fresh-machine', images: '' },
+  { name: 'walkthroughs', files: 'engine/walkthrough endurance/walkthroughs endurance/jumps' },
+  // Apart from all others: one compares the images of the whole engine, and the other keeps both processors busy.
+  { name: 'load', files: 'endurance/rounds endurance/large-lab', images: 'ovn lxd ovn-active-backup pacemaker' },
+  { name: 'browser', files: 'e2e/*' },
+  { name: 'backend', files: '*', packages: podman },
+];
+
+/** The words of a list in a {@link Part}. @param {string} text */
+export const wordsOf = (text = '') => text.split(/\s+/).filter((word) => word !== '');
+
+/**
+ * All files with tests on real containers, e.g. `test/engine/contract.test.ts`. In `test/e2e/`, a `.test.ts` is a test of a screen.
+ * @param {string} root top folder of the project
+ */
+export function containerTests(root) {
+  return readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+    .map((path) => `test/${path.replaceAll(sep, '/')}`)
+    .filter((path) => /^test\/((engine|endurance)\/.*\.test|e2e\/.*\.spec)\.ts$/.test(path))
+    .toSorted();
+}
+
+/** The part that runs a file of {@link containerTests}. @param {string} path @returns {Part} */
+export function partOf(path) {
+  const name = path.replace(/^test\/|\.(test|spec)\.ts$/g, '');
+  const matches = (pattern) => new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name);
+  return [everyCommit, ...parts].find(({ files }) => wordsOf(files).some(matches));
+}
+
+/** @param {Part} part @param {string} root */
+export const filesOf = (part, root) => containerTests(root).filter((path) => partOf(path) === part);

@@ -1,0 +1,66 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { recipes } from '../recipes/index.ts';
+
+interface Part {
+  readonly name: string;
+  readonly images?: string;
+}
+/** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
+const { everyCommit, parts, containerTests, filesOf, partOf, wordsOf } = (await import(
+  join(import.meta.dirname, 'test-parts.mjs')
+)) as {
+  everyCommit: Part;
+  parts: readonly Part[];
+  containerTests(root: string): readonly string[];
+  filesOf(part: Part, root: string): readonly string[];
+  partOf(path: string): Part;
+  wordsOf(text?: string): readonly string[];
+};
+const root = join(import.meta.dirname, '..', '..');
+const all = [everyCommit, ...parts];
+
+it('runs each file in exactly one part', () => {
+  expect(containerTests(root)).toEqual(expect.arrayContaining(['test/engine/drill.test.ts', 'test/e2e/look.spec.ts']));
+  expect(all.flatMap((part) => filesOf(part, root)).toSorted()).toEqual(containerTests(root));
+});
+
+it.each([
+  ['test/engine/contract.test.ts', 'npm test'],
+  ['test/engine/incus-contract.test.ts', 'on-hosts'],
+  ['test/engine/postgres-safety.test.ts', 'npm test'],
+  ['test/engine/postgres-new.test.ts', 'postgres'],
+  ['test/endurance/on-podman-rootless.test.ts', 'on-podman-rootless'],
+  ['test/e2e/new.spec.ts', 'browser'],
+  ['test/engine/new.test.ts', 'backend'],
+  ['test/endurance/folder/new.test.ts', 'backend'],
+])('%s belongs to %s', (path, name) => {
+  expect(partOf(path).name).toBe(name);
+});
+
+it.each([...recipes])('`npm test` has a lab of %s, and builds its image', (kind, { image }) => {
+  expect(filesOf(everyCommit, root)).toContain(`test/engine/recipe-${kind}.test.ts`);
+  expect(wordsOf(everyCommit.images)).toContain(image);
+});
+
+it('names only images that exist', () => {
+  const folders = readdirSync(join(root, 'resources', 'images'));
+  expect(all.flatMap(({ images }) => wordsOf(images)).filter((name) => !folders.includes(name))).toEqual([]);
+});
+
+const testAll = (...words: readonly string[]) =>
+  spawnSync(process.execPath, [join(import.meta.dirname, 'test-all.mjs'), ...words], { encoding: 'utf8' });
+
+it('lists the parts that have files as JSON, without any set-up', () => {
+  const { status, stdout, stderr } = testAll('--list');
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  expect(JSON.parse(stdout)).toEqual(parts.filter((part) => filesOf(part, root).length > 0).map(({ name }) => name));
+});
+
+it('refuses an unknown part before any set-up', () => {
+  const { status, stderr } = testAll('--yes', 'ovn', 'nvo');
+  expect(stderr).toMatch(/^Unknown part "nvo"\. Available: "ovn", /);
+  expect(status).toBe(2);
+});

@@ -1,0 +1,86 @@
+import { mkdirSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { basename } from 'node:path';
+import { stopAll } from './group.mjs';
+import { labs } from './labs.mjs';
+import { runSuite } from './run-suite.mjs';
+import { fail, say } from './say.mjs';
+import { withSecondRun } from './second-run.mjs';
+import { root, setUp, setUpImages } from './setup.mjs';
+import { output } from './suites.mjs';
+import { summary } from './summary.mjs';
+import { choose, namesOf, needsOf } from './test-choice.mjs';
+
+/**
+ * Sets up what the chosen suites need, runs all of them even if one fails, prints the summary and sets the exit code. Those that use one
+ * processor run in parallel while the node images are built. The others follow one at a time, and their failed files run once more at the
+ * end.
+ * @param {readonly import('./suites.mjs').Suite[]} all
+ * @param {readonly string[]} words the arguments of the user
+ * @param {'suite' | 'part'} noun what they name
+ */
+export async function runTests(all, words, noun) {
+  const { chosen, unknown } = choose(all, words);
+  if (unknown.length > 0) {
+    say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${namesOf(all).join('", "')}".`);
+    process.exit(2);
+  }
+  const needs = needsOf(chosen);
+  await setUp({ packages: needs.packages, engine: 'docker' }).catch(fail);
+  rmSync(output, { recursive: true, force: true });
+  mkdirSync(output, { recursive: true });
+  const labsBefore = needs.makesLabs ? labs() : [];
+
+  /** Set by Ctrl-C. Resolves when everything has ended. The signal can arrive twice: from the terminal and from npm. */
+  let stopped = null;
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (stopped ??= stopAll()));
+
+  const imagesFailed = buildImages(needs).then(
+    () => null,
+    (error) => error,
+  );
+  /** @type {Map<import('./suites.mjs').Suite, import('./summary.mjs').Result>} */
+  const ran = new Map();
+  const run = async (suite) => {
+    const result = await runSuite(suite, suite.name);
+    if (result) ran.set(suite, result);
+  };
+
+  const checks = chosen.filter(({ parallel }) => parallel);
+  await Promise.all(
+    Array.from({ length: availableParallelism() }, async () => {
+      while (!stopped && checks.length > 0) await run(checks.shift());
+    }),
+  );
+  for (const suite of chosen) {
+    if (suite.parallel || (suite.images !== undefined && (await imagesFailed)) || stopped) continue;
+    await run(suite);
+  }
+
+  for (const [suite, result] of ran) {
+    for (const { file, failed } of result.report.files) {
+      if (stopped || failed === 0 || !suite.retry) continue;
+      const second = await runSuite(suite, `retry ${basename(file)}`, file);
+      if (second) result.report = withSecondRun(result.report, file, second.report);
+    }
+  }
+
+  await stopped;
+  const results = [...ran.values()];
+  const error = await imagesFailed;
+  if (error && !stopped)
+    results.push({ suite: 'node images', report: { files: [], outside: [{ name: 'set-up', text: error.message }] } });
+  const left = (needs.makesLabs ? labs() : []).filter((lab) => !labsBefore.includes(lab));
+  if (left.length > 0)
+    say(`\nLabs that were created during the tests and still exist: ${left.join(', ')}. Use \`quorate destroy NAME\`.`);
+  const { text, last, isGreen } = summary(results, root);
+  say(stopped ? `${text}\n\nStopped.` : text);
+  process.stdout.write(`\n${last}\n`);
+  process.exitCode = isGreen && !stopped ? 0 : 1;
+}
+
+/** @param {ReturnType<typeof needsOf>} needs */
+async function buildImages({ images, allRecipes }) {
+  if (allRecipes) await setUpImages();
+  if (images.length > 0) await setUpImages(images);
+}

@@ -1,0 +1,210 @@
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Engine } from '../../electron/engines/engine.ts';
+import { recipes } from '../../electron/recipes/index.ts';
+import type { LabEvent } from '../../shared/event.ts';
+import type { LabSummary, LabView } from '../../shared/lab.ts';
+import type { Receipt } from '../../shared/run.ts';
+import { labObjects, removeLabObjects } from './lab-objects.ts';
+import { openEngine } from './open-engine.ts';
+import { answer, buildCli, cli, quorate, startQuorate } from './quorate.ts';
+
+const readEvents = (stdout: string) =>
+  stdout
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as LabEvent);
+
+/** What is expected of a lab with one node. */
+export interface CliLab {
+  readonly recipe: string;
+  /** One of its settings that can be `false`. */
+  readonly key: string;
+  /** Of the node in each database. */
+  readonly roles: readonly string[];
+  /** Names of its objects, without that of the lab. */
+  readonly parts: readonly string[];
+}
+
+/** Uses the commands of `quorate` on one lab, from its deploy to its end. */
+export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
+  const settings = { [key]: false };
+  const folder = mkdtempSync(join(tmpdir(), 'cli-lab-'));
+  const lab = `cli-${randomBytes(3).toString('hex')}`;
+  let engine: Engine;
+
+  beforeAll(async () => {
+    await buildCli();
+    engine = await openEngine();
+  });
+
+  afterAll(async () => {
+    await removeLabObjects(engine, lab);
+    engine.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  it('is deployed from a file, with options that override it and events as JSON lines', async () => {
+    const path = join(folder, 'lab.quorate.yaml');
+    writeFileSync(path, `recipe: ${recipe}\nname: ${lab}\nnodes: 9\nsettings: ${JSON.stringify(settings)}\n`);
+    const { exitCode, stdout, stderr } = await quorate('deploy', path, '--nodes', '1', '--json');
+    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
+    const events = readEvents(stdout);
+    expect(events[0]).toMatchObject({ type: 'run', action: 'start', attributes: { lab, kind: 'deploy' } });
+    expect(events.at(-1)).toMatchObject({ type: 'run', action: 'end', attributes: { lab, state: 'done' } });
+    expect(events.filter((event) => event.attributes.state === 'failed')).toEqual([]);
+  });
+
+  it('is listed, and inspected as complete, with a leader for each database', async () => {
+    const all = await answer<LabSummary[]>('list');
+    expect(all.find((one) => one.name === lab)).toMatchObject({ recipe, nodes: [{ name: 'node-1' }] });
+    const view = await answer<LabView>('inspect', lab);
+    expect(view).toMatchObject({ name: lab, state: 'complete', request: { nodes: 1, settings } });
+    const leads = view.databases.map((database) => database.replicas.map((replica) => replica.leads));
+    expect(leads).toEqual(roles.map(() => [true]));
+    const { stdout } = await quorate('inspect', lab);
+    expect(stdout).toMatch(new RegExp(`node-1 +${roles[0]}`));
+  });
+
+  it('blocks its name for other labs', async () => {
+    const { exitCode, stderr } = await quorate('deploy', recipe, '--name', lab);
+    expect(stderr).toContain('already exists');
+    expect(exitCode).toBe(2);
+  });
+
+  it('is not lost to a replacement that has a mistake, and otherwise replaced', async () => {
+    const before = (await answer<LabView>('inspect', lab)).nodes[0]?.id;
+    const wrong = await quorate('deploy', 'lxd', '--name', lab, '--replace', '--set', 'bootstrapPreseed={{{');
+    expect(wrong.exitCode).toBe(2);
+    expect((await answer<LabView>('inspect', lab)).nodes[0]?.id).toBe(before);
+    const path = join(folder, 'lab.quorate.yaml');
+    expect((await quorate('deploy', path, '--nodes', '1', '--replace')).stdout).toBe(`${lab}\n`);
+    expect((await answer<LabView>('inspect', lab)).nodes[0]?.id).not.toBe(before);
+  });
+
+  it('runs commands, and passes on their arguments, streams and exit code', async () => {
+    const script = 'echo out; echo err >&2; exit 7';
+    const ended = await quorate('exec', lab, 'node-1', '--', 'sh', '-c', script);
+    expect(ended).toEqual({ exitCode: 7, stdout: 'out\n', stderr: 'err\n' });
+    const words = ['exec', lab, 'node-1', 'printf', '[%s]', '--json', '$(id)', "a'b", '', '*', 'ä\n'];
+    expect((await quorate(...words)).stdout).toBe("[--json][$(id)][a'b][][*][ä\n]");
+  });
+
+  it('passes 5 MB of binary data through a command unchanged', async () => {
+    const sent = randomBytes(5_000_000);
+    const { child } = startQuorate(['exec', lab, 'node-1', '--', 'cat']);
+    const chunks: Buffer[] = [];
+    child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
+    child.stdin.end(sent);
+    await once(child, 'close');
+    expect(Buffer.concat(chunks).equals(sent)).toBe(true);
+  });
+
+  it('ends a command in its node on Ctrl-C', async () => {
+    const { child, ended } = startQuorate(['exec', lab, 'node-1', '--', 'sh', '-c', 'echo up; exec sleep 4711']);
+    await once(child.stdout, 'data');
+    child.kill('SIGINT');
+    expect((await ended).exitCode).toBe(130);
+    const { stdout } = await quorate('exec', lab, 'node-1', '--', 'ps', '-eo', 'args');
+    expect(stdout).not.toContain('sleep 4711');
+  });
+
+  // Takes long, because three times it waits 10 s for a node that does not respond.
+  it('can be paused, disconnected, killed, stopped and started, also twice in a row, and refuses impossible actions', async () => {
+    const node = async () => (await answer<LabView>('inspect', lab)).nodes[0];
+    await answer('pause', lab, 'node-1');
+    await answer('pause', lab);
+    expect(await node()).toMatchObject({ state: 'paused', answers: { answers: false } });
+    expect((await quorate('inspect', lab)).stdout).toMatch(/node-1 +node is paused/);
+    expect(await quorate('start', lab, 'node-1')).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(`quorate resume ${lab} node-1`) as string,
+    });
+    await answer('resume', lab);
+    await answer('cut', lab, 'node-1');
+    expect(await node()).toMatchObject({ state: 'running', cut: true });
+    await answer('restore', lab, 'node-1');
+    await answer('restore', lab, 'node-1');
+    expect(await node()).toMatchObject({ cut: false });
+    await answer('kill', lab, 'node-1');
+    expect(await quorate('exec', lab, 'node-1', 'true')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining(`quorate start ${lab} node-1`) as string,
+    });
+    await answer('start', lab);
+    await answer('restart', lab, 'node-1');
+    await answer('stop', lab);
+    await answer('stop', lab);
+    expect(await node()).toMatchObject({ state: 'stopped' });
+    await answer('start', lab, 'node-1');
+  }, 240_000);
+
+  it('prints its events as JSON lines until Ctrl-C', async () => {
+    const { child, ended } = startQuorate(['events', lab, '--json']);
+    await once(child.stdout, 'data');
+    await answer('kill', lab, 'node-1');
+    await answer('start', lab, 'node-1');
+    await answer('stop', lab, 'node-1');
+    child.kill('SIGINT');
+    const { exitCode, stdout } = await ended;
+    const ofNode = readEvents(stdout).filter((event) => event.type === 'node' && event.actor_name === 'node-1');
+    expect(exitCode).toBe(0);
+    expect(ofNode.map((event) => event.action)).toEqual(expect.arrayContaining(['kill', 'die', 'start']));
+  });
+
+  it('can be exported as a valid shell script', async () => {
+    const { exitCode, stdout } = await quorate('script', lab);
+    expect([exitCode, stdout.split('\n')[0]]).toEqual([0, '#!/bin/sh']);
+    const path = join(folder, 'script.sh');
+    writeFileSync(path, stdout);
+    await promisify(execFile)('sh', ['-n', path]);
+  });
+
+  it('can be completed in bash, like commands, nodes and options', async () => {
+    const script = `
+      quorate() { ${process.execPath} ${cli} "$@"; }
+      source <(quorate completion bash)
+      COMP_CWORD=$((\${#COMP_WORDS[@]} - 1))
+      _quorate
+      echo "\${COMPREPLY[@]}"`;
+    const complete = async (...words: string[]) => {
+      const prepared = `COMP_WORDS=(quorate ${words.map((word) => `'${word}'`).join(' ')})`;
+      return (await promisify(execFile)('bash', ['-c', `${prepared}\n${script}`])).stdout.trim();
+    };
+    expect(await complete('de')).toBe('deploy destroy');
+    expect(await complete('inspect', lab.slice(0, 9))).toBe(lab);
+    expect(await complete('shell', lab, '')).toBe('node-1');
+    expect(await complete('member', 'a')).toBe('add');
+    expect(await complete('destroy', '--')).toBe('--mine --all --keep-snapshots --yes --json');
+  });
+
+  it('lists the actions of its recipe', async () => {
+    const { stdout } = await quorate('do', lab);
+    const [flow] = recipes.get(recipe)?.info.flows ?? [];
+    expect(stdout).toContain(flow === undefined ? `The recipe of ${lab} has no actions.\n` : flow.id);
+  });
+
+  it('comes back from a snapshot that was kept when it was destroyed', async () => {
+    await answer('start', lab);
+    await answer('snapshot', 'take', lab, 'kept');
+    await answer('destroy', lab, '--keep-snapshots');
+    expect(await answer('snapshot', 'list', lab)).toMatchObject([{ lab, name: 'kept', complete: true }]);
+    await answer('snapshot', 'restore', lab, 'kept');
+    expect((await answer<LabView>('inspect', lab)).nodes).toMatchObject([{ name: 'node-1', state: 'running' }]);
+    await answer('snapshot', 'remove', lab, 'kept');
+    expect(await answer('snapshot', 'list', lab)).toEqual([]);
+  });
+
+  it('is destroyed with a receipt, and leaves nothing behind', async () => {
+    const receipts = await answer<{ lab: string; receipt: Receipt }[]>('destroy', lab, lab);
+    expect(receipts).toMatchObject([{ lab, receipt: { remained: [] } }]);
+    expect(receipts[0]?.receipt.removed.map(({ name }) => name).sort()).toEqual(parts.map((part) => `${lab}-${part}`));
+    expect(await labObjects(engine, lab)).toEqual([]);
+  });
+}

@@ -1,0 +1,7 @@
+import { incusDialect } from '../../electron/recipes/lxd/dialect.ts';
+import { lxdSuite } from './lxd-works.ts';
+import { resizes } from './recipe-life.ts';
+import { recipeSuite } from './recipe-suite.ts';
+
+// Incus has the same plans as LXD, with other names, so `recipe-lxd-life.test.ts` covers the rest.
+recipeSuite(lxdSuite(incusDialect), [resizes]);

@@ -1,0 +1,65 @@
+import { expect } from 'vitest';
+import { actOnNode } from '../../electron/actions.ts';
+import { recipes } from '../../electron/recipes/index.ts';
+import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { LabView } from '../../shared/lab.ts';
+import type { NodeAction } from '../../shared/rpc.ts';
+import { missingByRecipe } from './recipe-health.ts';
+import { openLab, type OpenLab } from './recipe-suite-lab.ts';
+import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';
+import { until } from './until.ts';
+
+/** The lab that the tests of a `recipeSuite` share. */
+export class RecipeLab implements SuiteLab {
+  readonly name: string;
+  readonly #recipe: Recipe;
+  #open: OpenLab | null = null;
+
+  constructor(readonly suite: RecipeSuite) {
+    this.name = `rec-${suite.kind}-${process.pid}`;
+    this.#recipe = recipes.get(suite.kind) ?? expect.fail(`There is no recipe ${suite.kind}.`);
+  }
+
+  get open(): OpenLab {
+    return this.#open ?? expect.fail('The engine is not open.');
+  }
+
+  async begin(): Promise<void> {
+    this.#open = await openLab(this.name, this.#recipe.image, recipes, this.suite.log);
+  }
+
+  readonly nodes: OpenLab['nodes'] = () => this.open.nodes();
+  readonly exec: OpenLab['exec'] = (...asked) => this.open.exec(...asked);
+
+  act(node: string, action: NodeAction): Promise<void> {
+    return actOnNode(this.open, this.name, node, action);
+  }
+
+  waitFor(unmet: (view: LabView) => string | null, timeout = 60_000): Promise<void> {
+    return this.open.labs.waitFor(this.name, unmet, { timeout, signal: new AbortController().signal });
+  }
+
+  /**
+   * Waits for what the recipe itself calls healthy, and then checks that the product works on all nodes. Pacemaker needs half a minute after a
+   * lost quorum, and twice that on a busy machine.
+   */
+  async repaired(): Promise<void> {
+    const found = await this.open.labs.find(this.name);
+    await this.waitFor((view) => missingByRecipe(this.#recipe, found, view), 90_000);
+    await this.suite.works(this);
+  }
+
+  /** Waits until every node has this row. Returns the rows of all nodes. */
+  async everywhere(row: string): Promise<readonly string[]> {
+    const all: string[] = [];
+    for (const node of await this.nodes()) {
+      let found: readonly string[] = [];
+      await until(
+        async () => (found = await this.suite.rows.on(this, node)).includes(row) || null,
+        () => ({ node, row, found }),
+      );
+      all.push(...found);
+    }
+    return all;
+  }
+}

@@ -1,0 +1,98 @@
+import { expect, it } from 'vitest';
+import { actOnLab } from '../../electron/actions.ts';
+import { hasVotes } from '../../shared/database.ts';
+import { quorumOf } from '../../shared/quorum.ts';
+import type { RecipeLab } from './recipe-lab.ts';
+import { until } from './until.ts';
+
+/** Failures that take longer than those of `basics`. Needs node-2 and node-3. */
+export function failures(lab: RecipeLab): void {
+  const { suite, name, exec } = lab;
+
+  it('has each daemon again after kill -9', async ({ skip }) => {
+    skip(suite.daemons.length === 0, 'Nothing restarts the daemons of this recipe.');
+    const pidsOf = async (daemon: string) =>
+      (await exec('node-2', 'pgrep', '-x', daemon)).stdout.split('\n').filter((pid) => pid !== '');
+    const before = new Map<string, readonly string[]>();
+    for (const daemon of suite.daemons) before.set(daemon, await pidsOf(daemon));
+    expect([...before].filter(([, pids]) => pids.length === 0)).toEqual([]);
+    const all = [...before.values()].flat();
+    expect((await exec('node-2', 'kill', '-9', ...all)).exitCode).toBe(0);
+    for (const [daemon, pids] of before) {
+      let now: readonly string[] = [];
+      await until(
+        async () => {
+          now = await pidsOf(daemon);
+          return now.filter((pid) => !pids.includes(pid)).length === pids.length ? true : null;
+        },
+        () => ({ daemon, before: pids, now }),
+        60_000,
+      );
+    }
+    await lab.repaired();
+  });
+
+  it('says that it lost its quorum, and recovers', async ({ skip }) => {
+    skip(suite.byHand === true, 'This recipe has no quorum.');
+    await lab.act('node-2', 'kill');
+    await lab.act('node-3', 'kill');
+    // Databases without votes depend on the quorum of their cluster manager for an active copy.
+    await lab.waitFor((view) => {
+      const states = view.databases.map((database) => [hasVotes(database.protocol), quorumOf(database).state]);
+      const met = states.every(([votes, state]) => state === (votes === true ? 'lost' : 'no-leader'));
+      return met ? null : states.join('; ');
+    });
+    await expect(lab.open.runs.removeMember(name, 'node-2', true)).rejects.toMatchObject({
+      code: 'input/invalid',
+      field: 'node',
+    });
+    await lab.act('node-3', 'start');
+    await lab.act('node-2', 'start');
+    await lab.repaired();
+  });
+
+  it('stops and starts as a whole', async () => {
+    await actOnLab(lab.open, name, 'stop');
+    const exits = (await lab.open.labs.find(name)).nodes.map(({ exitCode }) => exitCode);
+    expect(exits.filter((code) => code !== 0 && !(suite.lingers === true && code === 137))).toEqual([]);
+    await actOnLab(lab.open, name, 'start');
+    await lab.repaired();
+  });
+}
+
+/** Adds two nodes and removes two. Leaves node-1, node-3 and node-5. */
+export function resizes(lab: RecipeLab): void {
+  const { suite, name } = lab;
+
+  it('grows to five', { timeout: 480_000 }, async () => {
+    const { runs, done } = lab.open;
+    await done(runs.addMember(name));
+    await done(runs.addMember(name));
+    expect(await lab.nodes()).toEqual(['node-1', 'node-2', 'node-3', 'node-4', 'node-5']);
+    await suite.works(lab);
+  });
+
+  it('shrinks, also by a node that is dead', { timeout: 240_000 }, async () => {
+    const { runs, done } = lab.open;
+    await done(runs.removeMember(name, 'node-2', false));
+    await lab.act('node-4', 'kill');
+    // The node may have been the leader, and a removal needs a leader.
+    await lab.waitFor((view) => {
+      const leaderless = view.databases.filter((database) => [null, 'node-4'].includes(quorumOf(database).leader));
+      return leaderless.length === 0 ? null : `without a leader: ${leaderless.map(({ id }) => id).join(', ')}`;
+    });
+    await done(runs.removeMember(name, 'node-4', true));
+    expect(await lab.nodes()).toEqual(['node-1', 'node-3', 'node-5']);
+    await suite.works(lab);
+  });
+}
+
+/** Finishes a lab that is complete. */
+export function finishes(lab: RecipeLab): void {
+  it('is finished without doing anything when nothing lacks', async () => {
+    const before = await lab.nodes();
+    await lab.open.done(lab.open.runs.finish(lab.name));
+    expect(await lab.nodes()).toEqual(before);
+    await lab.suite.works(lab);
+  });
+}
