@@ -3,17 +3,17 @@
 ARG PARENT=quorate/ovn
 FROM ${PARENT}
 
-RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      nodejs openssl jq lsof procps expect less bash-completion \
+RUN export DEBIAN_FRONTEND=noninteractive \
+ && echo 'Dir::Cache::pkgcache "/tmp/packages.bin"; Dir::Cache::srcpkgcache "";' >/tmp/apt.conf \
+ && apt-get -c /tmp/apt.conf update \
+ && apt-get -c /tmp/apt.conf -o Dpkg::Use-Pty=false install -y --no-install-recommends nodejs lsof expect bash-completion \
  && apt-get clean \
- && rm -rf /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale \
-           /usr/share/nodejs/corepack /usr/share/nodejs/@types /etc/service /usr/local/bin/ovn-nbctl /usr/local/bin/ovn-sbctl /var/lib/openvswitch/conf.db
+ && rm -rf /tmp/* /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale \
+           /usr/share/nodejs/corepack /usr/share/nodejs/@types /etc/service /usr/local/bin/ovn-* /var/lib/openvswitch/conf.db
 
-COPY ovs.env /etc/ovs.env
 COPY services/ /etc/service/
-COPY microovn.ovsschema /usr/share/microovn/
-COPY bin/ dist/ /usr/local/lib/microovn/
+# Each step of a build takes time, so install.sh moves the two single files to their places.
+COPY bin/ dist/ ovs.env microovn.ovsschema /usr/local/lib/microovn/
 
 # Modes are set here because a build context may come from a file system without them.
 # `supervise`: what runsv keeps of a service, in memory.

@@ -2,14 +2,25 @@
 ARG PARENT
 FROM ${PARENT}
 
-# systemd-standalone-sysusers satisfies what would otherwise pull all of systemd.
-RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      ovn-central ovn-host openvswitch-switch runit systemd-standalone-sysusers \
-      socat iproute2 iputils-ping ethtool procps openssl less nano vim-tiny \
+# A user waits for this step before the first lab, so it leaves out what costs time and gives nothing:
+# - Of runit only the programs are unpacked. Its package depends on all of Perl (49 MB), to create a user that no service here has.
+# - Python's packages would compile every module. A py_compile.py that does nothing is in place meanwhile; Python compiles what it imports.
+# - systemd-standalone-sysusers satisfies what would otherwise pull all of systemd.
+# python3-openvswitch is for ovn-detrace.
+RUN export DEBIAN_FRONTEND=noninteractive compiler=/usr/lib/python3.13/py_compile.py \
+ && echo 'Dir::Cache::pkgcache "/tmp/packages.bin"; Dir::Cache::srcpkgcache "";' >/tmp/apt.conf \
+ && apt-get -c /tmp/apt.conf update \
+ && cd /tmp && apt-get -c /tmp/apt.conf -o APT::Sandbox::User=root download runit \
+ && dpkg-deb --extract runit_*.deb runit && cp runit/usr/bin/* /usr/bin/ \
+ && dpkg-divert --quiet --local --no-rename $compiler && mkdir -p ${compiler%/*} \
+ && echo 'import sys; sys.argv[1:] == ["-"] and sys.stdin.read()' >$compiler \
+ && apt-get -c /tmp/apt.conf -o Dpkg::Use-Pty=false install -y --no-install-recommends \
+      ovn-central ovn-host openvswitch-switch python3-openvswitch systemd-standalone-sysusers \
+      socat iproute2 iputils-ping ethtool procps openssl jq less nano vim-tiny \
+ && rm -f $compiler ${compiler%/*}/__pycache__/py_compile.* && dpkg-divert --quiet --local --rename --remove $compiler \
  && apt-get clean \
- && rm -rf /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale \
-           /etc/service /etc/openvswitch/.conf.db.~lock~ /etc/openvswitch/conf.db \
+ && rm -rf /tmp/* /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale \
+           /etc/openvswitch/.conf.db.~lock~ /etc/openvswitch/conf.db \
  && mkdir -p /var/lib/ovn /var/lib/openvswitch /var/log/ovn /var/log/openvswitch
 
 COPY root/ shell/ /
@@ -18,7 +29,7 @@ COPY root/ shell/ /
 # `supervise`: what runsv keeps of a service, in memory.
 # `down`: these start when the lab is formed; each removes its own mark then, so that it returns with the node.
 RUN chmod 0755 /usr/local/sbin/* /usr/local/bin/* /etc/service/*/run /etc/service/*/control/* \
- && ln -s ovn-nbctl /usr/local/bin/ovn-sbctl \
+ && for tool in ovn-sbctl ovn-trace ovn-detrace; do ln -s ovn-nbctl /usr/local/bin/$tool; done \
  && for service in /etc/service/*; do ln -s /run/supervise/$(basename $service) $service/supervise; done \
  && for service in ovn-nb ovn-sb ovn-northd ovn-controller; do touch /etc/service/$service/down; done \
  && ovsdb-tool create /var/lib/openvswitch/conf.db /usr/share/openvswitch/vswitch.ovsschema

@@ -8,8 +8,8 @@ FROM ${PARENT}
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
       corosync pacemaker pacemaker-cli-utils pcs resource-agents \
-      ovn-central ovn-host openvswitch-switch runit systemd-standalone-sysusers \
-      socat iproute2 iputils-ping ethtool procps openssl less nano vim-tiny \
+      ovn-central ovn-host openvswitch-switch python3-openvswitch runit systemd-standalone-sysusers \
+      socat iproute2 iputils-ping ethtool procps openssl jq less nano vim-tiny \
  && apt-get clean \
  && rm -rf /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale \
            /etc/service /etc/openvswitch/.conf.db.~lock~ /etc/openvswitch/conf.db \
@@ -28,7 +28,7 @@ COPY root/ shell/ node/ /
 # Pacemaker go when they are enabled, and pcsd starts with the first who connects to it.
 RUN rm -r /etc/service/ovn-nb /etc/service/ovn-sb /usr/local/sbin/ovn-database \
  && chmod 0755 /usr/local/sbin/* /usr/local/bin/* /usr/bin/systemctl /etc/service/*/run \
- && ln -s ovn-nbctl /usr/local/bin/ovn-sbctl \
+ && for tool in ovn-sbctl ovn-trace ovn-detrace; do ln -s ovn-nbctl /usr/local/bin/$tool; done \
  && mkdir -p /usr/lib/ocf/resource.d/ovn \
  && ln -sfn /usr/share/ovn/scripts/ovndb-servers.ocf /usr/lib/ocf/resource.d/ovn/ovndb-servers \
  && for service in /etc/service/*; do ln -s /run/supervise/$(basename $service) $service/supervise; done \

@@ -3,11 +3,15 @@
 set -e
 lib=/usr/local/lib/microovn
 chmod 0755 $lib/microovn $lib/microovn.cjs $lib/wrapper $lib/refresh-expiring-certs $lib/snap $lib/systemctl $lib/journalctl
+mkdir -p /usr/share/microovn
+mv $lib/microovn.ovsschema /usr/share/microovn/
+mv $lib/ovs.env /etc/
 cd /usr/local/bin
 for name in ovn-appctl ovn-nbctl ovn-sbctl ovn-trace ovs-appctl ovs-dpctl ovs-ofctl ovs-vsctl ovsdb-client ovsdb-tool; do
 	ln -sf $lib/wrapper "$name"
 	ln -sf $lib/wrapper "microovn.$name"
 done
+ln -sf $lib/wrapper ovn-detrace
 mkdir -p $lib/node
 ln -sf ../microovn.cjs $lib/node/microovn
 ln -sf $lib/microovn .
