@@ -12,6 +12,7 @@ files:
   - package.json
   - dist/**
   - '!dist/{bench,bench-door,cli,prepare,serve}.js'
+  - '!dist/cli.cjs'
   - resources/**
   - '!resources/{desktop,icons}/**'
   - '!resources/tsconfig.json'

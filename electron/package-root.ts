@@ -1,5 +1,4 @@
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 
 /** Absolute path of the folder with package.json. It is the parent folder both of the source (`electron/`) and of the bundle (`dist/`). */
-export const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..');
+export const packageRoot = join(import.meta.dirname, '..');

@@ -1,3 +1,4 @@
+import type { EngineHealth } from '../../shared/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
 import type { Engine } from '../engines/engine.ts';
@@ -17,6 +18,12 @@ export interface Cli {
   readonly json: boolean;
   /** Writes a result to stdout. */
   readonly write: (text: string) => void;
+}
+
+/** What a command can use that only passes bytes to and from a node. */
+export interface EngineCli extends Pick<Cli, 'engine' | 'stdin' | 'stdout' | 'stderr' | 'signal'> {
+  /** Searches for an engine. */
+  readonly look: () => Promise<EngineHealth>;
 }
 
 /** Prints a result: as one JSON document, or as text lines. */
@@ -40,7 +47,11 @@ export function note(cli: Cli, line: string): void {
  * @throws LabError 'engine/denied' | 'engine/unreachable' with the reason and the fix
  */
 export async function needEngine(cli: Cli): Promise<void> {
-  const health = await cli.client.call('engine.look', {});
+  needReady(await cli.client.call('engine.look', {}));
+}
+
+/** @throws LabError 'engine/denied' | 'engine/unreachable' with the reason and the fix, unless the engine is ready */
+export function needReady(health: EngineHealth): void {
   if (health.state === 'ready') return;
   const error: WireError = {
     code: health.state === 'denied' ? 'engine/denied' : 'engine/unreachable',

@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
-import type { Cli } from './cli.ts';
+import type { Cli, EngineCli } from './cli.ts';
 import { createProgram } from './program.ts';
+import * as verbs from './verbs.ts';
 
 /**
  * Runs a command line on a backend of a test, in a terminal whose user answers every question with no.
@@ -22,7 +23,11 @@ export async function commandLine(
   const program = createProgram(
     {
       withWorkbench: async (json, verb) => {
-        result.code = (await verb({ ...given, json } as unknown as Cli)) ?? 0;
+        result.code = (await verb({ ...given, json } as unknown as Cli, verbs)) ?? 0;
+      },
+      withEngine: async (verb) => {
+        const look = () => (backend.client as Cli['client']).call('engine.look', {});
+        result.code = await verb({ ...given, look } as unknown as EngineCli);
       },
       print: write,
       serve: () => Promise.resolve(),

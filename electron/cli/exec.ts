@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { LabError } from '../../shared/errors.ts';
 import type { Attached } from '../engines/engine.ts';
-import type { Cli } from './cli.ts';
-import { runningNode } from './find-node.ts';
+import { needReady, type EngineCli } from './cli.ts';
+import { runningNodeOf } from './find-node.ts';
 import { passOutput } from './pass-output.ts';
 
 /** The exit code that shells use for a command ended by Ctrl-C. */
@@ -13,11 +13,12 @@ const interruptedCode = 128 + constants.signals.SIGINT;
  * Returns its exit code.
  * @throws LabError 'input/unknown' | 'node/not-running' if the node stopped while the command ran
  */
-export async function exec(cli: Cli, lab: string, nodeName: string, command: readonly string[]): Promise<number> {
+export async function exec(cli: EngineCli, lab: string, nodeName: string, command: readonly string[]): Promise<number> {
   // Commander passes on everything after the node, including an optional `--`.
   const words = command[0] === '--' ? command.slice(1) : command;
   if (words.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });
-  const node = await runningNode(cli, lab, nodeName);
+  needReady(await cli.look());
+  const node = await runningNodeOf(cli.engine, lab, nodeName);
   const attached = await cli.engine.attach(node.id, words, { tty: false });
   const stop = () => void attached.kill();
   cli.signal.addEventListener('abort', stop);

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { FoundNode } from '../engines/engine.ts';
+import type { Engine, FoundNode } from '../engines/engine.ts';
 import { needEngine, type Cli } from './cli.ts';
 
 /**
@@ -8,7 +8,12 @@ import { needEngine, type Cli } from './cli.ts';
  */
 export async function runningNode(cli: Cli, lab: string, name: string): Promise<FoundNode> {
   await needEngine(cli);
-  const { nodes, missing } = await cli.engine.list(lab);
+  return runningNodeOf(cli.engine, lab, name);
+}
+
+/** The same, if an engine has responded. */
+export async function runningNodeOf(engine: Engine, lab: string, name: string): Promise<FoundNode> {
+  const { nodes, missing } = await engine.list(lab);
   if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
   if (nodes.length === 0) throw new LabError('input/unknown', `There is no lab "${lab}".`, { fix: '`quorate list`' });
   const node = nodes.find((candidate) => candidate.node === name);

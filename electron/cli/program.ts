@@ -1,24 +1,15 @@
 import { Command, Option } from 'commander';
 import { drillLimit, faults } from '../../shared/drill.ts';
 import { nodeActions, type NodeAction } from '../../shared/rpc.ts';
-import { addMember, change, finish, removeMember } from './change.ts';
-import { candidates, completionScript, verbsOf } from './complete.ts';
-import { deploy, type DeployOptions } from './deploy.ts';
-import { destroy, type DestroyOptions } from './destroy.ts';
-import { doFlow, type DoOptions } from './do.ts';
-import { doctor } from './doctor.ts';
-import { drill, type DrillOptions } from './drill.ts';
-import { events } from './events.ts';
+import type { DeployOptions } from './deploy.ts';
+import type { DestroyOptions } from './destroy.ts';
+import type { DoOptions } from './do.ts';
+import type { DrillOptions } from './drill.ts';
 import { exec } from './exec.ts';
-import { files, type FilesOptions } from './files.ts';
-import { inspect } from './inspect.ts';
-import { list } from './labs.ts';
-import { link, type LinkOptions } from './link.ts';
-import { shell } from './shell.ts';
+import type { FilesOptions } from './files.ts';
+import type { LinkOptions } from './link.ts';
 import { addRemoteVerbs } from './remote-verbs.ts';
 import { addSnapshotVerbs } from './snapshot-verbs.ts';
-import { recipes, script } from './show.ts';
-import { validate } from './validate.ts';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
@@ -98,7 +89,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(keep())
     .addOption(json())
     .action((target: string, options: Options<DeployOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => deploy(cli, target, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.deploy(cli, target, options)),
     );
   program
     .command('validate')
@@ -107,20 +98,20 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', validateHelp)
     .action((file: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => validate(cli, file)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.validate(cli, file)),
     );
   program
     .command('list')
     .description('list the labs')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), list));
+    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.list(cli)));
   program
     .command('inspect')
     .description('show the current state of a lab: nodes, databases, members, warnings')
     .argument('<lab>')
     .addOption(json())
     .action((lab: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => inspect(cli, lab)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.inspect(cli, lab)),
     );
   program
     .command('exec')
@@ -130,14 +121,14 @@ export function createProgram(runner: Runner, version: string): Command {
     .argument('<command...>')
     .passThroughOptions()
     .action((lab: string, node: string, command: string[]) =>
-      runner.withWorkbench(false, (cli) => exec(cli, lab, node, command)),
+      runner.withEngine((cli) => exec(cli, lab, node, command)),
     );
   program
     .command('shell')
     .description('open a shell on a node')
     .argument('<lab>')
     .argument('<node>')
-    .action((lab: string, node: string) => runner.withWorkbench(false, (cli) => shell(cli, lab, node)));
+    .action((lab: string, node: string) => runner.withWorkbench(false, (cli, verbs) => verbs.shell(cli, lab, node)));
 
   const member = program.command('member').description('add or remove nodes');
   member
@@ -147,7 +138,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(keep())
     .addOption(json())
     .action((lab: string, options: Options<{ keep?: true }>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => addMember(cli, lab, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addMember(cli, lab, options)),
     );
   member
     .command('remove')
@@ -158,7 +149,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(yes())
     .addOption(json())
     .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => removeMember(cli, lab, node, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeMember(cli, lab, node, options)),
     );
   for (const action of nodeActions)
     program
@@ -168,7 +159,7 @@ export function createProgram(runner: Runner, version: string): Command {
       .argument('[node]', 'the node; default: all nodes of the lab')
       .addOption(json())
       .action((lab: string, node: string | undefined, options: Options<object>) =>
-        runner.withWorkbench(wantsJson(options), (cli) => change(cli, action, lab, node)),
+        runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.change(cli, action, lab, node)),
       );
   program
     .command('link')
@@ -185,7 +176,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .option('--network <role>', 'only in this network, e.g. mgmt')
     .addOption(json())
     .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => link(cli, { lab, from, to }, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.link(cli, { lab, from, to }, options)),
     );
   addSnapshotVerbs(program, runner);
   addWalkthroughVerbs(program, runner);
@@ -202,7 +193,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', doHelp)
     .action((lab: string, flow: string | undefined, node: string | undefined, options: Options<DoOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => doFlow(cli, lab, flow, node, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doFlow(cli, lab, flow, node, options)),
     );
   program
     .command('drill')
@@ -219,7 +210,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', drillHelp)
     .action((lab: string, options: Options<DrillOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => drill(cli, lab, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.drill(cli, lab, options)),
     );
   program
     .command('finish')
@@ -228,7 +219,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .option('--from <number>', 'continue with this action of `then:` (1 is the first), and skip the ones before it')
     .addOption(json())
     .action((lab: string, options: Options<{ from?: string }>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => finish(cli, lab, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.finish(cli, lab, options)),
     );
   program
     .command('events')
@@ -236,7 +227,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .argument('<lab>')
     .addOption(json())
     .action((lab: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => events(cli, lab)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.events(cli, lab)),
     );
   program
     .command('script')
@@ -244,7 +235,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .argument('<lab>', 'a lab or a recipe')
     .addOption(json())
     .action((target: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => script(cli, target)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.script(cli, target)),
     );
   program
     .command('files')
@@ -256,7 +247,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(json())
     .addHelpText('after', filesHelp)
     .action((lab: string, file: string | undefined, options: Options<FilesOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => files(cli, lab, file, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.files(cli, lab, file, options)),
     );
   program
     .command('destroy')
@@ -268,20 +259,20 @@ export function createProgram(runner: Runner, version: string): Command {
     .addOption(yes())
     .addOption(json())
     .action((labs: string[], options: Options<DestroyOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => destroy(cli, labs, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.destroy(cli, labs, options)),
     );
   program
     .command('recipes')
     .description('list the recipes with their settings and actions')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), recipes));
+    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.recipes(cli)));
   program
     .command('doctor')
     .description('check whether labs can run on this machine, and how to fix it')
     .option('--clean', 'remove old node images that no container uses, and forget labs whose engine was removed')
     .addOption(json())
     .action((options: Options<{ clean?: true }>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => doctor(cli, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doctor(cli, options)),
     );
   program
     .command('serve')
@@ -292,13 +283,13 @@ export function createProgram(runner: Runner, version: string): Command {
     .command('completion')
     .description('print a completion script for bash, zsh or fish')
     .argument('<shell>')
-    .action((name: string) => runner.print(completionScript(name)));
+    .action(async (name: string) => runner.print((await import('./complete.ts')).completionScript(name)));
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')
     .action((words: string[]) =>
-      runner.withWorkbench(false, async (cli) => {
-        const found = await candidates(cli, verbsOf(program), words);
+      runner.withWorkbench(false, async (cli, verbs) => {
+        const found = await verbs.candidates(cli, verbs.verbsOf(program), words);
         cli.write(found.map((word) => `${word}\n`).join(''));
       }),
     );

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
-import { addRemoteVerb, listRemotes, removeRemoteVerb } from './remote.ts';
 
 const remoteHelp = `
 An administrator of the cluster creates a project with networks for labs, and a token for it (docs/hosts.md). The key for the cluster is generated on this
@@ -9,6 +8,9 @@ computer, in a file that only you can read.
 Examples:
   quorate remote add lab eyJjbGllbnRfbmFtZSI6…
   quorate deploy ovn-raft --on incus:lab`;
+
+/** Not among the other verbs, because it loads TLS. */
+const remoteVerbs = () => import('./remote.ts');
 
 /** Adds `quorate remote` with its subcommands. */
 export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
@@ -24,13 +26,17 @@ export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .option('--project <project>', 'the project, if the token is valid for several')
     .addOption(json())
     .action((name: string, token: string, options: Options<{ project?: string }>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => addRemoteVerb(cli, name, token, options)),
+      runner.withWorkbench(wantsJson(options), async (cli) =>
+        (await remoteVerbs()).addRemoteVerb(cli, name, token, options),
+      ),
     );
   remote
     .command('list')
     .description('list the clusters and their states')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), listRemotes));
+    .action((options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), async (cli) => (await remoteVerbs()).listRemotes(cli)),
+    );
   remote
     .command('remove')
     .description('remove access to a cluster; its labs are not changed')
@@ -38,6 +44,8 @@ export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .addOption(yes())
     .addOption(json())
     .action((name: string, options: Options<{ yes?: true }>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => removeRemoteVerb(cli, name, options)),
+      runner.withWorkbench(wantsJson(options), async (cli) =>
+        (await remoteVerbs()).removeRemoteVerb(cli, name, options),
+      ),
     );
 }

@@ -2,14 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { toWireError, type WireError } from '../../shared/errors.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { packageRoot } from '../package-root.ts';
-import { memoryTransports } from '../rpc/memory-transport.ts';
-import { serveClient } from '../rpc/rpc-server.ts';
-import { runServe } from '../serve/run-serve.ts';
-import { createWorkbench } from '../workbench.ts';
-import { errorLines, type Cli } from './cli.ts';
+import { errorLines } from './cli.ts';
 import { exitCodeOf } from './exit-code.ts';
 import { createProgram } from './program.ts';
 
@@ -32,10 +27,19 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
     {
       withWorkbench: async (json, verb) => {
         isJson = json;
+        // Loaded only now, so that `--help`, `--version` and mistakes in the command need not wait for it.
+        const { inWorkbench } = await import('./in-workbench.ts');
         code = (await inWorkbench({ json, write, signal }, verb)) ?? 0;
       },
+      withEngine: async (verb) => {
+        const { withEngine } = await import('./with-engine.ts');
+        code = await withEngine(signal, verb);
+      },
       print: write,
-      serve: (port) => runServe(port, (line) => write(`${line}\n`), signal),
+      serve: async (port) => {
+        const { runServe } = await import('../serve/run-serve.ts');
+        await runServe(port, (line) => write(`${line}\n`), signal);
+      },
     },
     version(),
   );
@@ -49,24 +53,6 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
     if (isJson && !printed) write(`${JSON.stringify({ error } satisfies { error: WireError })}\n`);
     process.stderr.write(`${errorLines(error).join('\n')}\n`);
     return exitCodeOf(error.code);
-  }
-}
-
-/** Creates a backend in this process, and uses it through the same RPC contract as the app. */
-async function inWorkbench(
-  given: Pick<Cli, 'json' | 'write' | 'signal'>,
-  verb: (cli: Cli) => Promise<number | void>,
-): Promise<number | void> {
-  const workbench = createWorkbench();
-  const [near, far] = memoryTransports();
-  serveClient(far, workbench.handlers);
-  const client = new RpcClient(near);
-  const { stdin, stdout, stderr } = process;
-  try {
-    return await verb({ ...given, client, engine: workbench.engine, stdin, stdout, stderr });
-  } finally {
-    client.close();
-    await workbench.close();
   }
 }
 

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
-import { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './snapshot.ts';
 
 const snapshotHelp = `
 All nodes are paused for about a second and saved with their disks and data volumes. Virtual machines are saved with their memory, and
@@ -25,7 +24,7 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .argument('[name]', 'lower-case letters, digits and hyphens; default: snapshot-1, snapshot-2 …')
     .addOption(json())
     .action((lab: string, name: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => takeSnapshot(cli, lab, name)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.takeSnapshot(cli, lab, name)),
     );
   snapshot
     .command('list')
@@ -33,7 +32,7 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .argument('[lab]')
     .addOption(json())
     .action((lab: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => listSnapshots(cli, lab)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.listSnapshots(cli, lab)),
     );
   const ofOne = (verb: string, description: string) =>
     snapshot
@@ -46,9 +45,9 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
   type Given = Options<{ yes?: true }>;
   ofOne('restore', 'restore a lab to a snapshot; also works for destroyed labs').action(
     (lab: string, name: string, options: Given) =>
-      runner.withWorkbench(wantsJson(options), (cli) => restoreSnapshot(cli, lab, name, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.restoreSnapshot(cli, lab, name, options)),
   );
   ofOne('remove', 'remove a snapshot; the lab does not change').action((lab: string, name: string, options: Given) =>
-    runner.withWorkbench(wantsJson(options), (cli) => removeSnapshot(cli, lab, name, options)),
+    runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeSnapshot(cli, lab, name, options)),
   );
 }

@@ -1,10 +1,15 @@
 import { Option } from 'commander';
-import type { Cli } from './cli.ts';
+import type { Cli, EngineCli } from './cli.ts';
+import type * as verbs from './verbs.ts';
 
-/** How the program runs its commands: with a workbench, or (`completion`, `serve`) without one. */
+/** A command that needs the whole backend. Returns its exit code, or nothing for 0. */
+export type WorkbenchVerb = (cli: Cli, all: typeof verbs) => Promise<number | void>;
+
+/** How the program runs its commands: with a workbench, with only the engines, or (`completion`, `serve`) with neither. */
 export interface Runner {
-  /** The exit code is the number that `verb` returns, or 0. */
-  withWorkbench(json: boolean, verb: (cli: Cli) => Promise<number | void>): Promise<void>;
+  withWorkbench(json: boolean, verb: WorkbenchVerb): Promise<void>;
+  /** `verb` returns the exit code. */
+  withEngine(verb: (cli: EngineCli) => Promise<number>): Promise<void>;
   print(text: string): void;
   serve(port: string): Promise<void>;
 }

@@ -1,8 +1,6 @@
 import { Option, type Command } from 'commander';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
-import { recordWalkthrough } from './walkthrough-record.ts';
-import { listWalkthroughs, startWalkthrough } from './walkthrough-start.ts';
-import { runWalkthroughFile, validateWalkthrough, type RunOptions } from './walkthrough.ts';
+import type { RunOptions } from './walkthrough.ts';
 
 const help = `
 A walkthrough is one Markdown file. \`validate\` and \`run\` accept a file, or the name of a walkthrough that is part of Quorate.
@@ -19,7 +17,9 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .command('list')
     .description('list the built-in walkthroughs, with your progress')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), listWalkthroughs));
+    .action((options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.listWalkthroughs(cli)),
+    );
   walkthrough
     .command('start')
     .description('start or continue a walkthrough; the app shows its steps')
@@ -28,7 +28,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .addOption(new Option('-y, --yes', 'do not ask before starting a file'))
     .addOption(json())
     .action((name: string, options: Options<{ lab?: string; yes?: true }>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => startWalkthrough(cli, name, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.startWalkthrough(cli, name, options)),
     );
   walkthrough
     .command('validate')
@@ -36,7 +36,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .argument('<file>')
     .addOption(json())
     .action((file: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => validateWalkthrough(cli, file)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.validateWalkthrough(cli, file)),
     );
   walkthrough
     .command('run')
@@ -46,7 +46,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .option('--keep', 'keep the lab')
     .addOption(json())
     .action((file: string, options: Options<RunOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli) => runWalkthroughFile(cli, file, options)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runWalkthroughFile(cli, file, options)),
     );
   walkthrough
     .command('record')
@@ -54,6 +54,6 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .argument('<lab>')
     .option('--out <file>', 'write the draft to this file instead of printing it')
     .action((lab: string, options: { out?: string }) =>
-      runner.withWorkbench(false, (cli) => recordWalkthrough(cli, lab, options)),
+      runner.withWorkbench(false, (cli, verbs) => verbs.recordWalkthrough(cli, lab, options)),
     );
 }

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { leanDockerode } from './lean-dockerode.mjs';
 import { withLock } from './lock.mjs';
 import { ensureModules, needWritable } from './modules.mjs';
 import { fail, step } from './say.mjs';
@@ -9,43 +8,9 @@ import { fingerprint, isFresh, writeStamp } from './stamp.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** Bundles each entry of the backend with its dependencies into one file, so that the package only needs `dist/`. */
 async function bundleBackend() {
-  const { build } = await import('esbuild');
-  const common = {
-    absWorkingDir: root,
-    bundle: true,
-    platform: 'node',
-    target: 'node20.19',
-    sourcemap: true,
-    logLevel: 'warning',
-    external: ['electron', 'cpu-features', '*.node'],
-  };
-  const require =
-    "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url); const __dirname = import.meta.dirname;";
-  await build({
-    ...common,
-    entryPoints: {
-      serve: 'electron/serve.ts',
-      cli: 'electron/cli.ts',
-      prepare: 'electron/prepare.ts',
-      'vm-owner': 'electron/engines/vm/owner/main.ts',
-      main: 'electron/shell/main.ts',
-      backend: 'electron/shell/backend.ts',
-    },
-    outdir: 'dist',
-    format: 'esm',
-    banner: { js: require },
-    plugins: [leanDockerode],
-  });
-  // A sandboxed preload script cannot be an ES module.
-  await build({
-    ...common,
-    entryPoints: { preload: 'electron/shell/preload.ts' },
-    outdir: 'dist',
-    format: 'cjs',
-    outExtension: { '.js': '.cjs' },
-  });
+  // It needs esbuild, which may have been installed only now.
+  await (await import('./bundle-backend.mjs')).bundleBackend();
 }
 
 async function bundleRenderer() {
@@ -92,7 +57,7 @@ function staleParts() {
     {
       name: 'backend',
       sources: below('electron', 'shared'),
-      outputs: below('dist/serve.js', 'dist/cli.js', 'dist/vm-owner.js'),
+      outputs: below('dist/serve.js', 'dist/cli.js', 'dist/cli.cjs', 'dist/vm-owner.js'),
       work: bundleBackend,
     },
     {

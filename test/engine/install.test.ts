@@ -83,5 +83,5 @@ it.each([
 
   // With other tags, it would build node images of its own.
   expect(await imageTags(installed.folder)).toEqual(await imageTags(root));
-  expect(await readFile(join(installed.folder, 'dist', 'cli.js'), 'utf8')).not.toContain(root);
+  expect(await readFile(join(installed.folder, 'dist', 'cli.cjs'), 'utf8')).not.toContain(root);
 });

@@ -94,6 +94,7 @@ test('the app contains the bundles, the page and the files of the node images, b
       'dist/backend.js',
       'dist/vm-owner.js',
       'dist/preload.cjs',
+      'dist/packages/xterm.cjs',
       'dist/renderer/index.html',
     ]),
   );
@@ -110,6 +111,13 @@ test('the package has a `quorate` command that needs nothing else, and the same 
   expect(stdout.trim()).toMatch(/^\d+\.\d+\.\d+$/);
   expect(await readFile(join(unpacked, 'usr', 'bin', 'quorate'), 'utf8')).toContain('bin=/opt/Quorate/resources/bin\n');
   const cli = join(app, 'resources', 'cli');
-  expect((await readdir(join(cli, 'dist'))).toSorted()).toEqual(['cli.js', 'main.js', 'renderer', 'vm-owner.js']);
+  expect((await readdir(join(cli, 'dist'))).toSorted()).toEqual([
+    'cli.cjs',
+    'cli.js',
+    'main.js',
+    'packages',
+    'renderer',
+    'vm-owner.js',
+  ]);
   expect(await imageTags(cli)).toEqual(await imageTags(root));
 });

@@ -1,0 +1,20 @@
+/** What the commands do. `program.ts` only describes them, so that `--help`, `--version` and `exec` need not load all this. */
+export { addMember, change, finish, removeMember } from './change.ts';
+export { candidates, verbsOf } from './complete.ts';
+export { deploy } from './deploy.ts';
+export { destroy } from './destroy.ts';
+export { doFlow } from './do.ts';
+export { doctor } from './doctor.ts';
+export { drill } from './drill.ts';
+export { events } from './events.ts';
+export { files } from './files.ts';
+export { inspect } from './inspect.ts';
+export { list } from './labs.ts';
+export { link } from './link.ts';
+export { shell } from './shell.ts';
+export { recipes, script } from './show.ts';
+export { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './snapshot.ts';
+export { validate } from './validate.ts';
+export { recordWalkthrough } from './walkthrough-record.ts';
+export { listWalkthroughs, startWalkthrough } from './walkthrough-start.ts';
+export { runWalkthroughFile, validateWalkthrough } from './walkthrough.ts';

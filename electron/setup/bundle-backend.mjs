@@ -1,0 +1,84 @@
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { asciiOnly } from './ascii-only.mjs';
+import { lazyModules, lazyPackages, packageEntry } from './lazy-modules.mjs';
+import { leanDockerode } from './lean-dockerode.mjs';
+
+const root = join(import.meta.dirname, '..', '..');
+
+/** @type {import('esbuild').BuildOptions} */
+const common = {
+  absWorkingDir: root,
+  bundle: true,
+  platform: 'node',
+  target: 'node20.19',
+  sourcemap: true,
+  logLevel: 'warning',
+  external: ['electron', 'cpu-features', '*.node'],
+  outdir: 'dist',
+};
+
+/** @type {import('esbuild').BuildOptions} */
+export const asModule = {
+  ...common,
+  format: 'esm',
+  banner: {
+    js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url); const __dirname = import.meta.dirname;",
+  },
+};
+
+/** @type {import('esbuild').BuildOptions} */
+const asScript = { ...common, format: 'cjs', outExtension: { '.js': '.cjs' } };
+
+/**
+ * For what users wait for, or what runs all day: V8 reads the whole source and keeps it. Names stay, for stack traces.
+ * @type {import('esbuild').BuildOptions}
+ */
+const lean = {
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 160,
+  plugins: [leanDockerode, lazyModules, asciiOnly],
+};
+
+/** Bundles each entry of the backend with its dependencies, so that the package only needs `dist/`. */
+export async function bundleBackend() {
+  await Promise.all([
+    build({
+      ...asModule,
+      entryPoints: {
+        serve: 'electron/serve.ts',
+        prepare: 'electron/prepare.ts',
+        backend: 'electron/shell/backend.ts',
+      },
+      ...lean,
+    }),
+    // One file each: the owner of the virtual machines outlives the version that started it.
+    build({
+      ...asModule,
+      entryPoints: { 'vm-owner': 'electron/engines/vm/owner/main.ts', main: 'electron/shell/main.ts' },
+      plugins: [leanDockerode],
+    }),
+    // Node 20 can only keep the compiled code of a script, not of an ES module.
+    build({
+      ...asScript,
+      entryPoints: { cli: 'electron/cli/main.ts' },
+      supported: { 'dynamic-import': false },
+      define: { 'import.meta.dirname': '__dirname' },
+      logOverride: { 'empty-import-meta': 'error' },
+      ...lean,
+    }),
+    build({ ...asModule, entryPoints: { cli: 'electron/cli.ts' }, plugins: [lazyModules] }),
+    // A sandboxed preload script cannot be an ES module.
+    build({ ...asScript, entryPoints: { preload: 'electron/shell/preload.ts' } }),
+    ...Object.keys(lazyPackages).map((name) =>
+      build({
+        ...common,
+        format: 'cjs',
+        stdin: { contents: packageEntry(name), resolveDir: root },
+        outdir: undefined,
+        outfile: `dist/packages/${name}.cjs`,
+      }),
+    ),
+  ]);
+}
