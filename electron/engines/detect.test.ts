@@ -52,6 +52,16 @@ describe('detectEngine', () => {
     await found.close();
   });
 
+  it.runIf(process.platform === 'linux')('only runs Podman for a look if its user has done so before', async () => {
+    await writeFile(join(home, 'podman'), `#!/bin/sh\necho "it ran" >&2\n`, { mode: 0o755 });
+    const env = { PATH: `${home}:/usr/bin:/bin`, XDG_RUNTIME_DIR: home, CONTAINER_HOST: `unix://${home}/none` };
+    const look = async () => JSON.stringify(await containerPlace(host(env), 'podman').look?.());
+    expect(await look()).toContain('you have not used it yet');
+    expect(await look()).not.toContain('it ran');
+    await mkdir(join(home, '.local', 'share', 'containers', 'storage'), { recursive: true });
+    expect(await look()).toContain('it ran');
+  });
+
   it("recognizes Podman behind Docker's socket", async () => {
     const socket = join(home, 'docker.sock');
     await serve(socket, engine('Podman Engine'));

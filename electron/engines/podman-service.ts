@@ -1,3 +1,6 @@
+import { access } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Host } from './host.ts';
 import { serveSocket, type SocketService } from './socket-service.ts';
 
 /**
@@ -16,4 +19,13 @@ export function startPodmanService(
     timeout: 6000,
     failure: { message: 'Podman is installed, but its service does not start.', fix: 'See why: `podman info`' },
   });
+}
+
+/** Whether this user has run Podman before. Its first command sets up a storage, and without root leaves a process that holds its namespaces. */
+export function hasUsedPodman({ uid, env, home }: Host): Promise<boolean> {
+  const data = uid === 0 ? '/var/lib' : (env['XDG_DATA_HOME'] ?? join(home, '.local', 'share'));
+  return access(join(data, 'containers', 'storage')).then(
+    () => true,
+    () => false,
+  );
 }

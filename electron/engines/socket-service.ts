@@ -16,10 +16,10 @@ export interface SocketService {
 
 /**
  * Ends the program when the input ends, which also happens if this process is killed. Its own input would be closed too late: not every
- * program reads it.
+ * program reads it. The signal goes to the whole process group: rootless Podman runs itself again in a child, and does not always pass it on.
  */
 const untilInputEnds =
-  'exec 3<&0; "$@" </dev/null 3<&- & child=$!; { read -r _ <&3; kill $child; } 2>/dev/null & wait $child';
+  'exec 3<&0; "$@" </dev/null 3<&- & child=$!; trap "" TERM; { read -r _ <&3; kill 0; } 2>/dev/null & wait $child';
 
 /**
  * Starts a program that listens on a private socket, and waits until it accepts connections.
@@ -40,6 +40,8 @@ export async function serveSocket(options: {
   const socketPath = join(folder, `${name}.sock`);
   const child = spawn('sh', ['-c', untilInputEnds, 'sh', ...command(socketPath)], {
     env: { ...env },
+    // A process group of its own.
+    detached: true,
     stdio: ['pipe', 'ignore', 'pipe'],
   });
   child.stdin.on('error', () => undefined);
