@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diskSize } from './disk-size.ts';
+import { diskSize, totalBytes } from './disk-size.ts';
 
 test('formats disk space with at most three digits', () => {
   expect([0, 900_000, 9_960_000, 212_400_000, 999_600_000, 21_400_000_000].map(diskSize)).toEqual([
@@ -10,4 +10,9 @@ test('formats disk space with at most three digits', () => {
     '1.0 GB',
     '21 GB',
   ]);
+});
+
+test('gives no total if a part is unknown', () => {
+  expect(diskSize(totalBytes([{ bytes: 1e6 }, { bytes: 2e6 }]))).toBe('3.0 MB');
+  expect(diskSize(totalBytes([{ bytes: null }, { bytes: 2e6 }]))).toBe('size unknown');
 });

@@ -10,8 +10,8 @@ export interface Snapshot {
   readonly recipe: string;
   readonly recipeTitle: string;
   readonly nodes: readonly SnapshotNode[];
-  /** Disk space that it uses in addition to the node images, in bytes. */
-  readonly bytes: number;
+  /** Disk space that it uses in addition to the node images, in bytes. Null if the engine could not measure it in time. */
+  readonly bytes: number | null;
   /** False if taking the snapshot was interrupted. Then it cannot be restored. */
   readonly complete: boolean;
   /** Set while a restore to it is running, or after one was interrupted. */

@@ -1,4 +1,4 @@
-import { diskSize } from '../../shared/disk-size.ts';
+import { diskSize, totalBytes } from '../../shared/disk-size.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { EngineHealth, PlaceInfo } from '../../shared/engine.ts';
 import type { OldImage } from '../../shared/recipe.ts';
@@ -51,8 +51,7 @@ function oldImageLine({ tag, usedBy }: OldImage): string {
 function snapshotLines(snapshots: readonly Snapshot[]): string[] {
   return [...new Set(snapshots.map(({ lab }) => lab))].toSorted().map((lab) => {
     const own = snapshots.filter((snapshot) => snapshot.lab === lab);
-    const bytes = own.reduce((sum, snapshot) => sum + snapshot.bytes, 0);
-    return `${own.length} ${own.length === 1 ? 'snapshot' : 'snapshots'} of ${lab}: ${diskSize(bytes)}`;
+    return `${own.length} ${own.length === 1 ? 'snapshot' : 'snapshots'} of ${lab}: ${diskSize(totalBytes(own))}`;
   });
 }
 

@@ -17,7 +17,7 @@ export async function takeSnapshot(cli: Cli, lab: string, asked: string | undefi
   });
   await followRun(cli, runId, { keep: false, lines: false });
   const snapshot = await findSnapshot(cli, lab, name);
-  print(cli, snapshot, () => [`${lab}: saved as ${name}, ${diskSize(snapshot?.bytes ?? 0)}`]);
+  print(cli, snapshot, () => [`${lab}: saved as ${name}, ${diskSize(snapshot?.bytes ?? null)}`]);
 }
 
 export async function listSnapshots(cli: Cli, lab: string | undefined): Promise<void> {

@@ -3,6 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
 import type { NodeAction } from '../../shared/rpc.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
+import { refuseLacking } from '../engines/lacks.ts';
 import { commandLine } from '../flows/command-line.ts';
 import { ended } from '../flows/here-document.ts';
 import { known, type NodeCommand } from '../flows/step.ts';
@@ -53,6 +54,7 @@ export function planFault(
         remedy: { by: 'start', lines: typed('start') },
       };
     case 'pause':
+      refuseLacking(engine, ['pause']);
       return {
         title: `Pause ${name}`,
         done: `${name} paused`,

@@ -81,7 +81,7 @@ export function currentEngine(watch: EngineWatch, beforeLab?: () => Promise<void
 
     beginSnapshot: async (snapshot, record) => now().beginSnapshot(snapshot, record),
     saveNode: async (id, snapshot, signal) => now().saveNode(id, snapshot, signal),
-    listSnapshots: async (lab) => now().listSnapshots(lab),
+    listSnapshots: async (lab, options) => now().listSnapshots(lab, options),
     removeSnapshot: async (snapshot) => now().removeSnapshot(snapshot),
     noteSnapshot: async (snapshot, work) => now().noteSnapshot(snapshot, work),
     close: () => void watch.close(),

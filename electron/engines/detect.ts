@@ -5,7 +5,7 @@ import { dockerCommand, proxyArguments } from './docker-contexts.ts';
 import { explainFailure } from './explain-failure.ts';
 import { hasProgram, thisHost, type Host } from './host.ts';
 import type { Detected, Place } from './place.ts';
-import { startPodmanService } from './podman-service.ts';
+import { hasUsedPodman, startPodmanService } from './podman-service.ts';
 import { isLocal, probe, type Answer, type Failure } from './probe.ts';
 import { findSockets, socketsAt, type Candidate, type Candidates } from './sockets.ts';
 
@@ -21,7 +21,19 @@ export async function detectEngine(host: Host = thisHost()): Promise<Detected> {
 /** A place that is a container engine: `docker`, `podman`, or the name of a Docker context. */
 export function containerPlace(host: Host, name: string): Place & { connect(): Promise<Detected> } {
   const connect = async () => search(host, await socketsAt(host, name), name === 'podman');
-  return { name, title: titleOf(name), connect };
+  return { name, title: titleOf(name), connect, ...(name === 'podman' ? { look: () => lookAtPodman(host) } : {}) };
+}
+
+/** Only looking must not set up Podman for somebody who merely has it installed. */
+async function lookAtPodman(host: Host): Promise<EngineHealth> {
+  const sockets = await socketsAt(host, 'podman');
+  const isUnused = host.platform === 'linux' && (await hasProgram(host, 'podman')) && !(await hasUsedPodman(host));
+  const { health, close } = await search(host, sockets, !isUnused);
+  await close();
+  if (!isUnused || health.state === 'ready') return health;
+  const message =
+    'Podman is installed, but you have not used it yet. To set it up and check it: `QUORATE_ENGINE=podman quorate doctor`';
+  return { ...health, state: 'stopped', engine: 'podman', message, fix: '' };
 }
 
 function titleOf(place: string): string {
@@ -61,7 +73,7 @@ export function notReady(health: EngineHealth): LabError {
 async function found(
   host: Host,
   candidate: Candidate,
-  { health, identity, apiVersion, address, ...connection }: Answer,
+  { health, lacks, identity, apiVersion, address, ...connection }: Answer,
   tried: readonly string[],
 ): Promise<Detected> {
   // Podman can be behind a Docker socket (package podman-docker), so the engine itself is asked which one it is.
@@ -69,6 +81,7 @@ async function found(
   const cli = kind === 'podman' ? kind : await dockerCommand(host, candidate.text, candidate.place);
   const engine = createDockerEngine({
     ...{ address, text: candidate.text, kind, cli, isLocal: isLocal(candidate), service: { version: apiVersion } },
+    lacks,
     buildArguments: () => proxyArguments(host, candidate.text),
   });
   const close = () => {

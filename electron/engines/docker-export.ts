@@ -8,10 +8,14 @@ const leftBehind = 15 * 60_000;
 
 /** Reads an image for `Engine.imageFiles`. @throws LabError 'image/unavailable' */
 export async function imageFiles(api: DockerApi, tag: string): Promise<ImageFiles> {
-  const { Id: id, Config: config } = await api.json<{ readonly Id: string; readonly Config: object }>({
+  const {
+    Id: id,
+    Architecture: architecture,
+    Config: config,
+  } = await api.json<{ readonly Id: string; readonly Architecture: string; readonly Config: object }>({
     ...{ method: 'GET', path: `/images/${tag}/json`, what: `inspect the image ${tag}` },
   });
-  return { id, config, writeTo: (target, signal) => exportTo(api, tag, target, signal) };
+  return { id, architecture, config, writeTo: (target, signal) => exportTo(api, tag, target, signal) };
 }
 
 /** The engine only exports the files of a container, so this creates one, which never runs. */

@@ -1,6 +1,8 @@
 import type { EngineHealth } from '../../shared/engine.ts';
 import type { DockerApi } from './docker-api.ts';
+import { lacksOf, tunProblem, type EngineSetUp } from './docker-lacks.ts';
 import { forwardingNotes } from './forwarding.ts';
+import type { Lack } from './lacks.ts';
 import { selinuxNotes } from './selinux.ts';
 
 interface VersionAnswer {
@@ -20,10 +22,28 @@ interface InfoAnswer {
   readonly MemTotal: number;
   /** E.g. `name=apparmor`, `name=seccomp,profile=default`, `name=rootless`. */
   readonly SecurityOptions?: readonly string[] | null;
+  /** Only Podman has this. Version 4.3 has no `name=rootless`. */
+  readonly Rootless?: boolean;
+  /** These three are only true of Docker. `none` if containers get no cgroups. */
+  readonly CgroupDriver?: string;
+  readonly MemoryLimit?: boolean;
+  readonly PidsLimit?: boolean;
+}
+
+/** Part of the response to Podman's own `GET /libpod/info` (4.3, 5.4, 5.8). */
+interface PodmanAnswer {
+  readonly host?: {
+    readonly cgroupVersion: string;
+    /** Those that its user may use. */
+    readonly cgroupControllers: readonly string[] | null;
+    readonly ociRuntime: { readonly version: string };
+  };
 }
 
 export interface EngineFacts {
   readonly health: EngineHealth;
+  /** Each is also a note of `health`. */
+  readonly lacks: readonly Lack[];
   /** The same for each socket of this engine. */
   readonly identity: string;
   /** The API version to use, e.g. `1.41`. */
@@ -47,16 +67,23 @@ export async function readEngine(
   });
   const apiVersion = chooseVersion(version);
   const path = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
-  const info = await api.json<InfoAnswer>({ method: 'GET', path, what: 'read its properties', timeout: 6000 });
   const podman = (version.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
+  const call = { method: 'GET', what: 'read its properties', timeout: 6000 } as const;
+  const [info, own] = await Promise.all([
+    api.json<InfoAnswer>({ ...call, path }),
+    podman ? api.json<PodmanAnswer>({ ...call, path: '/v4.0.0/libpod/info', accept: [404] }) : null,
+  ]);
   const has = (name: string) => (info.SecurityOptions ?? []).some((option) => option.split(',')[0] === `name=${name}`);
-  const rootless = has('rootless');
+  const rootless = has('rootless') || info.Rootless === true;
   const affectsNodes = isLocal && process.platform === 'linux';
+  const title = podman ? 'Podman' : 'Docker';
+  const tun = affectsNodes && rootless ? await tunProblem() : null;
+  const lacks = lacksOf({ title, rootless, tun, ...(own === null ? dockerSetUp(info) : podmanSetUp(own, rootless)) });
   const notes = [
     ...(affectsNodes && podman && !rootless ? await forwardingNotes() : []),
     ...(affectsNodes && has('selinux') ? await selinuxNotes() : []),
+    ...lacks.map(({ message, why, fix }) => ({ message, why, fix })),
   ];
-  const title = podman ? 'Podman' : 'Docker';
   const identity = podman ? `podman ${info.Name} ${info.DockerRootDir}` : `docker ${info.ID}`;
   const health: EngineHealth = {
     state: 'ready',
@@ -71,8 +98,24 @@ export async function readEngine(
     fix: '',
     ...(notes.length === 0 ? {} : { notes }),
   };
-  return { health, identity, apiVersion };
+  return { health, lacks, identity, apiVersion };
 }
+
+type OwnSetUp = Omit<EngineSetUp, 'title' | 'rootless' | 'tun'>;
+
+const dockerSetUp = (info: InfoAnswer): OwnSetUp => ({
+  hasCgroups: info.CgroupDriver !== 'none',
+  limitsMemory: info.MemoryLimit !== false,
+  limitsProcesses: info.PidsLimit !== false,
+  runtime: '',
+});
+
+const podmanSetUp = ({ host }: PodmanAnswer, rootless: boolean): OwnSetUp => ({
+  hasCgroups: !rootless || host?.cgroupVersion !== 'v1',
+  limitsMemory: host?.cgroupControllers?.includes('memory') ?? true,
+  limitsProcesses: host?.cgroupControllers?.includes('pids') ?? true,
+  runtime: host?.ociRuntime.version ?? '',
+});
 
 /** The newest version that both sides know. Paths without a version are deprecated (Engine API, "Versioning"). */
 function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionAnswer): string | undefined {

@@ -82,6 +82,6 @@ it('passes the tun device to the API and to the command line', () => {
 it('passes a larger /dev/shm to the API and to the command line', () => {
   expect(needsConfig(['shared-memory'], 'docker')).toMatchObject({ CapAdd: [], ShmSize: 256 * 1024 * 1024 });
   expect(needsWords(['file-modes', 'shared-memory'], 'docker').join(' ')).toBe(
-    '--cap-drop ALL --cap-add FOWNER --security-opt no-new-privileges --shm-size 256m',
+    '--cap-drop ALL --cap-add FOWNER --security-opt no-new-privileges --shm-size 256m --ulimit memlock=65536',
   );
 });

@@ -91,8 +91,24 @@ export function needsWords(needs: readonly Need[], cli: string): readonly string
     ...['no-new-privileges', ...security].flatMap((option) => ['--security-opt', option]),
     ...(withoutFilter ? ['--cgroupns', 'private'] : []),
     ...(sharedMemory === 0 ? [] : ['--shm-size', `${sharedMemory}m`]),
+    ...(namesRoot(needs, cli) ? ['--user', 'root'] : []),
+    ...lockLimits(needs).flatMap(({ Name: name, Hard: bytes }) => ['--ulimit', `${name}=${bytes}`]),
   ];
 }
+
+/**
+ * Whether a node has to be created with the user `root`, though that is the default. Podman only gives commands the groups of their user if
+ * the container names one. Through these, root uses the files of the users that it becomes.
+ */
+export const namesRoot = (needs: readonly Need[], cli: string): boolean =>
+  cli === 'podman' && combine(needs).capabilities.includes('SETGID');
+
+/**
+ * Corosync locks all that it maps, including its shared memory, if the engine passes on an unlimited `memlock`. 64 KiB is the kernel's oldest
+ * default, so setting it always works.
+ */
+export const lockLimits = (needs: readonly Need[]) =>
+  needs.includes('shared-memory') ? [{ Name: 'memlock', Soft: 65_536, Hard: 65_536 }] : [];
 
 function podmanPaths(proc: Grant['proc']): readonly string[] {
   if (proc === undefined) return [];

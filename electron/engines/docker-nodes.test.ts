@@ -33,6 +33,17 @@ it('gives a node only the capabilities and devices it needs, and never privilege
   expect(JSON.stringify(body)).not.toMatch(/Privileged|Binds|Mounts|VolumesFrom|docker\.sock/);
 });
 
+it('names root for Podman only if the node becomes other users, so that the user of an image stays', () => {
+  expect(nodeBody({ ...spec, needs: ['become-users'] }, 'podman')).toHaveProperty('User', 'root');
+  expect(nodeBody(spec, 'podman')).not.toHaveProperty('User');
+});
+
+it('limits the memory that Corosync can lock', () => {
+  expect(nodeBody({ ...spec, needs: ['shared-memory'] }, 'docker')).toMatchObject({
+    HostConfig: { Ulimits: expect.arrayContaining([{ Name: 'memlock', Soft: 65_536, Hard: 65_536 }]) },
+  });
+});
+
 it('mounts volumes by name and lists them in a label', () => {
   const volumes = [{ name: 'a-node-1-data', path: '/var/lib/lxd' }];
   expect(nodeBody({ ...spec, volumes }, 'docker')).toMatchObject({

@@ -1,6 +1,6 @@
 import type { NodeSpec } from './engine.ts';
 import type { DockerApi } from './docker-api.ts';
-import { limit, needsConfig } from './docker-needs.ts';
+import { limit, lockLimits, namesRoot, needsConfig } from './docker-needs.ts';
 import { connect, retryWhileAmbiguous } from './docker-networks.ts';
 import { fillVolumes, removeUnusedDisk } from './docker-snapshots.ts';
 import { makeVolumes, removeVolume, volumesOf } from './docker-volumes.ts';
@@ -11,6 +11,7 @@ import { LabError } from '../../shared/errors.ts';
 /**
  * The body of `POST /containers/create` for a node: only the capabilities it needs, no new privileges, an init process that reaps zombies,
  * and limits on memory (without swap), processes, open files and log size. ovn-ctl trusts stale pid files, so `/run` is empty at each start.
+ * A limit of 0 is none.
  */
 export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): object {
   const first = spec.networks[0];
@@ -18,6 +19,7 @@ export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): object {
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
   return {
     Image: spec.snapshot === undefined ? spec.image : savedImage({ lab: spec.lab, name: spec.snapshot }, spec.node),
+    ...(namesRoot(spec.needs, kind) ? { User: 'root' } : {}),
     Hostname: spec.hostname ?? spec.node,
     Env: Object.entries(spec.environment).map(([name, value]) => `${name}=${value}`),
     Labels: {
@@ -37,7 +39,7 @@ export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): object {
       PidsLimit: spec.pids,
       Memory: memory,
       MemorySwap: memory,
-      Ulimits: kind === 'podman' ? [limit('nofile'), limit('nproc')] : [limit('nofile')],
+      Ulimits: [limit('nofile'), ...(kind === 'podman' ? [limit('nproc')] : []), ...lockLimits(spec.needs)],
       ...(spec.volumes === undefined
         ? {}
         : { Mounts: spec.volumes.map(({ name, path }) => ({ Type: 'volume', Source: name, Target: path })) }),

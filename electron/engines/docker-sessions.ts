@@ -12,6 +12,12 @@ export const dockerSessions = (api: DockerApi, pauses: Pauses): NodeSessions => 
   look: (id) => inspectNode(api, id),
 });
 
+/**
+ * The engines end a session at a sequence of keys that cannot be turned off, and hold back its beginning until the next key. By default that
+ * is Ctrl+P. Ctrl+^ is the least used one, and no text has this sequence.
+ */
+const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
+
 /** The part of the API that sessions need. */
 type SessionApi = Pick<DockerApi, 'json' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
 
@@ -32,6 +38,7 @@ export async function startSession(
     body: {
       Cmd: command,
       Tty: tty,
+      DetachKeys: detachKeys,
       AttachStdin: stdin,
       AttachStdout: true,
       AttachStderr: true,

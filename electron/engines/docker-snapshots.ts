@@ -2,9 +2,9 @@ import { LabError } from '../../shared/errors.ts';
 import type { DockerApi } from './docker-api.ts';
 import { copyVolume } from './docker-copy-volume.ts';
 import { allImages } from './docker-images.ts';
+import { volumeSizes } from './docker-volume-sizes.ts';
 import { removeVolume, volumes, volumesOf } from './docker-volumes.ts';
 import type { FoundSnapshot, NodeSpec, SnapshotId, SnapshotWork } from './engine.ts';
-import { retryWhile } from './docker-networks.ts';
 import { label } from './labels.ts';
 import { recordVolume, savedImage, savedVolume, snapshotNote } from './snapshot-names.ts';
 
@@ -88,10 +88,14 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
   });
 }
 
-export async function listSnapshots(api: DockerApi, lab?: string): Promise<readonly FoundSnapshot[]> {
+export async function listSnapshots(
+  api: DockerApi,
+  lab?: string,
+  { measure = false }: { readonly measure?: boolean } = {},
+): Promise<readonly FoundSnapshot[]> {
   const { volumes: ownVolumes, images } = await partsOf(api, lab);
   const isCopy = ({ Labels: labels }: VolumeAnswer) => labels?.[label.copyOf] !== undefined;
-  const sizes = ownVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
+  const sizes = measure && ownVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
   const snapshots = new Map(
     [...ownVolumes, ...images].map((part) => [JSON.stringify(snapshotOf(part)), snapshotOf(part)]),
   );
@@ -103,7 +107,8 @@ export async function listSnapshots(api: DockerApi, lab?: string): Promise<reado
         const node = nodeOf(image) ?? '';
         const data = own.filter((volume) => isCopy(volume) && volume.Labels?.[label.node] === node);
         const bytes = data.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
-        return { node, bytes: bytes + (await ownBytes(api, image.Id)) };
+        const unmeasured = data.some(({ Name: name }) => !sizes.has(name));
+        return { node, bytes: bytes + (await ownBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
       });
     const record = own.map(({ Labels: labels }) => labels?.[label.record]).find((one) => one !== undefined);
     const note = own.find(({ Name: name }) => name === snapshotNote(snapshot.lab))?.Labels?.[label.underWay];
@@ -219,15 +224,4 @@ async function ownBytes(api: DockerApi, id: string): Promise<number> {
     ...{ method: 'GET', path: `/images/${id}/history`, what: 'measure a saved disk' },
   });
   return layers[0]?.Size ?? 0;
-}
-
-async function volumeSizes(api: DockerApi): Promise<ReadonlyMap<string, number>> {
-  const ask = () =>
-    api.json<{
-      readonly Volumes:
-        readonly { readonly Name: string; readonly UsageData?: { readonly Size: number } | null }[] | null;
-    }>({ method: 'GET', path: '/system/df', what: 'measure the volumes' });
-  // Docker 20.10 measures for one client at a time, and refuses the others.
-  const { Volumes: all } = await retryWhile(/already running/, 60_000, ask);
-  return new Map((all ?? []).map(({ Name: name, UsageData: usage }) => [name, Math.max(0, usage?.Size ?? 0)]));
 }

@@ -1,18 +1,18 @@
 import { LabError } from '../../shared/errors.ts';
-import type { EngineHealth } from '../../shared/engine.ts';
-import type { Engine } from './engine.ts';
+import type { Engine, EngineTraits } from './engine.ts';
 import type { DockerAddress } from './docker-address.ts';
 import { DockerApi, type EngineService } from './docker-api.ts';
 import { DockerEvents } from './docker-events.ts';
 import { imageFiles } from './docker-export.ts';
 import { copyFrom, copyInto } from './docker-files.ts';
-import { readEngine } from './docker-health.ts';
+import { readEngine, type EngineFacts } from './docker-health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './docker-images.ts';
 import { inspectNode, list } from './docker-list.ts';
 import { connect, createNetwork, disconnect, removeNetwork, subnets } from './docker-networks.ts';
 import { createNode, kill, pause, removeNode, start, stop, unpause } from './docker-nodes.ts';
 import { Pauses } from './docker-pauses.ts';
 import { dockerSessions } from './docker-sessions.ts';
+import { lackOf, refuseLacking, type Ability, type Lack } from './lacks.ts';
 import { NodeAgents } from './node-agents.ts';
 import { attach } from './node-attach.ts';
 import { exec } from './node-exec.ts';
@@ -30,6 +30,8 @@ export interface DockerEngineOptions {
   /** False for an engine on another machine. */
   readonly isLocal?: boolean;
   readonly service?: EngineService;
+  /** As the search found them. Each health check reads them again. */
+  readonly lacks?: readonly Lack[];
   /** Reads the arguments for image builds, e.g. the proxies. */
   readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
@@ -43,9 +45,18 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const agents = new NodeAgents(sessions);
   const events = new DockerEvents(api);
   const stats = new Stats(api);
+  let traits = traitsOf(options, options.lacks);
+  const refuse = (...wanted: readonly Ability[]) => refuseLacking({ traits }, wanted);
+  const can = (ability: Ability) => lackOf({ traits }, [ability]) === undefined;
   return {
-    traits: { kind, cli: options.cli ?? kind },
-    health: () => health(api, options),
+    get traits() {
+      return traits;
+    },
+    health: async () => {
+      const found = await checkHealth(api, options);
+      traits = traitsOf(options, found.lacks);
+      return found.health;
+    },
 
     hasImage: (tag) => hasImage(api, tag),
     pullImage: (tag, onLine, signal) => pullImage(api, tag, onLine, signal),
@@ -55,15 +66,28 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     listImages: () => listImages(api),
     imageFiles: (tag) => imageFiles(api, tag),
 
-    createNetwork: (spec, signal) => createNetwork(api, kind, spec, signal),
+    createNetwork: async (spec, signal) => {
+      refuse('networks');
+      return createNetwork(api, kind, spec, signal);
+    },
     removeNetwork: (name) => removeNetwork(api, name),
     subnets: () => subnets(api),
 
-    createNode: (spec, signal) => createNode(api, kind, spec, signal),
+    createNode: async (spec, signal) => {
+      refuse(...spec.needs);
+      const limits = {
+        memoryMiB: can('memory-limit') ? spec.memoryMiB : 0,
+        pids: can('process-limit') ? spec.pids : 0,
+      };
+      return createNode(api, kind, { ...spec, ...limits }, signal);
+    },
     start: (id) => start(api, id),
     stop: (id, graceSeconds) => stop(api, id, graceSeconds),
     kill: (id) => kill(api, id),
-    pause: (id) => pauses.pause(id, () => pause(api, id)),
+    pause: async (id) => {
+      refuse('pause');
+      return pauses.pause(id, () => pause(api, id));
+    },
     unpause: (id) => unpause(api, id),
     removeNode: (id, options) => removeNode(api, id, options),
     connect: (id, network, address) => connect(api, id, network, address),
@@ -77,13 +101,17 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     list: (lab) => list(api, kind, lab),
     look: (id) => inspectNode(api, id),
     events: (onEvent, onEnd, signal) => events.follow(onEvent, onEnd, signal),
-    stats: (id) => stats.read(id),
+    stats: async (id) => {
+      // The same controller measures it. Without it, the engine would report 0.
+      refuse('memory-limit');
+      return stats.read(id);
+    },
     volumes: (lab) => volumes(api, lab),
     removeVolume: (name) => removeVolume(api, name),
 
     beginSnapshot: (snapshot, record) => beginSnapshot(api, snapshot, record),
     saveNode: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
-    listSnapshots: (lab) => listSnapshots(api, lab),
+    listSnapshots: (lab, listOptions) => listSnapshots(api, lab, listOptions),
     removeSnapshot: (snapshot) => removeSnapshot(api, kind, snapshot),
     noteSnapshot: (snapshot, work) => noteSnapshot(api, snapshot, work),
     close: () => {
@@ -93,15 +121,21 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   };
 }
 
-async function health(
+function traitsOf({ kind, cli = kind }: DockerEngineOptions, lacks: readonly Lack[] = []): EngineTraits {
+  if (lacks.length === 0) return { kind, cli };
+  const isUnlimited = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
+  return { kind, cli, lacks, ...(isUnlimited ? { note: 'no memory limit' } : {}) };
+}
+
+async function checkHealth(
   api: DockerApi,
   { kind, text = kind, isLocal = true }: DockerEngineOptions,
-): Promise<EngineHealth> {
+): Promise<Pick<EngineFacts, 'health' | 'lacks'>> {
   try {
-    return (await readEngine(api, { tried: [`${text}: responds`], isLocal })).health;
+    return await readEngine(api, { tried: [`${text}: responds`], isLocal });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    return {
+    const health: EngineFacts['health'] = {
       state: error.code === 'engine/denied' ? 'denied' : 'stopped',
       engine: kind,
       version: null,
@@ -112,5 +146,6 @@ async function health(
       message: error.message,
       fix: error.fix ?? '',
     };
+    return { health, lacks: [] };
   }
 }

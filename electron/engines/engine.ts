@@ -1,5 +1,6 @@
 import type { EngineHealth } from '../../shared/engine.ts';
 import type { LinkState, Millis, NodeState } from '../../shared/lab.ts';
+import type { Lack } from './lacks.ts';
 
 /**
  * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths (`docker-needs.ts`).
@@ -193,6 +194,8 @@ export interface EngineTraits {
   readonly patience?: number;
   /** What users should know while nodes start, e.g. `emulated: slow`. */
   readonly note?: string;
+  /** What it cannot do as it is set up. Calls that need one of these are refused, and limits are left out. */
+  readonly lacks?: readonly Lack[];
 }
 
 export interface ImageSource {
@@ -206,6 +209,8 @@ export interface ImageSource {
 export interface ImageFiles {
   /** Changes with the content. */
   readonly id: string;
+  /** Of its programs, e.g. `amd64`. An engine on another machine can have another one than this computer. */
+  readonly architecture: string;
   /** The OCI image configuration: `Env`, `Entrypoint`, `Cmd` and so on. */
   readonly config: object;
   /** Writes all files as a tar. */
@@ -233,8 +238,8 @@ export type SnapshotWork = 'take' | 'restore';
 export interface FoundSnapshot extends SnapshotId {
   /** The text passed to `beginSnapshot`; null if only parts of the snapshot are left. */
   readonly record: string | null;
-  /** Saved nodes, with the disk space that each one uses. */
-  readonly saved: readonly { readonly node: string; readonly bytes: number }[];
+  /** Saved nodes, with the disk space that each one uses. With `unmeasured`, their volumes use more than that. */
+  readonly saved: readonly { readonly node: string; readonly bytes: number; readonly unmeasured?: true }[];
   /** The operation that has started and not finished. */
   readonly underWay: SnapshotWork | null;
 }
@@ -313,8 +318,8 @@ export interface Engine {
   beginSnapshot(snapshot: SnapshotId, record: string): Promise<void>;
   /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
   saveNode(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
-  /** Snapshots of one lab or of all, including labs that no longer exist. */
-  listSnapshots(lab?: string): Promise<readonly FoundSnapshot[]>;
+  /** Snapshots of one lab or of all, including labs that no longer exist. `measure`: also try to measure their volumes, which can take long. */
+  listSnapshots(lab?: string, options?: { readonly measure?: boolean }): Promise<readonly FoundSnapshot[]>;
   /** Nodes that were restored from it keep their disks. */
   removeSnapshot(snapshot: SnapshotId): Promise<void>;
   /** Records that an operation has started, or with null that it has finished. The record is a volume of the lab and removed with it. */

@@ -161,8 +161,10 @@ export function joinEngines(places: EnginePlaces): JoinedEngine {
 
     beginSnapshot: async (snapshot, record) => (await of(snapshot.lab)).beginSnapshot(snapshot, record),
     saveNode: async (id, snapshot, signal) => (await onNode(id)).saveNode(id, snapshot, signal),
-    listSnapshots: async (lab) =>
-      lab === undefined ? everywhere((engine) => engine.listSnapshots()) : (await of(lab)).listSnapshots(lab),
+    listSnapshots: async (lab, options) =>
+      lab === undefined
+        ? everywhere((engine) => engine.listSnapshots(lab, options))
+        : (await of(lab)).listSnapshots(lab, options),
     removeSnapshot: async (snapshot) => (await of(snapshot.lab)).removeSnapshot(snapshot),
     noteSnapshot: async (snapshot, work) => (await of(snapshot.lab)).noteSnapshot(snapshot, work),
     close: () => void places.close(),

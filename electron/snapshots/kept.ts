@@ -1,4 +1,5 @@
 import { compareNames } from '../../shared/name-order.ts';
+import { totalBytes } from '../../shared/disk-size.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Snapshot } from '../../shared/snapshot.ts';
 import type { Engine, FoundSnapshot } from '../engines/engine.ts';
@@ -16,7 +17,7 @@ export async function listSnapshots(
   recipes: ReadonlyMap<string, Recipe>,
   lab?: string,
 ): Promise<readonly Snapshot[]> {
-  const found = await engine.listSnapshots(lab);
+  const found = await engine.listSnapshots(lab, { measure: true });
   return found
     .map((snapshot) => describe(snapshot, recipes))
     .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
@@ -32,7 +33,7 @@ function describe(found: FoundSnapshot, recipes: ReadonlyMap<string, Recipe>): S
     recipe,
     recipeTitle: recipes.get(recipe)?.info.title ?? recipe,
     nodes: (record?.nodes ?? []).map(({ spec, state, cut }) => ({ name: spec.node, state, cut: cut.length > 0 })),
-    bytes: found.saved.reduce((sum, { bytes }) => sum + bytes, 0),
+    bytes: totalBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
     complete: isComplete(found),
     ...(found.underWay === 'restore' ? { restoring: true } : {}),
   };

@@ -3,6 +3,7 @@ import { nodeLines } from '../../shared/node-lines.ts';
 import { takeTitle } from '../../shared/snapshot.ts';
 import type { FoundNode, NetworkSpec, NodeSpec } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
+import { refuseLacking } from '../engines/lacks.ts';
 import { recordVolume, savedVolume } from '../engines/snapshot-names.ts';
 import { allOf } from '../flows/flow.ts';
 import { copyVolumeLine } from '../flows/ledger.ts';
@@ -18,7 +19,7 @@ import { settledIn } from './settled.ts';
 /** Milliseconds for all nodes. The data of LXD's nodes can contain instances and images. */
 const timeout = 900_000;
 
-/** Saves all nodes of a lab at the same moment. @throws LabError 'input/invalid' if the lab is only partly deployed */
+/** Saves all nodes of a lab at the same moment. @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if they cannot be paused */
 export async function planTake(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
   const plan = async () => {
     return [saveStep(deps, await readLab(deps, lab), name)];
@@ -45,6 +46,7 @@ function saveStep({ engine }: RunsDeps, lab: LabWithRecipe, name: string): StepO
   }
   const snapshot = { lab: lab.request.name, name };
   const running = nodes.filter(({ state }) => state === 'running');
+  if (running.length > 0) refuseLacking(engine, ['pause']);
   return {
     kind: 'work',
     id: 'save',

@@ -1,4 +1,4 @@
-import { diskSize } from '../../shared/disk-size.ts';
+import { diskSize, totalBytes } from '../../shared/disk-size.ts';
 import { foreignOwner } from '../../shared/foreign-owner.ts';
 import type { LabSummary, LabView } from '../../shared/lab.ts';
 import type { Client } from '../../shared/rpc.ts';
@@ -106,8 +106,7 @@ async function snapshotsText(client: Client, lab: string): Promise<string | null
   // If the list is not known, there may be snapshots that would be removed.
   if (snapshots === null) return words.ask.snapshotsUnknown;
   if (snapshots.length === 0) return null;
-  const size = snapshots.reduce((sum, { bytes }) => sum + bytes, 0);
-  return `${snapshots.map(({ name }) => name).join(', ')} (${diskSize(size)})`;
+  return `${snapshots.map(({ name }) => name).join(', ')} (${diskSize(totalBytes(snapshots))})`;
 }
 
 /** The current view of a lab. Null if it takes more than a second, because a question must not wait for a lost engine. */

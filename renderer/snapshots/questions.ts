@@ -30,7 +30,10 @@ export function restoreQuestion({ lab, name, takenAt, nodes }: Snapshot, present
 export function removeQuestion({ lab, name, bytes }: Snapshot, labExists: boolean): Question {
   return {
     title: text.askRemove(name),
-    lead: `${(labExists ? text.labUnchanged : text.onlyCopy)(lab)} ${text.uses(diskSize(bytes))}`,
+    lead: [
+      (labExists ? text.labUnchanged : text.onlyCopy)(lab),
+      ...(bytes === null ? [] : [text.uses(diskSize(bytes))]),
+    ].join(' '),
     keep: words.common.cancel,
     go: text.removeGo(name),
     danger: true,

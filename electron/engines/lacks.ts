@@ -1,0 +1,25 @@
+import type { EngineNote } from '../../shared/engine.ts';
+import { LabError } from '../../shared/errors.ts';
+import type { Engine, Need } from './engine.ts';
+
+/** What Quorate expects of every engine: to grant each need of a node, and these. */
+export type Ability = Need | 'networks' | 'pause' | 'memory-limit' | 'process-limit';
+
+/** Something that an engine cannot do as it is set up. The same words are a note of its health, and the refusal. */
+export interface Lack extends EngineNote {
+  readonly abilities: readonly Ability[];
+}
+
+type Asked = Pick<Engine, 'traits'>;
+
+/** Why an engine cannot do one of these things, as far as was known at its last health check. */
+export const lackOf = ({ traits }: Asked, wanted: readonly Ability[]): Lack | undefined =>
+  traits.lacks?.find(({ abilities }) => abilities.some((ability) => wanted.includes(ability)));
+
+/** @throws LabError 'engine/refused' with the reason and the fix, if the engine lacks one of these abilities */
+export function refuseLacking(engine: Asked, wanted: readonly Ability[]): void {
+  const lack = lackOf(engine, wanted);
+  if (lack === undefined) return;
+  const { message, why, fix } = lack;
+  throw new LabError('engine/refused', `${message} ${why}`, fix === '' ? {} : { fix: `\`${fix}\`` });
+}
