@@ -18,7 +18,7 @@ export const catalog = {
   docker: { kind: 'docker', oldest: 28, from: testing },
   podman: { kind: 'podman', oldest: 5, from: stable },
   'podman-rootless': { kind: 'podman', oldest: 5, from: testing },
-  'podman-without-cgroups': { kind: 'podman', oldest: 5, from: stable },
+  'podman-cgroup-v1': { kind: 'podman', oldest: 5, from: stable },
 } as const satisfies Record<string, { kind: 'docker' | 'podman'; oldest: number; from: DebianPackages }>;
 
 export type OtherEngineName = keyof typeof catalog;

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe } from 'vitest';
+import { buildCli, ownState } from '../engine/quorate.ts';
 import type { OtherEngineName } from './catalog.ts';
 import { startOtherEngine, whyUnavailable, type OtherEngine } from './other-engine.ts';
 
@@ -18,16 +19,20 @@ export async function describeOn(
   describe.skipIf(why !== null)(why === null ? `on ${name}` : `on ${name} (${why})`, () => {
     let other: OtherEngine | undefined;
     const before = { ...process.env };
+    const stateBefore = { ...ownState };
     beforeAll(async () => {
+      await buildCli();
       other = await startOtherEngine(name);
       await other.provideImages(images);
       Object.assign(process.env, other.environment);
+      ownState.XDG_STATE_HOME = other.environment['XDG_STATE_HOME'] ?? '';
     }, 1_200_000);
     afterAll(async () => {
       for (const key of Object.keys(other?.environment ?? {})) {
         if (before[key] === undefined) delete process.env[key];
         else process.env[key] = before[key];
       }
+      Object.assign(ownState, stateBefore);
       await other?.stop();
     });
     define(() => {

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -93,5 +94,7 @@ async function prepare(name: OtherEngineName): Promise<string> {
   );
   if (name === 'podman-rootless' && !(await readFile('/proc/self/cgroup', 'utf8')).includes('0::'))
     throw new Unavailable('cgroup v2 is not mounted');
+  if (name === 'podman-cgroup-v1' && existsSync('/sys/fs/cgroup/cgroup.controllers'))
+    throw new Unavailable('this machine has only cgroup v2');
   return debianTree(catalog[name].from);
 }

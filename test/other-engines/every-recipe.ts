@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { nodeImages } from '../../electron/images/node-images.ts';
+import { recipes } from '../../electron/recipes/index.ts';
+import { run } from '../endurance/place-suite.ts';
+import { quorate } from '../engine/quorate.ts';
+import { inNode } from '../engine/recipe-rows.ts';
+import { until } from '../engine/until.ts';
+import { allTrials, labLife } from './lab-life.ts';
+import type { OtherEngine } from './other-engine.ts';
+
+/** The images that {@link everyRecipe} needs. */
+export const allImages = nodeImages(recipes);
+
+/** With the default of MicroOVN, each election would take 16 s. */
+const settings: Readonly<Record<string, readonly string[]>> = { microovn: ['electionTimer=1000'] };
+
+/** Tests the life of a lab of each recipe, and what else differs between engines. */
+export function everyRecipe(other: () => OtherEngine): void {
+  for (const kind of recipes.keys()) labLife(other, kind, settings[kind] ?? [], allTrials);
+  // Its load balancer is the only node that does not run as root.
+  labLife(other, 'ovn-pacemaker', ['address=haproxy'], ['snapshot']);
+
+  it('passes Ctrl+P and Ctrl+Q to a terminal at once', async ({ onTestFinished }) => {
+    onTestFinished(async () => void (await quorate('destroy', 'keys', '--yes')));
+    await run('deploy', 'postgres', '--name', 'keys', '--set', 'form=false');
+    const { engine } = other();
+    const id = (await engine.list('keys')).nodes[0]?.id ?? '';
+    const script = 'stty raw -echo; echo ready; for key in 1 2; do head -c 1 | od -An -tx1; done; sleep 60';
+    const terminal = await engine.attach(id, ['sh', '-c', script], { tty: true });
+    let printed = '';
+    terminal.onData((bytes) => (printed += Buffer.from(bytes).toString()));
+    const shows = (text: string) =>
+      until(
+        () => printed.includes(text) || null,
+        () => printed,
+      );
+    await shows('ready');
+    for (const key of [0x10, 0x11]) {
+      terminal.write(Uint8Array.of(key));
+      await shows(key.toString(16));
+    }
+    await terminal.kill();
+  });
+}
+
+/** For engines that run as root. */
+export function runsInstances(): void {
+  it('runs an instance in a node of LXD', async ({ onTestFinished }) => {
+    onTestFinished(async () => void (await quorate('destroy', 'nested', '--yes')));
+    await run('deploy', 'lxd', '--name', 'nested', '--nodes', '1', '--set', 'instances=true');
+    await inNode('nested', 'node-1', 'lxc image import -q /usr/local/share/quorate/tiny.tar.gz --alias tiny');
+    await inNode('nested', 'node-1', 'lxc launch -q tiny c1');
+    expect(await inNode('nested', 'node-1', 'lxc exec c1 -- hostname')).toBe('c1');
+  });
+}

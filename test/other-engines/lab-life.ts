@@ -1,0 +1,107 @@
+import { afterAll, describe, expect, it } from 'vitest';
+import { recipes } from '../../electron/recipes/index.ts';
+import type { LabView, NodeView } from '../../shared/lab.ts';
+import { run } from '../endurance/place-suite.ts';
+import { answer, quorate } from '../engine/quorate.ts';
+import { missingByRecipe } from '../engine/recipe-health.ts';
+import { inNode, rowCommands } from '../engine/recipe-rows.ts';
+import { broughtBack, expectTunnels } from '../engine/tunnels.ts';
+import { until } from '../engine/until.ts';
+import type { OtherEngine } from './other-engine.ts';
+
+/** The ways to break a node, each with its repair and with what Quorate must show meanwhile. */
+const faults = {
+  stop: { repair: 'start', shown: { state: 'stopped' } },
+  kill: { repair: 'start', shown: { state: 'stopped', exitCode: 137 } },
+  pause: { repair: 'resume', shown: { state: 'paused' } },
+  cut: { repair: 'restore', shown: { state: 'running', cut: true } },
+} as const satisfies Record<string, { repair: string; shown: Partial<NodeView> }>;
+
+/** What happens to a lab between its deploy and its end. */
+export type Trial = keyof typeof faults | 'snapshot';
+export const allTrials: readonly Trial[] = ['stop', 'kill', 'pause', 'cut', 'snapshot'];
+
+/** Every recipe has this node, and comes back from its loss without help. */
+const victim = 'node-2';
+
+/**
+ * Tests a lab from its deploy to its end, with the command line. After each repair a client writes, the repaired node must have the row, and
+ * packets must pass all tunnels.
+ * @param settings `KEY=VALUE`
+ */
+export function labLife(
+  other: () => OtherEngine,
+  kind: string,
+  settings: readonly string[],
+  trials: readonly Trial[],
+): void {
+  const recipe = recipes.get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
+  const lab = `other-${kind}`;
+  const { write, read } = rowCommands(kind);
+  let isDeployed = false;
+
+  async function healthy(): Promise<LabView> {
+    const found = await other().engine.list(lab);
+    let missing: string | null = null;
+    const ask = async () => {
+      const view = await answer<LabView>('inspect', lab);
+      return (missing = missingByRecipe(recipe, found, view)) === null ? view : null;
+    };
+    return until(ask, () => missing, 150_000);
+  }
+
+  async function works(row: string): Promise<void> {
+    const view = await healthy();
+    await inNode(lab, 'node-1', write(row));
+    await inNode(lab, victim, `${read} | grep ${row}`);
+    await expectTunnels(view, (node, ...command) => quorate('exec', lab, node, '--', ...command));
+    broughtBack.delete(lab);
+  }
+
+  async function breakAndRepair(fault: keyof typeof faults): Promise<void> {
+    await run(fault, lab, victim);
+    const { nodes } = await answer<LabView>('inspect', lab);
+    await run(faults[fault].repair, lab, victim);
+    expect(nodes.find(({ name }) => name === victim)).toMatchObject(faults[fault].shown);
+    await works(`after${fault}`);
+  }
+
+  async function saveAndRestore(): Promise<void> {
+    await run('snapshot', 'take', lab, 'saved');
+    await works('unsaved');
+    await run('snapshot', 'restore', lab, 'saved', '--yes');
+    await works('restored');
+    const rows = await inNode(lab, victim, read);
+    expect(rows).toContain('deployed');
+    expect(rows).not.toContain('unsaved');
+  }
+
+  describe([kind, ...settings].join(' '), () => {
+    afterAll(async () => {
+      if ((await other().engine.list(lab)).networks.length > 0) await run('destroy', lab, '--yes');
+    });
+
+    it('is deployed and written to', async () => {
+      await run('deploy', kind, '--name', lab, ...settings.flatMap((setting) => ['--set', setting]));
+      isDeployed = true;
+      await works('deployed');
+    });
+
+    for (const trial of trials) {
+      const title =
+        trial === 'snapshot' ? 'goes back to a snapshot' : `works after ${trial} and ${faults[trial].repair}`;
+      it(title, async ({ skip }) => {
+        skip(!isDeployed, 'The deploy has failed.');
+        await (trial === 'snapshot' ? saveAndRestore() : breakAndRepair(trial));
+      });
+    }
+
+    it('leaves nothing behind', async ({ skip }) => {
+      skip(!isDeployed, 'The deploy has failed.');
+      await run('destroy', lab, '--yes');
+      const { engine } = other();
+      expect(await engine.list(lab)).toEqual({ nodes: [], networks: [], missing: [] });
+      expect([...(await engine.volumes(lab)), ...(await engine.listSnapshots(lab))]).toEqual([]);
+    });
+  });
+}
