@@ -23,7 +23,7 @@ export const memberFlows = {
       {
         key: 'force',
         title: 'Force',
-        help: 'Remove the node even if it does not respond.',
+        help: 'Remove the node even if it does not respond, or has writes that no other node has.',
         type: 'boolean',
         default: false,
       },

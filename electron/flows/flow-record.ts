@@ -32,6 +32,8 @@ export interface StepRecord {
   error: WireError | null;
   /** Names of containers or networks that this step asked the engine to create. Undo removes them. */
   made: string[];
+  /** Its undo has run. A step that has failed keeps its state then. */
+  isUndone: boolean;
 }
 
 /** The steps of one run, finished and planned. */
@@ -109,6 +111,7 @@ export class FlowRecord {
       note: step.note ?? '',
       error: null,
       made: [],
+      isUndone: false,
     };
   }
 
@@ -146,9 +149,10 @@ export function addOutput(command: CommandRecord, text: string): void {
   command.output = (command.output + text).slice(-outputLimit);
 }
 
-/** A finished wait describes its result in its note. */
+/** A finished wait or procedure describes its result in its note. */
 function hasResult({ step, state, note }: StepRecord): boolean {
-  return step.kind === 'wait' && step.tells !== undefined && state === 'done' && note !== '';
+  const tells = step.kind === 'procedure' || (step.kind === 'wait' && step.tells !== undefined);
+  return tells && state === 'done' && note !== '';
 }
 
 function place(commands: readonly CommandRecord[]): string {

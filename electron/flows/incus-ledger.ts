@@ -33,6 +33,7 @@ export function incusLedger(step: Step, lab: string): readonly LedgerCommand[] {
         ),
       );
     case 'wait':
+    case 'procedure':
       return [];
     case 'work':
       return step.lines;

@@ -42,6 +42,7 @@ export function ledger(step: Step, cli: string, lab: string): readonly LedgerCom
         engine(...step.paths.map((path) => copyLine(cli, `${lab}-${step.from}:${path}`, `${lab}-${to}:${path}`))),
       );
     case 'wait':
+    case 'procedure':
       return [];
     case 'work':
       return step.lines;

@@ -3,6 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import { ChainOutput, chainCommand } from './chain-script.ts';
 import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './flow-record.ts';
 import { allOf, idOf, type Flow } from './flow.ts';
+import { commandFailure, isRefusal } from './command-failure.ts';
 import { commandLine } from './command-line.ts';
 import { ended } from './here-document.ts';
 import { known, type NodeCommand, type StepOf } from './step.ts';
@@ -179,7 +180,7 @@ async function runGroup(step: CommandsStep, group: readonly Link[], flow: Flow):
     if (capture?.secret === true && result.exitCode === 0) secrets.add(printed);
     if (alone && !result.timedOut) command.exitCode = result.exitCode;
     if (result.timedOut || (nodeCommand.refused === true ? !isRefusal(result.exitCode) : result.exitCode !== 0))
-      throw failure(step, current, result);
+      throw commandFailure(step, current.nodeCommand, current.command, result);
     if (capture !== undefined) captured.set(capture.name, printed);
     // The exec succeeded, so all its commands did, even if a marker is missing.
     for (const link of group) {
@@ -195,35 +196,3 @@ async function runGroup(step: CommandsStep, group: readonly Link[], flow: Flow):
 }
 
 const lastLine = (text: string) => text.trim().split('\n').at(-1)?.trim() ?? '';
-
-/** Whether the program itself refused. It did not if it never ran (126 and 127) or was killed together with its node (128 + SIGKILL). */
-const isRefusal = (exitCode: number) => ![0, 126, 127, killed].includes(exitCode);
-const killed = 137;
-
-/** A killed command prints nothing, and its exit code alone would look like an error of the command itself. */
-const endedWith = (exitCode: number) =>
-  exitCode === killed
-    ? `was killed (exit code ${killed}). Its node may have stopped or run out of memory`
-    : `ended with exit code ${exitCode}`;
-
-function failure(
-  step: CommandsStep,
-  { nodeCommand, command }: Link,
-  result: { readonly exitCode: number; readonly timedOut: boolean },
-): LabError {
-  const detail = command.output;
-  const explained = step.explain?.(detail, nodeCommand, result.timedOut) ?? null;
-  const options = { detail, ...(explained?.fix === undefined ? {} : { fix: explained.fix }) };
-  const typed = nodeCommand.stdin === undefined ? command.line : command.line.split(' <<')[0];
-  if (result.timedOut) {
-    const seconds = Math.round(step.timeout / 1000);
-    const plain = `\`${typed}\` on ${command.on} did not finish within ${seconds} s.`;
-    return new LabError('command/timeout', explained?.message ?? plain, options);
-  }
-  command.exitCode ??= result.exitCode;
-  const plain =
-    nodeCommand.refused === true && command.exitCode === 0
-      ? `\`${typed}\` on ${command.on} was expected to fail, but it succeeded.`
-      : `\`${typed}\` on ${command.on} ${endedWith(command.exitCode)}.`;
-  return new LabError('command/failed', explained?.message ?? plain, options);
-}

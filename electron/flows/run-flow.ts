@@ -5,7 +5,8 @@ import { deferred } from '../deferred.ts';
 import { begin, end, type FlowRecord, type StepRecord } from './flow-record.ts';
 import { allOf, type Flow, type FlowDeps } from './flow.ts';
 import { runStep } from './run-step.ts';
-import { undoStep } from './undo-step.ts';
+import type { Step } from './step.ts';
+import { succeeds, undoStep } from './undo-step.ts';
 
 /**
  * Runs all steps of a record that are not done yet, one after the other unless a step says otherwise. Returns when all are done. If a step
@@ -68,6 +69,7 @@ function throwUnlessStarted(isStarted: boolean): void {
 async function runOne(step: StepRecord, flow: Flow, onStep: ((step: StepRecord) => void) | undefined): Promise<void> {
   begin(step);
   step.error = null;
+  step.isUndone = false;
   flow.changed();
   try {
     if (flow.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
@@ -86,29 +88,40 @@ async function runOne(step: StepRecord, flow: Flow, onStep: ((step: StepRecord) 
 }
 
 /**
- * Undoes the steps of this record, newest first. A failure does not stop it.
+ * Undoes the steps of this record, newest first, as far as there is a way back. A failure does not stop it.
+ * @param which `at once`: only the steps with `undoAtOnce`
  * @returns the steps that could not be undone, with the reason
  */
 export async function undoFlow(
   record: FlowRecord,
   deps: FlowDeps,
   changed: () => void,
+  which: 'all' | 'at once' = 'all',
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
+  const begun = record.steps.filter(({ state, made }) => state !== 'todo' || made.length > 0);
+  const isDue = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : which === 'all');
+  if (which === 'at once' && !begun.some(isDue)) return [];
   const flow = await openFlow(record, deps, { signal: new AbortController().signal, changed });
   const failures: { step: string; why: string }[] = [];
-  for (const step of record.steps.toReversed()) {
-    if (step.state === 'todo' && step.made.length === 0) continue;
+  for (const step of begun.toReversed()) {
+    const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
+    if (noWayBack !== undefined && step.state === 'done') break;
     try {
-      const undone = await undoStep(step, flow);
-      // A failed step stays marked as failed, so that users can see what went wrong.
-      if (undone && step.state !== 'failed') step.state = 'undone';
+      if (isDue(step) && (await undoStep(step, flow))) {
+        step.isUndone = true;
+        // A failed step stays marked as failed, so that users can see what went wrong.
+        if (step.state !== 'failed') step.state = 'undone';
+      }
     } catch (thrown) {
       failures.push({ step: step.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
     changed();
+    if (noWayBack !== undefined && !(await succeeds(noWayBack.hadNoEffect, flow))) break;
   }
   return failures;
 }
+
+const undoesAtOnce = (step: Step) => step.kind === 'commands' && step.undoAtOnce === true;
 
 async function openFlow(
   record: FlowRecord,

@@ -5,6 +5,7 @@ import { addOutput, begin, end, type StepRecord } from './flow-record.ts';
 import { makeNetworks } from './make-networks.ts';
 import { makeNodes } from './make-nodes.ts';
 import { runChains } from './run-chains.ts';
+import { runProcedure } from './run-procedure.ts';
 import type { StepOf } from './step.ts';
 import { track } from './track.ts';
 
@@ -21,6 +22,8 @@ export async function runStep(record: StepRecord, flow: Flow): Promise<void> {
       return makeNodes(step, record, flow);
     case 'commands':
       return runChains(step, record, flow);
+    case 'procedure':
+      return runProcedure(step, record, flow);
     case 'copy':
       return copyFiles(step, record, flow);
     case 'wait':

@@ -43,6 +43,23 @@ export interface Task {
   changed(): void;
 }
 
+/** What a command in a node has printed, and how it has ended. */
+export interface Printed {
+  readonly exitCode: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Passed to the function of a `procedure` step. Users see each command with its output. */
+export interface Operator {
+  /** @returns the trimmed stdout @throws LabError 'command/failed' | 'command/timeout' */
+  run(command: NodeCommand): Promise<string>;
+  /** The same for a command that prints a whole database. Users only see its errors. */
+  read(command: NodeCommand): Promise<string>;
+  /** For a command whose failure is an answer, too. @throws LabError 'command/timeout' */
+  attempt(command: NodeCommand): Promise<Printed>;
+}
+
 interface StepBase {
   /** Unique in its plan, and the same in every retry, e.g. `join:node-2`. */
   readonly id: string;
@@ -83,6 +100,13 @@ export type Step =
        * this function none are.
        */
       readonly nothingToUndo?: (output: string) => boolean;
+      /** The lab must not stay as this step leaves it, e.g. without a primary. If the run fails, `undo` runs without asking the user. */
+      readonly undoAtOnce?: true;
+      /**
+       * Earlier steps must not be undone once this one has had its effect: starting the old primary after a promotion would split the cluster. If this
+       * step has failed, they are undone only if the command `hadNoEffect` succeeds, after the step's own `undo`. Without that command they never are.
+       */
+      readonly noWayBack?: { readonly hadNoEffect?: NodeCommand };
       /** Runs in parallel with the previous step, of kind `nodes`: each chain starts as soon as its node runs. */
       readonly asNodesStart?: true;
       /** Runs in parallel with the previous step. The next step waits for both. */
@@ -98,6 +122,11 @@ export type Step =
       /** Whether this output means that the command is only refused temporarily. It is then repeated until the step's time limit. */
       readonly busy?: (output: string) => boolean;
     })
+  /**
+   * Runs commands that depend on the output of earlier ones, e.g. to compare two copies before one is erased. `run` throws to refuse the rest of the
+   * plan, and returns its result in words. `timeout` is for each command. It has no undo and no script, so it is not for the deploy of a new lab.
+   */
+  | (StepBase & { readonly kind: 'procedure'; readonly run: (operator: Operator) => Promise<string> })
   /** Copies files from one node to others, under the same paths, e.g. certificates. */
   | (StepBase & {
       readonly kind: 'copy';

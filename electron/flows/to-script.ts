@@ -1,4 +1,4 @@
-import { assertNever } from '../../shared/errors.ts';
+import { assertNever, LabError } from '../../shared/errors.ts';
 import { commandParts, variableName } from './command-line.ts';
 import { createLines, ledger } from './ledger.ts';
 import { engineLine, shellLine } from './shell-words.ts';
@@ -59,6 +59,8 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
       return step.chains.flat().map((command) => execLine(command, options));
     case 'wait':
       return step.script.map((command) => execLine(command, options));
+    case 'procedure':
+      throw new LabError('internal', `The step "${step.title}" cannot be part of a script.`);
     case 'copy':
       return copyLines(step, options);
     case 'networks':

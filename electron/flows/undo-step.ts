@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { NodeSpec } from '../engines/engine.ts';
 import type { StepRecord } from './flow-record.ts';
-import type { Flow } from './flow.ts';
+import { idOf, type Flow } from './flow.ts';
 import { ended } from './here-document.ts';
 import { known, type NodeCommand } from './step.ts';
 
@@ -40,6 +40,20 @@ export async function undoStep(record: StepRecord, flow: Flow): Promise<boolean>
   return true;
 }
 
+/** Whether this command succeeds. False also without a command, and if its node cannot be asked. */
+export async function succeeds(command: NodeCommand | undefined, flow: Flow): Promise<boolean> {
+  if (command === undefined) return false;
+  try {
+    const words = known(command.words, flow.record.captured);
+    return (await flow.engine.exec(idOf(flow, command.node), words, { timeout: timeoutIn(flow) })).exitCode === 0;
+  } catch (error) {
+    if (error instanceof LabError) return false;
+    throw error;
+  }
+}
+
+const timeoutIn = ({ engine }: Flow) => commandTimeout * (engine.traits.patience ?? 1);
+
 async function startNodes(nodes: readonly string[], flow: Flow): Promise<boolean> {
   const ids = nodes.flatMap((node) => flow.ids.get(node) ?? []);
   await Promise.all(ids.map((id) => flow.engine.start(id)));
@@ -74,12 +88,12 @@ async function undoCommands(
     if (id === undefined) continue;
     const words = known(command.words, flow.record.captured);
     const result = await flow.engine.exec(id, words, {
-      timeout: commandTimeout,
+      timeout: timeoutIn(flow),
       ...(command.stdin === undefined ? {} : { stdin: ended(known(command.stdin, flow.record.captured).join('')) }),
     });
     if (result.exitCode === 0) continue;
     const reason = result.timedOut
-      ? `did not end within ${commandTimeout / 1000} s`
+      ? `did not end within ${timeoutIn(flow) / 1000} s`
       : (result.stderr || result.stdout).trim();
     const failure = `${words.join(' ')}: ${reason}`;
     failures.push(failure);

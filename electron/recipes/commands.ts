@@ -16,6 +16,11 @@ export function commandsStep(
   return { kind: 'commands', id, title, timeout: 60_000, chains: chains.filter((chain) => chain.length > 0), ...more };
 }
 
+/** A step whose commands depend on each other's output, with a limit of one minute for each. */
+export function procedureStep(id: string, title: string, run: StepOf<'procedure'>['run']): StepOf<'procedure'> {
+  return { kind: 'procedure', id, title, timeout: 60_000, run };
+}
+
 /**
  * For `Recipe.waitUntilIdle`: waits until a program is no longer running in a node, and prints its command lines. The commands of a killed backend
  * keep running. A plan that is made meanwhile sees half of their results, and its own commands can be refused because of them. Programs with a

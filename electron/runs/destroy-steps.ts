@@ -18,7 +18,10 @@ export function destroySteps(engine: Engine, lab: string, { found, volumes, snap
     { kind: 'remove-networks', id: 'networks', title: 'Remove the networks', timeout, networks },
     { kind: 'remove-volumes', id: 'volumes', title: 'Remove the volumes', timeout, volumes },
     {
-      ...{ kind: 'work', id: 'snapshots', title: 'Remove the snapshots', timeout },
+      kind: 'work',
+      id: 'snapshots',
+      title: 'Remove the snapshots',
+      timeout,
       lines: snapshots.map((name) => ({
         on: 'engine',
         line: recordLine(engine.traits.cli, 'remove', recordVolume({ lab, name })),

@@ -99,7 +99,7 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       if (error.code !== 'cancelled') {
-        this.#error = error;
+        this.#error = await this.#goBack(error);
         this.#end('failed');
       } else if (this.kind === 'destroy' || this.kind === 'remove-node' || this.kind === 'restore-snapshot') {
         this.#end('cancelled');
@@ -159,6 +159,16 @@ export class LiveRun {
       this.#error = asLabError(thrown);
     }
     this.#end(this.#error === null ? 'undone' : 'failed');
+  }
+
+  /** Starts what a failed run has stopped. @returns the run's error, which also says if that has failed */
+  async #goBack(error: LabError): Promise<LabError> {
+    const [failure] = await undoFlow(this.flow, this.deps, () => this.#changed(), 'at once').catch(
+      (thrown: unknown) => [{ why: toWireError(thrown).message }],
+    );
+    if (failure === undefined) return error;
+    const message = `${error.message} Going back failed, too: ${failure.why}`;
+    return new LabError('command/failed', message, { ...toWireError(error), cause: error });
   }
 
   #stepsOf(plan: RunPlan): PlannedSteps {

@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { FlowInfo } from '../../shared/recipe.ts';
 import type { NodeCommand, Step } from '../flows/step.ts';
+import { commandsStep, on, procedureStep } from '../recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../recipes/lab-objects.ts';
 import { defineRecipe, type FlowRequest, type RecipeFlow } from '../recipes/recipe.ts';
 
@@ -40,6 +41,20 @@ const cutFlow: RecipeFlow = {
     commands('after', ['after']),
   ],
 };
+const say = (word: string) => on('node-1', word);
+const switchFlow: RecipeFlow = {
+  info: info('switch', 'lab'),
+  plan: () => [
+    commandsStep('stop', 'Stop', [[say('stop')]], {
+      undo: [say('start')],
+      undoAtOnce: true,
+      nothingToUndo: () => false,
+    }),
+    procedureStep('compare', 'Compare', (operator) => operator.run(say('compare'))),
+    commandsStep('promote', 'Promote', [[say('promote')]], { noWayBack: { hadNoEffect: say('is-standby') } }),
+    commands('follow', ['follow']),
+  ],
+};
 
 const kind: NodeKind = {
   ...{ image: 'quorate/ovn:1', needs: [], pids: 10 },
@@ -70,7 +85,7 @@ export const toyRecipe = defineRecipe({
     commands('leave', ['leave', node, ...(force ? ['--force'] : [])]),
     { kind: 'remove-nodes', id: 'remove', title: 'Remove', timeout: 1000, nodes: [node] },
   ],
-  flows: [setFlow, cutFlow],
+  flows: [setFlow, cutFlow, switchFlow],
   observe: () => {
     throw new Error('Not used.');
   },

@@ -1,0 +1,88 @@
+import { LabError } from '../../shared/errors.ts';
+import type { LabView } from '../../shared/lab.ts';
+import type { Parameter } from '../../shared/request.ts';
+import { listed, plural } from '../../shared/sentences.ts';
+import type { Step } from '../flows/step.ts';
+import { procedureStep } from './commands.ts';
+import type { FlowRequest } from './recipe.ts';
+
+/** The setting of an action that can erase the only copy of acknowledged writes. */
+export const forceParameter: Parameter = {
+  key: 'force',
+  title: 'Force',
+  help: 'Go on even if writes are lost. Otherwise the action is refused, and says how much would be lost.',
+  type: 'boolean',
+  default: false,
+};
+
+/** Whether the user accepts that writes are lost, and what else they can do. */
+export interface Consent {
+  readonly force: boolean;
+  /** How to accept it, e.g. a command in backticks. */
+  readonly howToForce: string;
+}
+
+/** The consent for an action with {@link forceParameter}. @param settings that its command needs, e.g. `how=copy` */
+export function consentTo(flow: string, asked: FlowRequest, ...settings: readonly string[]): Consent {
+  const sets = [...settings, 'force=true'];
+  const words = ['quorate do', asked.request.name, flow, ...(asked.node === null ? [] : [asked.node])];
+  return {
+    force: asked.settings[forceParameter.key] === true,
+    howToForce: `\`${[...words, ...sets.map((set) => `--set ${set}`)].join(' ')}\``,
+  };
+}
+
+/** The consent for removing a node. */
+export const consentToRemove = (lab: string, node: string, force: boolean): Consent => ({
+  force,
+  howToForce: `\`quorate member remove ${lab} ${node} --force\``,
+});
+
+/**
+ * The one rule for all recipes: acknowledged writes are only erased with `force`, and never without saying how many.
+ * @param losses what would be lost, each a sentence without its full stop; null for nothing
+ * @param instead a sentence that says how to keep the writes
+ * @returns the sentence about what is lost, or null if nothing is
+ * @throws LabError 'input/invalid' if something is lost without consent
+ */
+export function acceptLosses(losses: readonly (string | null)[], consent: Consent, instead: string): string | null {
+  const sentences = losses.flatMap((loss) => (loss === null ? [] : [`${loss}.`])).join(' ');
+  if (sentences === '') return null;
+  if (consent.force) return `Lost by force: ${sentences}`;
+  throw new LabError('input/invalid', `Data would be lost. ${sentences}`, {
+    fix: `${instead} To accept the loss: ${consent.howToForce}`,
+  });
+}
+
+/**
+ * Checks what is stored on a node that is about to be removed, e.g. instances.
+ * @param kinds of the entities that exist only on their node
+ * @returns a step that says what is lost, if anything is
+ * @throws LabError 'input/invalid' if something is lost without consent
+ */
+export function giveUpStored(
+  { view, node }: { readonly view: LabView | null; readonly node: string },
+  kinds: readonly string[],
+  consent: Consent,
+  instead: string,
+): readonly Step[] {
+  const stored = kinds.flatMap((kind) => {
+    const all = view?.entities?.entities ?? [];
+    const names = all
+      .filter((one) => one.kind === kind && one.on.some((at) => at.node === node))
+      .map(({ name }) => name);
+    return names.length === 0
+      ? []
+      : [`${names.length} ${plural(names.length, kind, `${kind}s`)} (${names.join(', ')})`];
+  });
+  const lost = acceptLosses(
+    [stored.length === 0 ? null : `${node} has the only copy of ${listed(stored)}`],
+    consent,
+    instead,
+  );
+  return lost === null ? [] : [lossStep('stored', node, lost)];
+}
+
+/** Puts a loss that is known when the plan is made into the run, where the user reads it. */
+export const lossStep = (id: string, node: string, lost: string): Step =>
+  procedureStep(id, `Check what only ${node} has`, () => Promise.resolve(lost));
