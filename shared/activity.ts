@@ -17,7 +17,7 @@ export interface Following {
  * still says `replicating` long after the source has died. Null for a copy that is not a backup or does not
  * respond.
  */
-export function followingOf(replica: Replica, { replicas }: DatabaseView): Following | null {
+export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, 'replicas'>): Following | null {
   if (replica.kind !== 'standby' || !replica.answers) return null;
   const { sync } = replica;
   if (sync === undefined) return { state: 'unknown', why: '' };
@@ -40,7 +40,15 @@ export function followingOf(replica: Replica, { replicas }: DatabaseView): Follo
     if (source.asking === true) return { state: 'unknown', why: `waiting for ${source.node}` };
     if (source.kind === 'stopped') return outOfSync(`the server on ${source.node} is stopped`);
     if (!source.answers || source.leads === null) return outOfSync(`${source.node} does not respond`);
-    if (!source.leads) return outOfSync(`${source.node} is not active`);
+    if (!source.leads && sync.cascades !== true) return outOfSync(`${source.node} is not active`);
+    if (!source.leads) {
+      // Standbys can follow each other in a circle. So that this ends, the source sees this one as silent.
+      const above = followingOf(source, {
+        replicas: replicas.map((one) => (one === replica ? { ...one, answers: false } : one)),
+      });
+      if (above?.state === 'unknown') return above;
+      if (above?.state === 'outOfSync') return outOfSync(`its source ${source.node} does not replicate`);
+    }
     if (source.cut === true) return outOfSync(`${source.node} is disconnected`);
   }
   if (sync.connected === null) return { state: 'unknown', why: 'its connection is unknown' };

@@ -119,6 +119,8 @@ export interface Sync {
   readonly behind: number | null;
   /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
   readonly exclude: readonly string[];
+  /** Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is. */
+  readonly cascades?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
   readonly lag?: Lag | null;
 }

@@ -33,6 +33,14 @@ test('reads a whole file or its end, and reports why a file cannot be read', asy
   await expect(read(`file:${path('none')}`)).rejects.toThrow(/No such file/);
 });
 
+test.skipIf(process.getuid?.() !== 0)('reads a file as another user, and is root again afterwards', async () => {
+  chmodSync(node.folder, 0o755);
+  writeFileSync(path('own'), 'text', { mode: 0o600 });
+  await expect(read(`file-as:nobody:${path('own')}`)).rejects.toThrow(/Permission denied/);
+  await expect(read(`file-as:nobody:${path('none')}`)).rejects.toThrow(/No such file/);
+  expect((await read(`file:${path('own')}`)).toString()).toBe('text');
+});
+
 test('lists the TCP sockets of the process in a pid file, and of no other', async () => {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -8,6 +8,7 @@
 #   peer:ssl:ADDRESS:PORT CERTIFICATE KEY AUTHORITY
 #                           the same with TLS, by a "socat" for each. The three are paths without spaces.
 #   file:PATH               the contents of a file.
+#   file-as:USER:PATH       the same, opened as that user. Root in a node may not read the files of others.
 #   tail:PATH               its last 16 KiB.
 #   ping:DEVICE:ADDRESS     the output of "ping".
 #   sockets:PIDFILE         a line "LOCAL REMOTE STATE", as in /proc/net/tcp, for each TCP socket of the process in that pid file.
@@ -184,6 +185,20 @@ sub open_file {
   return $file;
 }
 
+sub open_file_as {
+  my ($user, $path) = @_;
+  my $uid = getpwnam($user) // return fail_with(22);
+  my ($file, $error);
+  {
+    local $> = $uid;
+    $file = open_file($path, 0);
+    $error = $! + 0;
+  }
+  return $file // fail_with($error);
+}
+
+sub fail_with { $! = shift; return undef }
+
 # Only a unix socket is tried again. Everything else is opened once, or fails.
 sub try_to_open {
   my ($id) = @_;
@@ -196,6 +211,7 @@ sub try_to_open {
     : $path =~ /^peer:/                   ? connect_by_socat($id, $path)
     : $path =~ /^ping:(\w+):([0-9.]+)$/   ? start_command($id, 'ping', '-n', '-O', '-i', '0.2', '-I', $1, $2)
     : $path =~ /^(file|tail):(.*)$/s      ? open_file($2, $1 eq 'tail')
+    : $path =~ /^file-as:(\w+):(.*)$/s    ? open_file_as($1, $2)
     : $path eq 'addresses:'               ? follow_addresses()
     :                                       undef;
   return fail($id, "$!") unless $handle;

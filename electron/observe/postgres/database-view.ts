@@ -10,6 +10,8 @@ export interface ServerFacts {
   readonly answers: boolean;
   readonly asking: boolean;
   readonly absence: Absence;
+  /** The role of a stopped server, according to its files. */
+  readonly startsAsPrimary?: boolean | null;
   readonly refusal: string | null;
   readonly report: ServerReport | null;
   readonly lastAnswerAt: Millis | null;
@@ -35,7 +37,8 @@ export function readReplicas(all: readonly ServerFacts[], place: Place): readonl
 function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Place): Replica {
   const { node, report, asking } = facts;
   const kind = kindOf(facts);
-  const isPrimary = report === null ? null : !report.recovery;
+  const isPrimary = facts.startsAsPrimary ?? (report === null ? null : !report.recovery);
+  const impaired = kind === 'standby' ? impairmentOf(facts, all) : null;
   const source = report?.primary ?? null;
   const sourceNode = source === null ? null : place.nodeAt(source);
   const address = place.addressOf(node.name);
@@ -68,14 +71,33 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Place
             connected: report.receiver === 'streaming',
             behind: null,
             exclude: [],
+            cascades: true as const,
             lag: lagOf(node.name, all, place),
           },
         }),
-    ...(facts.isStalled === true && kind === 'standby' ? { impaired: stalled(node.name) } : {}),
+    ...(impaired === null ? {} : { impaired }),
     source: 'pg_stat_replication and pg_stat_wal_receiver',
     observedAt: facts.lastAnswerAt,
     answers: node.state === 'running' && (facts.answers || kind === 'none'),
     ...(asking ? { asking: true as const } : {}),
+  };
+}
+
+/** Why a standby that responds cannot take over. */
+function impairmentOf({ node, report, isStalled }: ServerFacts, all: readonly ServerFacts[]): Impairment | null {
+  const primaries = all.flatMap((one) => (one.answers && one.report?.recovery === false ? [one.report] : []));
+  // In a split, the settings of the other side do not count.
+  const needed = { ...(primaries.length === 1 ? primaries[0]?.limits : {}) };
+  for (const [name, value] of Object.entries(report?.neededLimits ?? {}))
+    needed[name] = Math.max(needed[name] ?? 0, value);
+  const low = Object.entries(needed).filter(([name, value]) => (report?.limits[name] ?? value) < value);
+  if (low.length === 0) return isStalled === true ? stalled(node.name) : null;
+  const differences = low.map(([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`);
+  const settings = low.map(([name, value]) => `-c 'ALTER SYSTEM SET ${name} = ${value}'`);
+  return {
+    cause: 'blocked',
+    message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
+    fix: `On ${node.name}: \`psql ${settings.join(' ')} && systemctl restart postgresql\``,
   };
 }
 

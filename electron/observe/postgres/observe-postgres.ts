@@ -57,17 +57,18 @@ class PostgresObserver implements Observer {
 
   current(): Observations {
     const database = this.#database();
+    const facts = this.#facts();
     return {
       databases: [database],
       members: [],
       tunnels: [],
       logical: null,
-      entities: readEntities(this.#facts()),
+      entities: readEntities(facts),
       services: new Map(
         this.#found.map(({ node }) => [node, this.#sources.of(node)?.answers === true ? ['postgresql'] : []]),
       ),
       answers: new Map(this.#found.map(({ node }) => [node, this.#answers(node)])),
-      warnings: this.#warnings.of(database, this.context.now()),
+      warnings: this.#warnings.of(database, facts, this.context.now()),
     };
   }
 
@@ -121,6 +122,7 @@ class PostgresObserver implements Observer {
         answers: node.state === 'running' && source?.answers === true,
         asking: this.#sources.asking(node.name),
         absence: source?.absence ?? 'unknown',
+        startsAsPrimary: source?.startsAsPrimary ?? null,
         refusal: source?.refusal ?? null,
         report: source?.report ?? null,
         lastAnswerAt: source?.lastAnswerAt ?? null,

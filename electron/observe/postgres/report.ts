@@ -1,9 +1,13 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
+import { limits, readLog, type Logged } from './server-log.ts';
+
+const logFile = '/var/log/postgresql/postgresql-17-main.log';
 
 /**
  * What a server reports about itself and its standbys. Sources: the views `pg_stat_replication` and `pg_stat_wal_receiver`, and the functions
  * `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). Only the host is read from `primary_conninfo`, since that can contain a password.
+ * A standby that does not replicate or replay adds the end of its log, because only that has the reason.
  */
 export const reportQuery = `SELECT json_build_object(
   'recovery', pg_is_in_recovery(),
@@ -12,6 +16,11 @@ export const reportQuery = `SELECT json_build_object(
     THEN coalesce((SELECT received_tli FROM pg_stat_wal_receiver), (SELECT timeline_id FROM pg_control_checkpoint()))
     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END,
   'position', CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
+  'received', CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) END,
+  'limits', json_build_object(${limits.map((name) => `'${name}', current_setting('${name}')::int`).join(', ')}),
+  'log', CASE WHEN NOT pg_is_in_recovery() THEN NULL
+    WHEN pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
+    THEN encode(pg_read_binary_file('${logFile}', greatest((pg_stat_file('${logFile}', true)).size - 16384, 0), 16384, true), 'escape') END,
   'receiver', (SELECT status FROM pg_stat_wal_receiver),
   'primary', substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)'),
   'synchronous', current_setting('synchronous_standby_names'),
@@ -46,6 +55,11 @@ const report = v.object({
   timeline: v.number(),
   /** Position in the write-ahead log, e.g. `0/3002368`. */
   position: v.nullable(v.string()),
+  /** How far a standby would get in a promotion. Null for a primary. */
+  received: v.nullable(v.string()),
+  /** Settings that must not be lower on a standby than on its primary. */
+  limits: v.record(v.string(), v.number()),
+  log: v.nullable(v.string()),
   /** Status of the process that receives from the primary, e.g. `streaming`. Null if it does not run. */
   receiver: v.nullable(v.string()),
   /** Host of the primary in the standby's settings. */
@@ -57,13 +71,16 @@ const report = v.object({
   databases: v.array(v.object({ name: v.string(), owner: v.string() })),
   standbys: v.array(standby),
 });
-export type ServerReport = v.InferOutput<typeof report>;
+/** The log itself is not kept, since statements in it can contain passwords. */
+export type ServerReport = Omit<v.InferOutput<typeof report>, 'log'> & Logged;
 
 /** @param value the column `report` of {@link reportQuery} @throws LabError 'source/unreadable' */
 export function readReport(value: unknown): ServerReport {
   const parsed = v.safeParse(report, value);
-  if (parsed.success) return parsed.output;
-  throw new LabError('source/unreadable', `PostgreSQL's report cannot be read: ${v.summarize(parsed.issues)}`);
+  if (!parsed.success)
+    throw new LabError('source/unreadable', `PostgreSQL's report cannot be read: ${v.summarize(parsed.issues)}`);
+  const { log, ...rest } = parsed.output;
+  return { ...rest, ...readLog(log ?? '') };
 }
 
 /**

@@ -10,13 +10,13 @@ const intervals = { usual: 500, silent: 250, timeout: 3000 };
 /** Milliseconds without a response after which a server that was never heard counts as not responding. */
 const lateAfter = 10_000;
 
-/** Reasons of `byteStream` and of the relay. An empty data folder can only be read by the user postgres. */
+/** Reasons of `byteStream` and of the relay. */
 const nobodyListens = /nobody listens/;
-const missingFile = /No such file|Permission denied/;
+const missingFile = /No such file/;
 
-/** The server's own socket in Debian, and a file that every cluster has. */
+/** Debian's paths of the server's own socket and of its data. */
 const socket = '/var/run/postgresql/.s.PGSQL.5432';
-const versionFile = '/var/lib/postgresql/17/main/PG_VERSION';
+const dataFolder = '/var/lib/postgresql/17/main';
 
 export interface ServerSourceOptions {
   readonly sockets: NodeSockets;
@@ -32,6 +32,7 @@ export class ServerSource extends PolledSource {
   #client: PostgresClient | null = null;
   #report: ServerReport | null = null;
   #absence: Absence = 'unknown';
+  #startsAsPrimary: boolean | null = null;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
   #shown = '';
@@ -50,6 +51,11 @@ export class ServerSource extends PolledSource {
 
   get absence(): Absence {
     return this.#absence;
+  }
+
+  /** The role of a stopped server, according to its files. Null if it is not stopped. */
+  get startsAsPrimary(): boolean | null {
+    return this.#absence === 'stopped' ? this.#startsAsPrimary : null;
   }
 
   /** Why the server accepts no sessions although it runs. Null if it does, or if it does not run. */
@@ -86,7 +92,7 @@ export class ServerSource extends PolledSource {
   }
 
   protected asked(): void {
-    const shown = JSON.stringify([this.answers, this.#absence, this.#refusal, this.#report]);
+    const shown = JSON.stringify([this.answers, this.#absence, this.startsAsPrimary, this.#refusal, this.#report]);
     if (shown === this.#shown) return;
     this.#shown = shown;
     this.options.onChange();
@@ -108,10 +114,20 @@ export class ServerSource extends PolledSource {
 
   /** Nobody listens on its socket. The server was stopped if there is data, otherwise there was never one. */
   async #findAbsence(): Promise<Absence> {
-    const stream = this.options.sockets.stream(`file:${versionFile}`);
+    const hasData = await this.#has('PG_VERSION');
+    if (hasData !== true) return hasData === false ? 'none' : 'unknown';
+    // `pg_basebackup` writes the label first, and the signal last.
+    const marks = await Promise.all([this.#has('standby.signal'), this.#has('backup_label')]);
+    this.#startsAsPrimary = marks.includes(true) ? false : marks.includes(null) ? null : true;
+    return 'stopped';
+  }
+
+  /** Whether the data folder has this file. Null if it cannot be read. */
+  #has(file: string): Promise<boolean | null> {
+    const stream = this.options.sockets.stream(`file-as:postgres:${dataFolder}/${file}`);
     return new Promise((resolve) => {
-      stream.once('end', () => resolve('stopped'));
-      stream.once('error', ({ message }) => resolve(missingFile.test(message) ? 'none' : 'unknown'));
+      stream.once('end', () => resolve(true));
+      stream.once('error', ({ message }) => resolve(missingFile.test(message) ? false : null));
       stream.resume();
     });
   }

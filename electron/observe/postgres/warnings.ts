@@ -4,6 +4,8 @@ import type { Millis, Warning } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
 import { listed, plural } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
+import { failoverAdvice, standbyAdvice } from './advice.ts';
+import type { ServerFacts } from './database-view.ts';
 
 /** Milliseconds that a problem must last. Servers report a promotion one by one, and a standby needs up to 5 s to connect again. */
 const lasts = { role: 500, connection: 6000 };
@@ -29,15 +31,20 @@ export class PostgresWarnings {
     this.#lasting.close();
   }
 
-  of(database: DatabaseView, now: Millis): readonly Warning[] {
+  of(database: DatabaseView, facts: readonly ServerFacts[], now: Millis): readonly Warning[] {
     this.#lasting.begin(now);
     const { state, leaders, voting } = quorumOf(database);
     const warnings =
       state === 'split'
         ? this.#split(database, leaders)
         : state === 'no-leader'
-          ? this.#noPrimary(database, leaders, voting)
-          : database.replicas.flatMap((replica) => this.#notReplicating(replica, database));
+          ? [
+              ...this.#noPrimary(database, leaders, voting, facts),
+              ...database.replicas.flatMap((one) =>
+                one.impaired?.cause === 'blocked' ? warningsOf(one, database) : [],
+              ),
+            ]
+          : database.replicas.flatMap((replica) => this.#notReplicating(replica, database, facts));
     this.#lasting.end();
     return warnings;
   }
@@ -51,17 +58,20 @@ export class PostgresWarnings {
       {
         code: 'database/split',
         message: `${short} is split: ${listed(leaders)} are primaries, and ${leaders.length === 2 ? 'both' : 'all'} accept writes (${listed(timelines)}).`,
-        fix: `Make the other a standby of ${newest}, which was promoted last: ${this.#flow('rejoin', older[0] ?? '')}. Writes that exist only on the other are lost.`,
+        fix: `Make the other a standby of ${newest}, which was promoted last: \`quorate do ${this.lab} rejoin ${older[0] ?? ''}\`. If it has writes of its own, this counts them and changes nothing.`,
         database: id,
       },
     ];
   }
 
   #noPrimary(
-    { id, short, replicas }: DatabaseView,
+    database: DatabaseView,
     leaders: readonly string[],
-    standbys: readonly string[],
+    responding: readonly string[],
+    facts: readonly ServerFacts[],
   ): readonly Warning[] {
+    const { id, short, replicas } = database;
+    const standbys = responding.filter((node) => !leaders.includes(node));
     if (!this.#lasting.lasts('none', lasts.role)) return [];
     const [cut] = leaders;
     const [standby] = standbys;
@@ -74,36 +84,33 @@ export class PostgresWarnings {
       standby === undefined
         ? `Its ${plural(stopped.length, 'server', 'servers')} on ${listed(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
         : `The ${plural(standbys.length, 'standby', 'standbys')} on ${listed(standbys)} can only be read.`;
-    const others = standbys.filter((node) => node !== cut);
-    const fix =
-      others[0] === undefined
-        ? `Start a server: ${this.#flow('start-server', stopped[0] ?? '')}`
-        : `Promote ${listed(others, 'or')}: ${this.#flow('promote', others[0])}`;
+    const fix = failoverAdvice(this.lab, database, facts);
     return [{ code: 'database/no-active', message: `${why} ${rest}`, fix, database: id }];
   }
 
-  #notReplicating(replica: Replica, database: DatabaseView): readonly Warning[] {
+  #notReplicating(replica: Replica, database: DatabaseView, facts: readonly ServerFacts[]): readonly Warning[] {
     const following = followingOf(replica, database);
     const { node, impaired } = replica;
-    if (impaired !== undefined && following?.state !== 'outOfSync') {
-      const { cause, message, ...remedy } = impaired;
-      return [{ code: `replica/${cause}`, message: `${message}.`, ...remedy, node, database: database.id }];
-    }
-    if (following?.state !== 'outOfSync' || !this.#lasting.lasts(node, lasts.connection)) return [];
-    const { leader } = quorumOf(database);
+    if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync') return warningsOf(replica, database);
+    if (!this.#lasting.lasts(node, lasts.connection)) return [];
+    const error = facts.find((one) => one.node.name === node)?.report?.error ?? null;
     const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
+    const fix = standbyAdvice(this.lab, replica, database, error);
     return [
       {
         code: 'replica/not-in-sync',
-        message: `The standby on ${node} does not replicate: ${following.why}.${status}`,
-        ...(leader === null ? {} : { fix: `Let it follow ${leader}: ${this.#flow('rejoin', node)}` }),
+        message: `The standby on ${node} does not replicate: ${following.why}.${error === null ? status : ` Its log says: \`${error}\``}`,
+        ...(fix === null ? {} : { fix }),
         node,
         database: database.id,
       },
     ];
   }
+}
 
-  #flow(flow: string, node: string): string {
-    return `\`quorate do ${this.lab} ${flow} ${node}\``;
-  }
+/** The warning about a standby that cannot take over, if it is one. */
+function warningsOf({ node, impaired }: Replica, { id }: DatabaseView): readonly Warning[] {
+  if (impaired === undefined) return [];
+  const { cause, message, ...remedy } = impaired;
+  return [{ code: `replica/${cause}`, message: `${message}.`, ...remedy, node, database: id }];
 }
