@@ -1,7 +1,12 @@
+import { expect } from 'vitest';
 import { healthStep } from '../../electron/recipes/postgres/health.ts';
 import { postgres } from '../../electron/recipes/postgres/postgres.ts';
+import { databaseOf, replicaOn, responds } from '../../electron/recipes/postgres/present.ts';
+import type { WireError } from '../../shared/errors.ts';
+import type { Warning } from '../../shared/lab.ts';
 import { verdictOf } from '../../shared/verdict.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { failureOf } from './failure-of.ts';
 
 /** How clients connect to the server of their own node. */
 export const app = ['-h', 'localhost', '-U', 'app', 'app', '-qAtc'] as const;
@@ -14,6 +19,16 @@ export interface PostgresLab extends ByHandLab {
   /** The rows that a node has. */
   rows(node: string): Promise<readonly string[]>;
   headline(): Promise<string>;
+  /** Starts or stops a server in its node, and waits until Quorate has seen that. */
+  service(node: string, verb: 'start' | 'stop'): Promise<unknown>;
+  /** Runs statements as the superuser, and returns their values. */
+  sql(node: string, ...statements: string[]): Promise<string>;
+  /** Waits until a query returns true. */
+  until(node: string, condition: string): Promise<unknown>;
+  /** Runs an action that must fail, and returns its error. */
+  refused(id: string, node: string, settings?: Record<string, string | boolean>): Promise<WireError>;
+  /** Waits for a warning with this code, whose message matches. */
+  warning(code: string, message?: RegExp): Promise<Warning>;
 }
 
 export async function openPostgres(name: string): Promise<PostgresLab> {
@@ -24,6 +39,26 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
     healthy: async () => lab.waitFor(healthStep(await lab.open.nodes()).unmet),
     write: (node, row) => lab.on(node, 'psql', ...app, `${create}; INSERT INTO notes VALUES ('${row}')`),
     rows: async (node) => (await lab.on(node, 'psql', ...app, 'TABLE notes')).split('\n'),
+    service: async (node, verb) => {
+      await lab.on(node, 'systemctl', verb, 'postgresql');
+      return lab.waitFor((view) => {
+        const database = databaseOf({ view });
+        const isSeen = verb === 'start' ? responds(database, node) : replicaOn(database, node)?.kind === 'stopped';
+        return isSeen ? null : `${node} is ${replicaOn(database, node)?.kind}`;
+      });
+    },
+    sql: (node, ...statements) => lab.on(node, 'psql', '-qAt', ...statements.flatMap((one) => ['-c', one])),
+    until: (node, condition) =>
+      lab.on(node, 'sh', '-c', 'until [ "$(psql -Atc "SELECT $0" app)" = t ]; do sleep 0.1; done', condition),
+    refused: (flow, node, settings = {}) => failureOf(lab.open, lab.open.runs.flow(name, { flow, node, settings })),
+    warning: async (code, message = /./) => {
+      let found: Warning | undefined;
+      await lab.waitFor(({ warnings }) => {
+        found = warnings.find((one) => one.code === code && message.test(one.message));
+        return found === undefined ? `warnings: ${JSON.stringify(warnings)}` : null;
+      });
+      return found ?? expect.fail(`no warning ${code}`);
+    },
     headline: async () => {
       const view = await lab.inspect();
       return verdictOf(view, view.at).text;

@@ -11,9 +11,9 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => lab.open.close());
 
-it('is split when the old primary comes back, which then becomes a standby and loses its own writes', async () => {
+it('is split when the old primary comes back, which loses its own writes only by force', async () => {
   await lab.write('node-1', 'first');
-  await lab.healthy();
+  for (const node of ['node-2', 'node-3']) await lab.until(node, 'count(*) = 1 FROM notes');
   await lab.act('node-1', 'kill');
   await lab.flow('promote', 'node-2');
   await lab.write('node-2', 'second');
@@ -21,7 +21,8 @@ it('is split when the old primary comes back, which then becomes a standby and l
   await lab.warned('database/split');
   await lab.write('node-1', 'only here');
   await expect(lab.open.runs.finish(name)).rejects.toMatchObject({ code: 'input/invalid' });
-  await lab.flow('rejoin', 'node-1');
+  expect((await lab.refused('rejoin', 'node-1')).message).toContain('1 committed transaction');
+  await lab.flow('rejoin', 'node-1', { force: true });
   await lab.healthy();
   expect(await lab.rows('node-1')).toEqual(['first', 'second']);
 });
@@ -64,8 +65,9 @@ it('keeps its roles when all nodes are stopped and started; adds and removes a s
 });
 
 it.each(['process', 'cut'] as const)(
-  'loses no acknowledged write in a drill (%s), and the old primary follows',
+  'loses no acknowledged write in a drill (%s) if replication is synchronous, and the old primary follows',
   async (fault) => {
+    await lab.flow('synchronous');
     const { runId } = await lab.open.runs.drill(name, { fault, target: 'leader', restore: true, limit: 60 });
     const { drill } = await lab.open.done(Promise.resolve({ runId }));
     expect(drill).toMatchObject({ outcome: 'recovered', left: null, restored: true, writes: { lost: [] } });

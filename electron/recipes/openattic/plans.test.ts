@@ -62,3 +62,12 @@ it('refuses names that are no names before anything runs', () => {
   expect(plan('--help')).toThrow('is not a valid name');
   expect(plan('data')()).toHaveLength(1);
 });
+
+it('removes a host with volumes only by force', () => {
+  const both = lab(['node-1', 'node-2'], primary('node-1', []), empty('node-2'));
+  const entities = [{ kind: 'volume', name: 'data', on: [{ node: 'node-2' }] }];
+  const view = { ...both.view, entities: { entities } } as unknown as LabView;
+  const remove = (force: boolean) => () => openattic.removeMember({ ...both, view, node: 'node-2', force });
+  expect(remove(false)).toThrow('node-2 has the only copy of 1 volume (data).');
+  expect(remove(true)().map(({ id }) => id)).toEqual(['stored', 'forget', 'remove:node-2']);
+});

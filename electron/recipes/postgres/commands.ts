@@ -7,9 +7,10 @@ export const networks = [{ role: 'mgmt', title: 'Management', internal: false }]
 export type Place = NodePlace<'mgmt'>;
 
 /** Debian's folders of the cluster `17/main`. */
-const programs = '/usr/lib/postgresql/17/bin';
+export const programs = '/usr/lib/postgresql/17/bin';
 export const settingsFolder = '/etc/postgresql/17/main';
-const dataFolder = '/var/lib/postgresql/17/main';
+export const dataFolder = '/var/lib/postgresql/17/main';
+export const walFolder = `${dataFolder}/pg_wal`;
 const logFile = '/var/log/postgresql/postgresql-17-main.log';
 export const pidFile = '/var/run/postgresql/17-main.pid';
 
@@ -28,6 +29,8 @@ const pgCtl = (node: string, verb: string, ...rest: readonly string[]) =>
 export const startServer = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
 /** A primary that is stopped like this first sends everything to its standbys. */
 export const stopServer = (node: string) => pgCtl(node, 'stop', '--mode=fast');
+/** Brings a server back in any state: stopped, still stopping, or hanging. It recovers all commits from its write-ahead log. */
+export const restartServer = (node: string) => pgCtl(node, 'restart', '--mode=immediate', `--log=${logFile}`);
 export const reloadServer = (node: string) => pgCtl(node, 'reload');
 export const promoteServer = (node: string) => pgCtl(node, 'promote');
 
@@ -51,25 +54,26 @@ export function sql(node: string, ...statements: readonly string[]): NodeCommand
   return on(node, 'psql', ...statements.flatMap((statement) => ['-c', statement]));
 }
 
-/** How a standby finds its primary. It reads the password from its own file. */
-const connectionTo = (host: string) => `host=${host} port=5432 user=replicator`;
+/** Runs a query as the superuser, for its values only: a line for each row, with `|` between the columns. */
+export const query = (node: string, statement: string): NodeCommand => on(node, 'psql', '-XAtc', statement);
 
-/** Replaces the data of a node by a copy of the primary's, and makes it a standby. The folder must be empty. */
-export const copyFrom = (node: string, host: string) =>
+/** How a standby finds its primary. It reads the password from its own file. */
+export const connectionTo = (host: string) => `host=${host} port=5432 user=replicator`;
+
+/** Copies the primary's data into an empty folder of a node, as a standby. */
+export const copyFrom = (node: string, host: string, folder = dataFolder) =>
   asPostgres(
     node,
-    ...['pg_basebackup', `--host=${host}`, '--username=replicator', `--pgdata=${dataFolder}`],
+    ...['pg_basebackup', `--host=${host}`, '--username=replicator', `--pgdata=${folder}`],
     ...['--write-recovery-conf', '--checkpoint=fast', '--no-sync'],
   );
 
-export const emptyData = (node: string) => asPostgres(node, 'find', dataFolder, '-mindepth', '1', '-delete');
-
 /** Removes what only this node has since its history separated from the primary's, and makes it a standby. The server must be stopped. */
-export const rewindTo = (node: string, host: string) =>
+export const rewindTo = (node: string, host: string, ...options: readonly string[]) =>
   asPostgres(
     node,
     ...[`${programs}/pg_rewind`, `--target-pgdata=${dataFolder}`, `--config-file=${settingsFolder}/postgresql.conf`],
-    ...[`--source-server=${connectionTo(host)} dbname=postgres`, '--write-recovery-conf'],
+    ...[`--source-server=${connectionTo(host)} dbname=postgres`, '--write-recovery-conf', ...options],
   );
 
 /** Lets a running standby follow another primary. */
@@ -125,7 +129,7 @@ export const knownPasswords = (node: string): readonly NodeCommand[] => [
   { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...secret(passwords.replicator) },
   knownClientPassword(node),
 ];
-export const knownClientPassword = (node: string): NodeCommand => ({
+const knownClientPassword = (node: string): NodeCommand => ({
   ...on(node, 'sed', 's/.*://', clientPasswordFile),
   ...secret(passwords.client),
 });
@@ -142,6 +146,16 @@ export const writePasswords = (node: string, client: string): readonly NodeComma
   },
 ];
 
+/** Gives a node the passwords that it does not have yet. Those that it has stay, because clients and standbys use them. */
+export const completePasswords = (node: string, client: string): readonly NodeCommand[] => {
+  const unlessThere = (file: string, role: string) =>
+    `umask 077; test -s ${file} || echo "*:*:*:${role}:$(openssl rand -hex 16)" >${file}`;
+  return [
+    asPostgres(node, 'sh', '-c', unlessThere(passwordFile, 'replicator')),
+    on(node, 'sh', '-c', unlessThere(clientPasswordFile, client)),
+  ];
+};
+
 /** Functions that `pg_rewind` calls (PostgreSQL 17 documentation, pg_rewind, notes). */
 const rewindFunctions = [
   'pg_ls_dir(text, boolean, boolean)',
@@ -151,19 +165,23 @@ const rewindFunctions = [
 ];
 
 /**
- * Creates the role for standbys, and the role of clients unless it exists, in one transaction. With synchronous replication it would wait for a
+ * Creates the role for standbys and the role of clients in one transaction, each unless it exists. With synchronous replication it would wait for a
  * standby, which needs these roles first.
  */
 export function createRoles(node: string, client: string | null): NodeCommand {
-  const password = (name: string) => ["'", { captured: name }, "';\n"];
+  const unlessThere = (role: string, options: string, password: string, more = ''): readonly Word[] => [
+    `SELECT to_regrole('${role}') IS NULL AS missing \\gset\n\\if :missing\n`,
+    `CREATE ROLE ${role} ${options} PASSWORD '`,
+    { captured: password },
+    `';\n${more}\\endif\n`,
+  ];
+  const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(', ')} TO replicator;\n`;
   return {
     ...on(node, 'psql', '--set=ON_ERROR_STOP=1', '--single-transaction'),
     stdin: [
       'SET LOCAL synchronous_commit = local;\n',
-      'CREATE ROLE replicator LOGIN REPLICATION PASSWORD ',
-      ...password(passwords.replicator),
-      `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(', ')} TO replicator;\n`,
-      ...(client === null ? [] : [`CREATE ROLE ${client} LOGIN PASSWORD `, ...password(passwords.client)]),
+      ...unlessThere('replicator', 'LOGIN REPLICATION', passwords.replicator, grant),
+      ...(client === null ? [] : unlessThere(client, 'LOGIN', passwords.client)),
     ],
   };
 }
@@ -171,3 +189,11 @@ export function createRoles(node: string, client: string | null): NodeCommand {
 /** Creates the clients' database, with the name of their role. */
 export const createDatabase = (node: string, client: string) =>
   on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${client}`, client);
+
+/** The same, unless it exists. */
+export const completeDatabase = (node: string, client: string): NodeCommand => ({
+  ...on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'psql', '--set=ON_ERROR_STOP=1'),
+  stdin: [
+    `SELECT 'CREATE DATABASE ${client} OWNER ${client}' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '${client}') \\gexec`,
+  ],
+});

@@ -9,6 +9,8 @@ import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '
 import type { Lab } from '../recipe.ts';
 import {
   allowClients,
+  completeDatabase,
+  completePasswords,
   copyFrom,
   createDatabase,
   createRoles,
@@ -50,7 +52,7 @@ export function deploySteps(lab: Lab): readonly Step[] {
   return [
     ...before,
     ...steps(
-      commandsStep('primary', `Create the database on ${primary}`, [primaryChain(lab, primary, isNew)], {
+      commandsStep('primary', `Create the database on ${primary}`, isNew ? [primaryChain(lab, primary)] : [], {
         asNodesStart: true,
       }),
       commandsStep(
@@ -58,6 +60,7 @@ export function deploySteps(lab: Lab): readonly Step[] {
         `Start the ${stopped.length === 1 ? 'server' : 'servers'} on ${listed(stopped)}`,
         stopped.map((node) => [startServer(node)]),
       ),
+      commandsStep('roles', `Create what is missing on ${primary}`, isNew ? [] : [missingOn(lab, primary)]),
       ...(isNew || standbys.length === 0 ? [] : [passwordStep(primary)]),
       copyStep(lab, primary, standbys),
     ),
@@ -96,15 +99,26 @@ const settingsOf = ({ request }: Lab, node: string, user: string): readonly Node
   allowClients(node, user),
 ];
 
-/** What the primary still needs. Its server can run without roles if a deploy was interrupted. */
-function primaryChain(lab: Lab, node: string, isNew: boolean): readonly NodeCommand[] {
-  const hasRoles = !isNew && namesOf(lab.view, 'role').includes(client);
-  const hasDatabase = !isNew && namesOf(lab.view, 'database').includes(client);
-  const making = [newPassword(node, passwords.replicator), newPassword(node, passwords.client)];
+const primaryChain = (lab: Lab, node: string): readonly NodeCommand[] => [
+  ...settingsOf(lab, node, client),
+  initialise(node),
+  startServer(node),
+  newPassword(node, passwords.replicator),
+  newPassword(node, passwords.client),
+  ...writePasswords(node, client),
+  createRoles(node, client),
+  createDatabase(node, client),
+];
+
+/**
+ * What a primary with data can lack if a deploy was interrupted. A stopped server lists neither roles nor databases, so these commands keep whatever
+ * exists.
+ */
+function missingOn({ view }: Lab, node: string): readonly NodeCommand[] {
+  const roles = [...completePasswords(node, client), ...knownPasswords(node), createRoles(node, client)];
   return [
-    ...(isNew ? [...settingsOf(lab, node, client), initialise(node), startServer(node)] : []),
-    ...(hasRoles ? [] : [...making, ...writePasswords(node, client), createRoles(node, client)]),
-    ...(hasDatabase ? [] : [createDatabase(node, client)]),
+    ...(namesOf(view, 'role').includes(client) ? [] : roles),
+    ...(namesOf(view, 'database').includes(client) ? [] : [completeDatabase(node, client)]),
   ];
 }
 
@@ -136,11 +150,20 @@ function stateOf(lab: Lab, nodes: readonly string[]): State {
       field: 'lab',
       fix: 'Make one of them a standby first (`rejoin`).',
     });
-  const [primary = stopped.length === 1 ? stopped[0] : undefined] = leaders;
-  if (primary !== undefined) return { primary, missing, stopped };
-  throw new LabError('input/invalid', 'There is no primary.', {
+  // The last known role of a stopped server is that of its files.
+  const [only, second] = stopped.filter((node) => replicaOn(database, node)?.leads === true);
+  const [primary = second === undefined ? only : undefined] = leaders;
+  if (primary === undefined)
+    throw new LabError('input/invalid', 'There is no primary.', {
+      field: 'lab',
+      fix: `${second === undefined ? 'Promote the standby' : 'Start the server'} whose rows you want to keep, then finish the lab.`,
+    });
+  // Another old primary would split the cluster.
+  const old = stopped.find((node) => node !== primary && replicaOn(database, node)?.leads === true);
+  if (old === undefined) return { primary, missing, stopped };
+  throw new LabError('input/invalid', `${old} would start as a second primary, beside ${primary}.`, {
     field: 'lab',
-    fix: 'Promote the standby whose rows you want to keep, then finish the lab.',
+    fix: `Make it a standby first: \`quorate do ${lab.request.name} rejoin ${old}\``,
   });
 }
 

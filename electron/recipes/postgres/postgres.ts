@@ -27,7 +27,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     {
       key: 'synchronous',
       title: 'Synchronous replication',
-      help: 'Each commit waits until a standby has it. A promotion then loses no acknowledged write, but without any standby all writes wait.',
+      help: 'Each commit waits until a standby has it. The standby that has received most then has every acknowledged write, but without any standby all writes wait.',
       type: 'boolean',
       default: false,
     },
@@ -54,9 +54,16 @@ export const postgres = defineRecipe({
   formsCluster: forms,
   addMember: addSteps,
   removeMember: removeSteps,
-  // Both work in a folder that the next plan would use, too.
+  // They work in a folder that the next plan would use, too.
   waitUntilIdle: (node) =>
-    on(node, 'timeout', '90', 'sh', '-c', `while pgrep -a 'initdb|pg_basebackup|pg_rewind'; do sleep 0.25; done`),
+    on(
+      node,
+      'timeout',
+      '90',
+      'sh',
+      '-c',
+      `while pgrep -a 'initdb|pg_basebackup|pg_rewind|pg_ctl'; do sleep 0.25; done`,
+    ),
   flows,
   canary: canaryOf(client),
   observe: (context) => observePostgres(context, database),

@@ -4,13 +4,11 @@ import type { Step } from '../../../flows/step.ts';
 import { commandsStep } from '../../commands.ts';
 import {
   allowClients,
+  completePasswords,
   createRoles,
   keepLogs,
-  knownClientPassword,
-  newPassword,
-  passwords,
+  knownPasswords,
   reloadServer,
-  writePasswords,
 } from '../../postgres/commands.ts';
 import { copyStep, passwordStep } from '../../postgres/deploy.ts';
 import { runningNode } from '../../postgres/flows/asked.ts';
@@ -61,9 +59,8 @@ export const addStandbyFlow: RecipeFlow = {
 const prepareStep = (primary: string): Step =>
   commandsStep('prepare', `Prepare ${primary} for standbys`, [
     [
-      newPassword(primary, passwords.replicator),
-      knownClientPassword(primary),
-      ...writePasswords(primary, client),
+      ...completePasswords(primary, client),
+      ...knownPasswords(primary),
       createRoles(primary, null),
       allowClients(primary, client),
       keepLogs(primary),

@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../../../shared/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { databaseOf, replicaOn, responds } from '../present.ts';
@@ -25,4 +25,11 @@ export function respondingDatabase(asked: FlowRequest, node: string): DatabaseVi
     field: 'node',
     fix: isStopped ? 'Start it (`start-server`).' : `Start ${node}.`,
   });
+}
+
+/** @throws LabError 'input/invalid' with field `node` for a standby that shuts down if it replays anything more */
+export function refuseBlocked(replica: Replica | undefined): void {
+  if (replica?.impaired?.cause !== 'blocked') return;
+  const { message, fix } = replica.impaired;
+  throw new LabError('input/invalid', `${message}.`, { field: 'node', ...(fix === undefined ? {} : { fix }) });
 }

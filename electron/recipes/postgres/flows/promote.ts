@@ -1,22 +1,34 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/quorum.ts';
-import { listed } from '../../../../shared/sentences.ts';
+import { listed, plural } from '../../../../shared/sentences.ts';
 import type { LabView } from '../../../../shared/lab.ts';
 import type { Step } from '../../../flows/step.ts';
 import { commandsStep } from '../../commands.ts';
+import { forceParameter } from '../../losses.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
-import { follow, promoteServer, rewindTo, startServer, stopServer } from '../commands.ts';
+import {
+  asPostgres,
+  dataFolder,
+  follow,
+  promoteServer,
+  restartServer,
+  rewindTo,
+  sql,
+  startServer,
+} from '../commands.ts';
 import { steps } from '../deploy.ts';
 import { missingStandby, status } from '../health.ts';
 import { hostOf, replicaOn, responds } from '../present.ts';
-import { nodeOf, respondingDatabase } from './asked.ts';
+import { nodeOf, refuseBlocked, respondingDatabase } from './asked.ts';
+import { compareAgainStep, compareStep, unblockStep, type Promotion } from './promote-checks.ts';
+import { stopStep } from './standby-steps.ts';
 
 /** Makes a standby the primary by hand. Nothing does it automatically. */
 export const promoteFlow: RecipeFlow = {
   info: {
     id: 'promote',
     title: 'Promote',
-    help: 'The standby on this node becomes the primary, on a new timeline. If the old primary responds, it is stopped first, so that this standby gets everything, and then becomes a standby. All others follow the new primary.',
+    help: 'The standby on this node becomes the primary, on a new timeline. This is refused if another running node has commits that it lacks. An old primary that responds is stopped first, and started again if the promotion fails. All others follow the new primary.',
     group: 'Roles',
     on: 'node',
     parameters: [
@@ -27,57 +39,94 @@ export const promoteFlow: RecipeFlow = {
         type: 'boolean',
         default: true,
       },
+      forceParameter,
     ],
-    loses: 'Writes that only a primary which does not respond has.',
+    loses: 'Writes that only a node which is down has. They stay on that node, but clients no longer see them.',
   },
   plan,
 };
 
 function plan(asked: FlowRequest): readonly Step[] {
-  const node = nodeOf(asked);
-  const database = respondingDatabase(asked, node);
-  if (replicaOn(database, node)?.leads === true)
-    throw new LabError('input/invalid', `${node} is already a primary.`, { field: 'node' });
+  const promotion = promotionOf(asked);
+  const { node, old, standbys, following, silent } = promotion;
   const host = hostOf(asked, node);
-  const others =
-    asked.settings['others'] === true
-      ? database.replicas.map((one) => one.node).filter((one) => one !== node && responds(database, one))
-      : [];
-  const { leaders } = quorumOf(database);
-  const [old, standbys] = [
-    others.filter((one) => leaders.includes(one)),
-    others.filter((one) => !leaders.includes(one)),
-  ];
+  const rewound = old.filter((one) => following.includes(one));
   return [
+    ...(old.length + standbys.length + silent.length === 0 ? [] : [compareStep(promotion)]),
+    ...(old.length === 0
+      ? []
+      : [
+          stopStep(`Stop the primary on ${listed(old)}`, old, (one) => dropSilentStandbys(promotion, one)),
+          compareAgainStep(promotion),
+        ]),
+    commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
+      timeout: 70_000,
+      // The restart ends a promotion that is still under way. After it, the file says for certain what the server is.
+      undo: [restartServer(node)],
+      undoAtOnce: true,
+      noWayBack: { hadNoEffect: asPostgres(node, 'test', '-e', `${dataFolder}/standby.signal`) },
+    }),
     ...steps(
-      commandsStep(
-        'stop',
-        `Stop the primary on ${listed(old)}`,
-        old.map((one) => [stopServer(one)]),
-      ),
-      commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]]),
-      commandsStep('follow', `Let ${listed(others)} follow ${node}`, [
+      commandsStep('follow', `Let ${listed([...standbys, ...rewound].toSorted())} follow ${node}`, [
         ...standbys.map((one) => [follow(one, host)]),
-        ...old.map((one) => [rewindTo(one, host), startServer(one)]),
+        ...rewound.map((one) => [rewindTo(one, host), startServer(one)]),
       ]),
     ),
+    ...(following.length === 0 ? [] : [unblockStep(promotion)]),
     {
       kind: 'wait',
       id: 'settled',
-      title: others.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
+      title: following.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
       timeout: 60_000,
-      unmet: (view) => unmet(view, node, others),
+      unmet: (view) => unmet(view, node, following),
       tells: (view) => tell(view, node),
       script: [status(node)],
     },
   ];
 }
 
+/** @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary */
+function promotionOf(asked: FlowRequest): Promotion {
+  const node = nodeOf(asked);
+  const database = respondingDatabase(asked, node);
+  const own = replicaOn(database, node);
+  if (own?.leads === true) throw new LabError('input/invalid', `${node} is already a primary.`, { field: 'node' });
+  refuseBlocked(own);
+  const all = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
+  const responding = all.filter((one) => responds(database, one.node));
+  const connected = responding.filter(({ cut }) => cut !== true);
+  if (own?.cut === true && connected.length > 0)
+    throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor standbys would reach it.`, {
+      field: 'node',
+      fix: `Reconnect ${node} first.`,
+    });
+  const runs = (name: string) => asked.found.nodes.some((one) => one.node === name && one.state === 'running');
+  const names = (replicas: typeof all) => replicas.map((one) => one.node);
+  return {
+    asked,
+    database,
+    node,
+    old: names(responding.filter(({ leads }) => leads === true)),
+    standbys: names(responding.filter(({ leads }) => leads === false)),
+    following: names(connected),
+    silent: names(all.filter((one) => !responding.includes(one) && one.kind !== 'none' && runs(one.node))),
+  };
+}
+
+/** A primary that stops waits a minute for each standby that is connected but does not confirm (`wal_sender_timeout`). */
+function dropSilentStandbys({ asked, database }: Promotion, primary: string) {
+  const isCut = replicaOn(database, primary)?.cut === true;
+  const hosts = database.replicas
+    .filter(({ node, answers, cut, impaired }) => node !== primary && (isCut || !answers || cut || impaired))
+    .map(({ node }) => `'${hostOf(asked, node)}'`);
+  const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;
+  return hosts.length === 0 ? [] : [sql(primary, statement)];
+}
+
 function unmet({ databases }: LabView, node: string, others: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined || !quorumOf(database).leaders.includes(node)) return `${node} is still a standby`;
   for (const other of others) {
-    if (replicaOn(database, other)?.cut === true) continue;
     const missing = missingStandby(database, other);
     if (missing !== null) return `${other}: ${missing}`;
   }
@@ -94,5 +143,5 @@ function tell({ databases }: LabView, node: string): string {
   const silent = (database?.replicas ?? []).filter((one) => one.node !== node && !one.answers).map((one) => one.node);
   return silent.length === 0
     ? done
-    : `${done} ${listed(silent)} did not respond. When the old primary is back, make it a standby.`;
+    : `${done} ${listed(silent)} ${plural(silent.length, 'does', 'do')} not respond. When the old primary is back, make it a standby.`;
 }

@@ -1,27 +1,32 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/quorum.ts';
 import type { DatabaseView } from '../../../../shared/database.ts';
-import type { Step } from '../../../flows/step.ts';
-import { commandsStep } from '../../commands.ts';
+import type { Operator, Step } from '../../../flows/step.ts';
+import { procedureStep } from '../../commands.ts';
+import { acceptLosses, consentTo, forceParameter } from '../../losses.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
-import { copyFrom, emptyData, rewindTo, startServer, stopServer } from '../commands.ts';
+import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
+import type { Copy } from '../copies/history.ts';
+import { askServer } from '../copies/read-copy.ts';
 import { missingStandby, status } from '../health.ts';
 import { databaseOf, hostOf, primaryOf, replicaOn } from '../present.ts';
 import { runningNode } from './asked.ts';
+import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
+import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
 export const rejoinFlow: RecipeFlow = {
   info: {
     id: 'rejoin',
     title: 'Make it a standby',
-    help: 'Makes the server on this node a standby of the primary, also if it was a primary itself. `pg_rewind` only replaces what is different since the two separated. If that is not possible, copy everything.',
+    help: 'Makes the server on this node a standby of the primary, also if it was a primary itself. This is refused if it has commits that the primary lacks. `pg_rewind` only replaces what is different since the two separated. If that is not possible, copy everything.',
     group: 'Roles',
     on: 'node',
     parameters: [
       {
         key: 'how',
         title: 'Data',
-        help: 'Copying everything always works, but takes longer for a large database.',
+        help: 'Copying everything also works if the data is damaged or too old. It takes longer, and needs room for both copies.',
         type: 'choice',
         default: 'rewind',
         choices: [
@@ -29,8 +34,9 @@ export const rejoinFlow: RecipeFlow = {
           { value: 'copy', title: 'Copy everything (pg_basebackup)' },
         ],
       },
+      forceParameter,
     ],
-    loses: 'Writes that only this node has.',
+    loses: 'With force, the writes that only this node has.',
   },
   plan,
 };
@@ -40,15 +46,48 @@ function plan(asked: FlowRequest): readonly Step[] {
   const database = databaseOf(asked);
   const primary = otherPrimary(database, node);
   const host = hostOf(asked, primary);
-  const isStopped = replicaOn(database, node)?.kind === 'stopped';
-  const replace = asked.settings['how'] === 'copy' ? [emptyData(node), copyFrom(node, host)] : [rewindTo(node, host)];
+  const { kind } = replicaOn(database, node) ?? {};
+  if (kind === 'none')
+    throw new LabError('input/invalid', `${node} has no copy of the database.`, {
+      field: 'node',
+      fix: 'Finish the lab.',
+    });
+  const isStopped = kind === 'stopped';
+  const copies = asked.settings['how'] === 'copy';
+  const byCopying = `\`quorate do ${asked.request.name} rejoin ${node} --set how=copy${asked.settings['force'] === true ? ' --set force=true' : ''}\``;
+  const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
+
+  async function compare(operator: Operator, copy: Copy | null, isFirst: boolean): Promise<string> {
+    const keeper = await askServer(operator, primary);
+    const loss = await lossOf(operator, node, copy, keeper);
+    const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
+    const consent = consentTo('rejoin', asked, ...(copies || obstacle !== null ? ['how=copy'] : []));
+    const lost = acceptLosses([loss], consent, `Save them first, e.g. with \`pg_dump\` on ${node}.`);
+    if (obstacle !== null)
+      throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
+    return lost ?? `${primary} has every commit of ${node}.`;
+  }
+
   return [
-    commandsStep(
-      'rejoin',
-      `Make ${node} a standby of ${primary}`,
-      [[...(isStopped ? [] : [stopServer(node)]), ...replace, startServer(node)]],
-      { timeout: 180_000, explain: (output) => explain(output, asked.request.name, node) },
-    ),
+    procedureStep('compare', `Check what only ${node} has`, async (operator) => {
+      await checkLogin(operator, node, primary, host);
+      return compare(operator, await readCopy(operator, database, node), true);
+    }),
+    ...prepare,
+    ...(isStopped ? [] : [stopStep(`Stop the server of ${node}`, [node])]),
+    // A primary accepts writes until it stops.
+    ...(isStopped || kind === 'standby'
+      ? []
+      : [
+          procedureStep('compare-again', `Check the last writes of ${node}`, async (operator) =>
+            compare(operator, await readStopped(operator, node), false),
+          ),
+        ]),
+    ...replace,
+    procedureStep('slot', `Check whether ${node} needs a replication slot`, async (operator) => {
+      const slot = await provideSlot(operator, node, primary);
+      return slot === null ? '' : `${primary} has the slot ${slot}.`;
+    }),
     {
       kind: 'wait',
       id: 'settled',
@@ -77,13 +116,4 @@ function otherPrimary(database: DatabaseView, node: string): string {
       fix: 'Promote a standby instead (`promote`). This node then follows it.',
     });
   return primaryOf(database);
-}
-
-/** `pg_rewind` refuses if the servers have no common history, or the old files are gone. */
-function explain(output: string, lab: string, node: string) {
-  if (!/could not find common ancestor|different systems|could not open file .*pg_wal/.test(output)) return null;
-  return {
-    message: `${node} has too little in common with the primary for pg_rewind.`,
-    fix: `\`quorate do ${lab} rejoin ${node} --set how=copy\``,
-  };
 }

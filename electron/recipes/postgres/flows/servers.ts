@@ -3,7 +3,7 @@ import { commandsStep } from '../../commands.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { sql, startServer } from '../commands.ts';
 import { databaseOf, replicaOn, responds } from '../present.ts';
-import { respondingDatabase, nodeOf, runningNode } from './asked.ts';
+import { nodeOf, refuseBlocked, respondingDatabase, runningNode } from './asked.ts';
 
 /** Nothing restarts a killed server automatically. */
 export const startServerFlow: RecipeFlow = {
@@ -57,12 +57,14 @@ export const replayFlow: RecipeFlow = {
   },
   plan: (asked) => {
     const node = nodeOf(asked);
-    if (replicaOn(respondingDatabase(asked, node), node)?.leads === true)
+    const replica = replicaOn(respondingDatabase(asked, node), node);
+    if (replica?.leads === true)
       throw new LabError('input/invalid', `${node} is a primary, so it replays nothing.`, {
         field: 'node',
         fix: 'Choose a standby.',
       });
     const paused = asked.settings['paused'] === true;
+    if (!paused) refuseBlocked(replica);
     return [
       commandsStep('replay', `${paused ? 'Pause' : 'Resume'} replay on ${node}`, [
         [sql(node, `SELECT pg_wal_replay_${paused ? 'pause' : 'resume'}()`, 'SELECT pg_get_wal_replay_pause_state()')],

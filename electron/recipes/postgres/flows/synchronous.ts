@@ -10,7 +10,7 @@ export const synchronousFlow: RecipeFlow = {
   info: {
     id: 'synchronous',
     title: 'Turn synchronous replication on or off',
-    help: 'If it is on, each commit waits until a standby has it. A promotion then loses no acknowledged write, but without any standby all writes wait.',
+    help: 'If it is on, each commit waits until a standby has it. The standby that has received most then has every acknowledged write, but without any standby all writes wait.',
     group: 'Replication',
     on: 'lab',
     parameters: [
