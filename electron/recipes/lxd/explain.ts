@@ -3,11 +3,21 @@ import type { Dialect } from './dialect.ts';
 
 type Known = readonly [RegExp, (node: string, dialect: Dialect) => Explanation];
 
+/** What Quorate's own check prints before a node is reset. */
+export const wouldErase = 'A reset would erase these.';
+
 /**
  * Explanations for errors of LXD that are hard to understand. The error itself is shown as it was printed. The patterns match LXD 5.0.2 and Incus
  * 6.0.4, as recorded in `test/fixtures/lxd/`.
  */
 const errors: readonly Known[] = [
+  [
+    new RegExp(wouldErase),
+    (node) => ({
+      message: `${node} is not a member, but has instances or volumes. To join, it would have to be erased.`,
+      fix: `Copy what you need from ${node}, then remove it and add a new node.`,
+    }),
+  ],
   [
     /This server is already clustered/,
     (node) => ({ message: `${node} is already a member.`, fix: 'Retry. Existing members are not changed.' }),

@@ -37,6 +37,21 @@ describe('adding and removing members', () => {
     ]);
   });
 
+  it('removes a stopped member with instances or volumes only by force', () => {
+    const present = presentOf(three, ['node-3']);
+    const on = [{ node: 'node-3' }];
+    const entities = [
+      { kind: 'instance', name: 'c1', on },
+      { kind: 'custom volume', name: 'default/web', on },
+      { kind: 'storage pool', name: 'default', on },
+    ];
+    const view = { ...present.view, entities: { entities } } as unknown as LabView;
+    const remove = (force: boolean) => () =>
+      lxd.removeMember({ request: requestFor(lxd), subnets, image: 'tag', ...present, view, node: 'node-3', force });
+    expect(remove(false)).toThrow('node-3 has the only copy of 1 instance (c1) and 1 custom volume (default/web).');
+    expect(ids(remove(true)())).toContain('remove:node-3');
+  });
+
   it('succeeds although another member is down', () => {
     const steps = lxd.addMember({
       request: requestFor(lxd),

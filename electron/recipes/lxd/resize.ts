@@ -4,6 +4,7 @@ import { label } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { refuseQuorumLoss, missingVoteRemoval } from '../database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';
+import { consentToRemove, giveUpStored } from '../losses.ts';
 import type { Lab, LabNow } from '../recipe.ts';
 import { commandsStep } from '../commands.ts';
 import { retryOnLeaderLoss } from './retry.ts';
@@ -13,7 +14,7 @@ import type { Dialect } from './dialect.ts';
 import { explainer } from './explain.ts';
 import { templateForAdded } from './fill-preseed.ts';
 import { joinedStep, onlineStep } from './health.ts';
-import { byNode, memberOn, serving, withBlocked } from './members.ts';
+import { byNode, memberOn, serving, storedKinds, withBlocked } from './members.ts';
 import { lxdNode } from './nodes.ts';
 import { waitingMembers, removeLastOutdated } from './remove-last-outdated.ts';
 import { readSettings } from './settings.ts';
@@ -71,10 +72,19 @@ export function removeSteps(
     unmet: (now) => missingRemoval(now, node),
     script: [client(dialect, peer, 'cluster', 'list')],
   });
+  // A member that is not running is removed with LXD's own `--force`, which drops its instances without a word.
+  const stored = () =>
+    giveUpStored(
+      lab,
+      storedKinds,
+      consentToRemove(request.name, node, force),
+      'Move them to another member, or delete them.',
+    );
   const waiting = waitingMembers(view, node);
   const [first] = waiting;
   if (first !== undefined)
     return [
+      ...stored(),
       ...removeLastOutdated(dialect, view, { place: placeOf(node, subnets), waiting, force }),
       remove,
       without(first),
@@ -90,6 +100,7 @@ export function removeSteps(
     ? [removeMember(dialect, peer, memberOn(view, node), force || !runs)]
     : [removePendingRow(dialect, peer, node), ...leftoverOf(view, node).map((one) => removeServer(dialect, peer, one))];
   return [
+    ...stored(),
     commandsStep(
       `leave:${node}`,
       isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`,

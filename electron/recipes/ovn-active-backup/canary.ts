@@ -51,7 +51,8 @@ function promotionOf({ view, target, fault }: DrillRequest): Promotion | null {
   const which = databases.filter(
     (database) => activeNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
   );
-  const successor = which.map((database) => following(view, database)[0]).find((node) => node !== undefined);
+  const [candidates = [], ...others] = which.map((database) => following(view, database));
+  const successor = candidates.find((node) => others.every((nodes) => nodes.includes(node)));
   return successor === undefined ? null : { successor, which };
 }
 
@@ -114,7 +115,9 @@ function follow(
   ];
 }
 
+/** Backups with all rows. Promoting one that excludes tables would empty these everywhere. */
 function following(view: LabView, { id }: OvnDatabase): readonly string[] {
   const database = view.databases.find((one) => one.id === id);
-  return database === undefined ? [] : followers(database);
+  const copiesAll = (node: string) => database?.replicas.find((one) => one.node === node)?.sync?.exclude.length === 0;
+  return database === undefined ? [] : followers(database).filter(copiesAll);
 }

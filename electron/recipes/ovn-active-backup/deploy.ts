@@ -34,6 +34,7 @@ export function deploySteps(lab: Lab): readonly Step[] {
   const lacking = places.filter((place) => lacks(place, lab));
   const northd = northdRuns(lab, active.nb);
   const chains = lacking.map((place) => [
+    ...saveStopped(place, active, lab),
     ...formChain(place, active),
     ...(place === active.nb ? northdChain(active, places, request.settings['demo'] === true) : []),
     ...(isSource(place, active) ? [keep(place, active)] : []),
@@ -62,6 +63,14 @@ export function formChain(place: Place, active: Active): readonly NodeCommand[] 
   const start = startServers(place.node, sources);
   // A backup can save its options while it waits for its source. If it connected too early, it would only try again a second later.
   return waits.length === 0 ? [start] : [keep(place, active), ...waits.slice(-1), start];
+}
+
+/** A stopped server that starts as a backup gives up its rows. It can have been active, so its file is kept. */
+function saveStopped(place: Place, active: Active, { view }: LabNow): readonly NodeCommand[] {
+  return databases
+    .filter((database) => active[database.id] !== place && replicaOn(view, database, place.node)?.kind === 'stopped')
+    .map(({ id }) => `/var/lib/ovn/ovn${id}_db`)
+    .map((file) => on(place.node, 'cp', '--backup=numbered', `${file}.db`, `${file}.backup`));
 }
 
 /** Both servers of the node are active. */
@@ -100,15 +109,21 @@ function activeFor(places: readonly Place[], { view }: LabNow): Active {
         fix: 'Repair the split first.',
       });
     }
-    const stopped = places.filter((place) => replicaOn(view, database, place.node)?.kind === 'stopped');
-    if (node === undefined && stopped.length > 1) {
-      const where = listed(stopped.map((place) => place.node));
-      throw new LabError('input/invalid', `${database.short} has no active copy: stopped on ${where}.`, {
+    const replicas = places.flatMap((place) => replicaOn(view, database, place.node) ?? []);
+    const withRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
+    const stopped = withRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
+    const [last, second] = stopped;
+    // Any other choice would empty the server that has the rows, by making it a backup.
+    const isClear =
+      second === undefined && withRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === last);
+    if (node === undefined && withRows.length > 0 && !(last !== undefined && isClear)) {
+      const where = stopped.length === 0 ? '' : `: stopped on ${listed(stopped)}`;
+      throw new LabError('input/invalid', `${database.short} has no active copy${where}.`, {
         field: 'lab',
-        fix: 'Start the servers of the node whose rows you want to keep, then finish the lab.',
+        fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
       });
     }
-    return places.find((place) => place.node === node) ?? first;
+    return places.find((place) => place.node === (node ?? last)) ?? first;
   };
   const [nb = first, sb = first] = databases.map(of);
   return { nb, sb };

@@ -87,6 +87,13 @@ describe('deploy', () => {
     ]);
   });
 
+  it('starts the stopped server that the backups follow as the active one, and keeps the file of any other', () => {
+    const deploy = (present: Lab) => typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present }));
+    expect(deploy(of(['backup', 'stopped', 'backup'], 2))[0]).toBe(`node-2: ${ctl} ${insecure} start_ovsdb`);
+    expect(refusal(() => deploy(of(['backup', 'backup', 'stopped'], 2))).message).toContain('no active copy');
+    expect(deploy(of(['stopped', 'active', 'backup'], 2))[0]).toMatch(/^node-1: cp .*ovnnb_db\.backup$/);
+  });
+
   it('refuses to finish a split lab, and one with a server that does not respond', () => {
     const deploy = (present: Lab) => () => ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present });
     expect(refusal(deploy(of(['active', 'active', 'backup'])))).toMatchObject({ code: 'input/invalid' });
@@ -107,10 +114,15 @@ describe('resize', () => {
   });
 
   it('removes a backup, or an old active node after another was promoted, but never the only active node', () => {
-    const remove = (present: Lab, node: string) => () =>
-      ovnActiveBackup.removeMember({ request, subnets, ...present, node, force: true, image: '' });
+    const remove =
+      (present: Lab, node: string, force = true) =>
+      () =>
+        ovnActiveBackup.removeMember({ request, subnets, ...present, node, force, image: '' });
     expect(remove(of(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual(['remove-nodes']);
-    expect(remove(of(['dead', 'active', 'backup'], 2), 'node-1')()).toHaveLength(1);
+    const promoted = of(['dead', 'active', 'backup'], 2);
+    expect(refusal(remove(promoted, 'node-1', false)).message).toContain('node-1 may have writes');
+    expect(remove(promoted, 'node-1')().at(-1)?.kind).toBe('remove-nodes');
+    expect(remove(of(['active', 'silent', 'backup']), 'node-2', false)()).toHaveLength(1);
     expect(refusal(remove(of(['active', 'backup']), 'node-1'))).toMatchObject({
       field: 'node',
       message: 'node-1 is active for OVN NB and OVN SB.',
@@ -222,6 +234,15 @@ describe('a drill', () => {
   });
   const lines = (commands: readonly { node: string; words: readonly unknown[] }[] | undefined) =>
     (commands ?? []).map(({ node, words }) => `${node}: ${words.join(' ')}`);
+
+  it('never promotes a backup that excludes tables', () => {
+    const base = activeBackup(['active', 'backup', 'backup'], 1);
+    const replicas = base.replicas.map((one) =>
+      one.node === 'node-2' && one.sync ? { ...one, sync: { ...one.sync, exclude: ['OVN_Northbound:Meter'] } } : one,
+    );
+    const [first] = lines(canary.promote?.(drillOf(lab({ ...base, replicas }, base), 'node-1', 'kill')));
+    expect(first).toBe(`node-3: ${ctl} promote_ovnnb`);
+  });
 
   it('promotes the first backup that is in sync; the lost node becomes its backup when it is back', () => {
     const drill = drillOf(of(['active', 'backup', 'backup']), 'node-1', 'kill');

@@ -5,10 +5,12 @@ import type { Step } from '../../flows/step.ts';
 import { nodesStep } from '../lab-objects.ts';
 import type { Lab, Subnets } from '../recipe.ts';
 import { commandsStep } from '../commands.ts';
+import { acceptLosses, consentToRemove, lossStep } from '../losses.ts';
 import { databases } from './commands.ts';
 import { formChain, nodeKind, type Active } from './deploy.ts';
+import { compareStep } from './flows/keep-rows.ts';
 import { healthStep } from './health.ts';
-import { activeNodes, activeOf, places as placesOf, runningNodes, viewOf } from './present.ts';
+import { activeNodes, activeOf, places as placesOf, replicaOn, runningNodes, viewOf } from './present.ts';
 
 /** A new node becomes another backup. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
@@ -27,11 +29,13 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
   ];
 }
 
+type Removal = Lab & { readonly node: string; readonly force: boolean };
+
 /**
  * Removing a backup needs no preparation, because nothing counts it.
  * @throws LabError 'input/invalid' with field `node` for the last node and for the active one
  */
-export function removeSteps(lab: Lab & { readonly node: string }): readonly Step[] {
+export function removeSteps(lab: Removal): readonly Step[] {
   const { node } = lab;
   const view = viewOf(lab);
   if (view.nodes.length <= 1) {
@@ -48,7 +52,35 @@ export function removeSteps(lab: Lab & { readonly node: string }): readonly Step
       fix: 'Promote another node first.',
     });
   }
-  return [{ kind: 'remove-nodes', id: `remove:${node}`, title: `Remove ${node}`, timeout: 60_000, nodes: [node] }];
+  return [
+    ...keepWrites(lab, view),
+    { kind: 'remove-nodes', id: `remove:${node}`, title: `Remove ${node}`, timeout: 60_000, nodes: [node] },
+  ];
+}
+
+/** Makes sure that another node has every write of this one. @throws LabError 'input/invalid' if that cannot be checked, without `force` */
+function keepWrites({ node, force, found }: Removal, view: LabView): readonly Step[] {
+  if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
+  const consent = consentToRemove(view.name, node, force);
+  return databases.flatMap((database) => {
+    const own = replicaOn(view, database, node);
+    const responds = (name: string) =>
+      replicaOn(view, database, name)?.answers === true && replicaOn(view, database, name)?.leads != null;
+    const [active] = activeNodes(view, database).filter((name) => name !== node);
+    const keeper = active ?? view.nodes.find(({ name }) => name !== node && responds(name))?.name;
+    if (own?.kind === 'none') return [];
+    // A node that does not respond can only have writes of its own if there was a promotion, which moves the role away from the first node.
+    const isBackup = responds(node)
+      ? own?.leads === false
+      : own?.leads === false || (own?.leads !== true && active === view.nodes[0]?.name);
+    if (active !== undefined && isBackup) return [];
+    const id = `compare:${database.id}`;
+    if (keeper !== undefined && responds(node)) return [compareStep(id, view, [{ node, database }], keeper, consent)];
+    const silent = responds(node) ? 'responds on no other node' : `on ${node} does not respond`;
+    const unknown = `${database.short} ${silent}, so ${node} may have writes that no other node has`;
+    const lost = acceptLosses([unknown], consent, 'Start the servers, so that Quorate can compare them.');
+    return [lossStep(id, node, lost ?? '')];
+  });
 }
 
 /** @throws LabError 'input/invalid' if a database has no active copy, or more than one */

@@ -3,9 +3,10 @@ import type { LabView } from '../../../../shared/lab.ts';
 import type { Step } from '../../../flows/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
+import { consentTo, forceParameter, giveUpStored } from '../../losses.ts';
 import { client, locked, sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
-import { memberOn } from '../members.ts';
+import { memberOn, storedKinds } from '../members.ts';
 import { answered, databaseOf, knownQuorum, leaderOf, nodeOf, peerOf, undoneBy } from './facts.ts';
 import { killDaemon, startAgain } from './daemon.ts';
 
@@ -24,7 +25,7 @@ export function leftoverFlows(dialect: Dialect): readonly RecipeFlow[] {
         help: 'Shows what an unclean removal leaves behind. Kills the daemon and deletes its row from the global database, so the node is no longer a member but still counts in Raft. Never do this in production. `remove-raft-node` repairs it.',
         group: 'Recovery',
         on: 'node',
-        parameters: [],
+        parameters: [forceParameter],
         loses: 'The membership of the node, with all data that only it has.',
       },
       plan: (lab) => leaveRaftNode(dialect, lab),
@@ -65,14 +66,16 @@ function leaveRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
   const peer = peerOf(lab, node);
   const member = memberOn(lab.view, node);
   return [
+    ...giveUpStored({ ...lab, node }, storedKinds, consentTo('leave-raft-node', lab), 'Choose a member without any.'),
     commandsStep('kill', `Kill the daemon of ${node}`, [killDaemon(dialect, node)], {
       ...undoneBy(startAgain(dialect, node)),
+      undoAtOnce: true,
     }),
     commandsStep(
       'delete',
       `Delete the row of ${node}`,
       [[sql(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${member}'`)]],
-      { busy: locked },
+      { busy: locked, noWayBack: { hadNoEffect: client(dialect, peer, 'cluster', 'show', member) } },
     ),
     {
       kind: 'wait',

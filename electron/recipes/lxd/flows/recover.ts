@@ -55,7 +55,7 @@ function recover(dialect: Dialect, lab: FlowRequest): readonly Step[] {
           on(node, 'sv', '-w', '10', 'down', dialect.service),
         ],
       ],
-      { ...undoneBy(startAgain(dialect, node)) },
+      { ...undoneBy(startAgain(dialect, node)), undoAtOnce: true },
     ),
     commandsStep('recover', `Make ${node} the only voter`, [[answered(dialect, node, 'recover-from-quorum-loss')]]),
     // When it starts, the daemon contacts all others one after the other. A lost one whose address is gone takes up to 20 s (Incus 6.0.4).

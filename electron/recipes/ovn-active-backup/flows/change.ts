@@ -4,6 +4,7 @@ import type { FlowRequest } from '../../recipe.ts';
 import { on } from '../../commands.ts';
 import {
   appctl,
+  control,
   saveOptions,
   northdOptions,
   ovnCtl,
@@ -26,6 +27,10 @@ export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(no
 export const demote = (node: string, { id }: OvnDatabase, source: Place): NodeCommand =>
   on(node, ovnCtl, `--db-${id}-sync-from-addr=${source.address.mgmt}`, `demote_ovn${id}`);
 
+/** Succeeds if the server is a backup. */
+export const isBackup = (node: string, database: OvnDatabase): NodeCommand =>
+  on(node, 'sh', '-c', `ovn-appctl -t ${control(database)} ovsdb-server/sync-status | grep -x 'state: backup'`);
+
 /**
  * Makes a backup replicate from a different source. In OVS 3.4 and later, `connect-active-ovsdb-server` and `ovn-ctl demote_ovnnb` have no effect on a
  * server that is already a backup. Setting its excluded tables again makes it connect to the new source, and it never accepts writes in between.
@@ -39,11 +44,17 @@ export function repoint(view: LabView, node: string, database: OvnDatabase, sour
   ];
 }
 
-/** Makes an active server or a backup replicate from this source. */
+/**
+ * Makes a backup replicate from this source, or a server that was active until its writes were held (`keep-rows.ts`). Its rows are replaced as soon as
+ * the source responds.
+ */
 export function follow(view: LabView, node: string, database: OvnDatabase, source: Place): readonly NodeCommand[] {
-  return replicaOn(view, database, node)?.leads === true
-    ? [demote(node, database, source)]
-    : repoint(view, node, database, source);
+  if (replicaOn(view, database, node)?.leads !== true) return repoint(view, node, database, source);
+  return [
+    demote(node, database, source),
+    // It is a backup already, see `repoint`.
+    appctl(node, database, 'set-sync-exclude-tables', ''),
+  ];
 }
 
 /** The nodes from which a node's servers replicate now. Null for an active server, or if the source is not a node of the lab. */

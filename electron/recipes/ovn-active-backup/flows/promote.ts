@@ -5,18 +5,20 @@ import { listed } from '../../../../shared/sentences.ts';
 import type { Step } from '../../../flows/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
+import { consentTo, forceParameter } from '../../losses.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { statusOf, missingBackup } from '../health.ts';
 import { activeNodes, replicaOn } from '../present.ts';
 import { answering, chosen, databaseParameter, nodeOf, placeFor } from './asked.ts';
-import { activeAfter, follow, saveRoles, moveNorthd, promote, sourcesNow } from './change.ts';
+import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow } from './change.ts';
+import { compareStep, holdWritesStep, stopNorthdStep } from './keep-rows.ts';
 
 /** Makes a backup active by hand. Nothing does it automatically. */
 export const promoteFlow: RecipeFlow = {
   info: {
     id: 'promote',
     title: 'Promote',
-    help: 'The backup on this node stops replicating and accepts writes. ovn-northd moves to it. All other servers that respond replicate from it, including the one that was active.',
+    help: 'The backup on this node stops replicating and accepts writes. ovn-northd moves to it. All other servers that respond replicate from it, including the one that was active. This is refused if one of them has writes that this backup lacks.',
     group: 'Roles',
     on: 'node',
     parameters: [
@@ -28,8 +30,9 @@ export const promoteFlow: RecipeFlow = {
         type: 'boolean',
         default: true,
       },
+      forceParameter,
     ],
-    loses: 'Writes on the old active server that this backup does not have, including those until it replicates.',
+    loses: 'Writes that only a server which does not respond has. They stay there, but clients no longer see them.',
   },
   plan,
 };
@@ -51,13 +54,19 @@ function plan(asked: FlowRequest): readonly Step[] {
   const now = sourcesNow(asked, view, node);
   const own = { ...now, ...Object.fromEntries(which.map(({ id }) => [id, null])) };
   const runsHere = active !== null && active.nb.node === node;
+  const replaced = others.flatMap((other) => which.map((database) => ({ node: other, database })));
+  const held = replaced.filter((one) => replicaOn(view, one.database, one.node)?.leads === true);
+  const consent = consentTo('promote', asked, ...(wanted.length === 1 ? [`database=${first.id}`] : []));
   return [
-    ...(northd === null || northd.stop.length === 0
-      ? []
-      : [commandsStep('stop-northd', 'Stop northd during the change', [northd.stop])]),
-    commandsStep('promote', `Make ${node} active`, [
-      [...which.map((database) => promote(node, database)), saveRoles(node, own, runsHere ? active : null)],
-    ]),
+    ...(replaced.length === 0 ? [] : [compareStep('compare', view, replaced, node, consent)]),
+    ...stopNorthdStep(northd?.stop ?? []),
+    ...(held.length === 0 ? [] : [holdWritesStep(held), compareStep('compare-again', view, held, node, consent)]),
+    commandsStep(
+      'promote',
+      `Make ${node} active`,
+      [[...which.map((database) => promote(node, database)), saveRoles(node, own, runsHere ? active : null)]],
+      { noWayBack: { hadNoEffect: isBackup(node, first) } },
+    ),
     commandsStep(
       'follow',
       `Let ${listed(others)} replicate from ${node}`,

@@ -5,11 +5,13 @@ import type { LabView } from '../../../../shared/lab.ts';
 import type { Step } from '../../../flows/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
+import { consentTo, forceParameter } from '../../losses.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { statusOf, missingBackup } from '../health.ts';
 import { activeNodes, replicaOn } from '../present.ts';
 import { answering, chosen, databaseParameter, nodeOf, otherNode, placeFor } from './asked.ts';
-import { demote, saveRoles, moveNorthd, repoint, sourcesNow, activeAfter } from './change.ts';
+import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter } from './change.ts';
+import { compareStep, holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 
 const sourceParameter: Parameter = {
   key: 'source',
@@ -30,7 +32,7 @@ export const demoteFlow: RecipeFlow = {
     group: 'Roles',
     on: 'node',
     parameters: [sourceParameter, databaseParameter],
-    loses: 'Every row that only this server has.',
+    loses: 'Clients no longer see the rows that only this server has. They are kept in a file on its node.',
   },
   check: checkSource,
   plan: (asked) => change(asked, true),
@@ -44,7 +46,7 @@ export const repointFlow: RecipeFlow = {
     help: 'Makes the backup on this node replicate from a different server. If that is a backup itself, it only gets the rows that this one has.',
     group: 'Roles',
     on: 'node',
-    parameters: [sourceParameter, databaseParameter],
+    parameters: [sourceParameter, databaseParameter, forceParameter],
   },
   check: checkSource,
   plan: (asked) => change(asked, false),
@@ -74,21 +76,36 @@ function change(asked: FlowRequest, demotes: boolean): readonly Step[] {
     });
   }
   if (demotes) refuseLast(view, node, which, source.node);
+  if (demotes || which.some((database) => activeNodes(view, database).length === 0)) {
+    answering(asked, source.node, which);
+    refuseCircle(view, node, which, source.node);
+  }
   const sources = { ...sourcesNow(asked, view, node), ...Object.fromEntries(which.map(({ id }) => [id, source])) };
   const active = activeAfter(asked, view, which, source);
   const leaves = demotes && which.some(({ id }) => id === 'nb');
   const northd = leaves && active !== null ? moveNorthd(view, active.nb, active.sb) : null;
   const stays = !leaves && active !== null && active.nb.node === node;
+  const servers = which.map((database) => ({ node, database }));
+  const settings = [`source=${source.node}`, `database=${String(asked.settings['database'])}`];
+  // Without an active server, a backup can have the only copy of a write.
+  const alone = servers.filter(({ database }) => activeNodes(view, database).length === 0);
   return [
-    ...(northd === null || northd.stop.length === 0 ? [] : [commandsStep('stop-northd', 'Stop northd', [northd.stop])]),
-    commandsStep(demotes ? 'demote' : 'repoint', `Let ${node} replicate from ${source.node}`, [
+    ...(alone.length === 0
+      ? []
+      : [compareStep('compare', view, alone, source.node, consentTo('repoint', asked, ...settings))]),
+    ...stopNorthdStep(northd?.stop ?? []),
+    ...(demotes ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
+    commandsStep(
+      demotes ? 'demote' : 'repoint',
+      `Let ${node} replicate from ${source.node}`,
       [
-        ...which.flatMap((database) =>
-          demotes ? [demote(node, database, source)] : repoint(view, node, database, source),
-        ),
-        saveRoles(node, sources, stays ? active : null),
+        [
+          ...which.flatMap((database) => follow(view, node, database, source)),
+          saveRoles(node, sources, stays ? active : null),
+        ],
       ],
-    ]),
+      { noWayBack: {} },
+    ),
     ...(northd === null ? [] : [commandsStep('start-northd', `Start northd on ${active?.nb.node}`, [northd.start])]),
     {
       kind: 'wait',
@@ -110,6 +127,23 @@ function refuseLast(view: LabView, node: string, which: readonly OvnDatabase[], 
     `${node} is the only active server of ${listed(last.map(({ short }) => short))}.`,
     { field: 'node', fix: `Promote ${source} instead. ${node} then replicates from it.` },
   );
+}
+
+/** @throws LabError 'input/invalid' with field `settings.source` if the source copies from this node: each would empty the other */
+function refuseCircle(view: LabView, node: string, which: readonly OvnDatabase[], source: string): void {
+  for (const database of which) {
+    const above = new Set([source]);
+    for (const one of above) above.add(replicaOn(view, database, one)?.sync?.node ?? one);
+    if (!above.has(node)) continue;
+    throw new LabError(
+      'input/invalid',
+      `${database.short} on ${source} replicates from ${node}, so both would lose all rows.`,
+      {
+        field: 'settings.source',
+        fix: `Choose an active server, or promote ${source}.`,
+      },
+    );
+  }
 }
 
 /** A backup of a backup never counts as in sync, so for that only the connection is checked. */

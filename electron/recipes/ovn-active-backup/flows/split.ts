@@ -8,7 +8,8 @@ import { databases, insecure, ovnCtl, type OvnDatabase } from '../commands.ts';
 import { healthStep, statusOf } from '../health.ts';
 import { activeNodes, places, replicaOn, viewOf } from '../present.ts';
 import { answering, chosen, databaseParameter, nodeOf, placeFor } from './asked.ts';
-import { activeAfter, demote, saveRoles, moveNorthd, sourcesNow } from './change.ts';
+import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow } from './change.ts';
+import { holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 
 /** Restarts a backup as active although it has a source. ovn-ctl only passes `--active` on after `--`. */
 export const startActiveFlow: RecipeFlow = {
@@ -85,7 +86,8 @@ export const repairSplitFlow: RecipeFlow = {
     group: 'Splits',
     on: 'node',
     parameters: [databaseParameter],
-    loses: 'Every row that only other active servers have.',
+    loses:
+      'Clients no longer see the rows that only other active servers have. They are kept in a file on those nodes.',
   },
   plan: mend,
 };
@@ -109,19 +111,32 @@ function mend(asked: FlowRequest): readonly Step[] {
   const active = activeAfter(asked, view, split, place);
   const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
   const own = { ...sourcesNow(asked, view, node), ...Object.fromEntries(split.map(({ id }) => [id, null])) };
+  const givenUp = split.flatMap((database) =>
+    activeNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
+  );
   return [
-    ...(northd === null || northd.stop.length === 0 ? [] : [commandsStep('stop-northd', 'Stop northd', [northd.stop])]),
-    commandsStep('demote', `Let ${listed(others)} replicate from ${node}`, [
-      [saveRoles(node, own, active?.nb.node === node ? active : null)],
-      ...others.map((other) => {
-        const which = split.filter((database) => activeNodes(view, database).includes(other));
-        const sources = {
-          ...sourcesNow(asked, view, other),
-          ...Object.fromEntries(which.map(({ id }) => [id, place])),
-        };
-        return [...which.map((database) => demote(other, database, place)), saveRoles(other, sources, null)];
-      }),
-    ]),
+    ...stopNorthdStep(northd?.stop ?? []),
+    holdWritesStep(givenUp),
+    saveRowsStep(givenUp, node),
+    commandsStep(
+      'demote',
+      `Let ${listed(others)} replicate from ${node}`,
+      [
+        [saveRoles(node, own, active?.nb.node === node ? active : null)],
+        ...others.map((other) => {
+          const which = split.filter((database) => activeNodes(view, database).includes(other));
+          const sources = {
+            ...sourcesNow(asked, view, other),
+            ...Object.fromEntries(which.map(({ id }) => [id, place])),
+          };
+          return [
+            ...which.flatMap((database) => follow(view, other, database, place)),
+            saveRoles(other, sources, null),
+          ];
+        }),
+      ],
+      { noWayBack: {} },
+    ),
     ...(active === null || northd === null
       ? []
       : [commandsStep('start-northd', `Start northd on ${active.nb.node}`, [northd.start])]),

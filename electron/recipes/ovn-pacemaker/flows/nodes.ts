@@ -1,9 +1,11 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
+import { consentTo, forceParameter } from '../../losses.ts';
 import { pcs } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { nodeOf, nodeWords, settled, statusOf, controlNode } from './asked.ts';
+import { compareSteps } from './keep-rows.ts';
 
 /** Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership. */
 export const nodeFlows: readonly RecipeFlow[] = [
@@ -14,7 +16,7 @@ export const nodeFlows: readonly RecipeFlow[] = [
       help: 'Moves its resources to other nodes, or stops them. The node remains a member and votes.',
       group: 'Nodes',
       on: 'node',
-      parameters: [],
+      parameters: [forceParameter],
     },
     plan: (asked) => {
       const node = nodeOf(asked);
@@ -27,6 +29,7 @@ export const nodeFlows: readonly RecipeFlow[] = [
         });
       const others = (view?.members ?? []).filter(({ name, status }) => name !== node && status === 'online');
       return [
+        ...compareSteps(view, { from: node }, consentTo('standby', asked)),
         commandsStep('standby', `Put ${node} in standby`, [[pcs(by, 'node standby', node)]]),
         settled(
           by,
@@ -74,13 +77,14 @@ export const nodeFlows: readonly RecipeFlow[] = [
       help: 'Moves its resources to other nodes, then stops Pacemaker and Corosync. The node leaves the membership and no longer votes.',
       group: 'Nodes',
       on: 'node',
-      parameters: [],
+      parameters: [forceParameter],
     },
     hasNothingToDo: (asked) => statusOf(asked.view, nodeOf(asked))?.startsWith('OFFLINE') === true,
     plan: (asked) => {
       const node = nodeOf(asked);
       const by = controlNode(asked, node);
       return [
+        ...compareSteps(asked.view, { from: node }, consentTo('stop-cluster', asked)),
         commandsStep('stop', `Stop the cluster on ${node}`, [[pcs(by, 'cluster stop', node)]], { timeout: 120_000 }),
         settled(
           by,

@@ -1,10 +1,12 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';
+import { consentTo, forceParameter } from '../../losses.ts';
 import { clone, pcs, resource, virtualIp } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { unmetResponse } from '../unresponsive.ts';
 import { nodeOf, settled, statusOf, controlNode } from './asked.ts';
+import { compareSteps } from './keep-rows.ts';
 
 /** Where resources run, why, and how an operator moves them. */
 export const resourceFlows: readonly RecipeFlow[] = [
@@ -23,6 +25,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
           type: 'boolean',
           default: false,
         },
+        forceParameter,
       ],
     },
     plan: (asked) => {
@@ -48,6 +51,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
         });
       const verb = asked.settings['keep'] === true ? 'move-with-constraint' : 'move';
       return [
+        ...compareSteps(view, { to: node }, consentTo('move', asked, ...(verb === 'move' ? [] : ['keep=true']))),
         commandsStep(
           'move',
           `Move the promoted role to ${node}`,
