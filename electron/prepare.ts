@@ -1,31 +1,58 @@
 import { join } from 'node:path';
-import { LabError } from '../shared/errors.ts';
+import { parseArgs } from 'node:util';
+import { toWireError } from '../shared/errors.ts';
 import { exitCodeOf } from './cli/exit-code.ts';
 import { currentEngine } from './engines/current-engine.ts';
 import { EngineWatch } from './engines/engine-watch.ts';
 import { Images } from './images/images.ts';
+import { slimBase } from './images/mmdebstrap.ts';
 import { makeImages, nodeImages } from './images/node-images.ts';
 import { packageRoot } from './package-root.ts';
 import { recipes } from './recipes/index.ts';
 
 /**
- * The last step of the setup: builds the missing node images, so that the first deploy does not have to. With `--next` also the images to
- * which nodes can be upgraded. In a terminal, stderr shows the progress. The exit codes are those of the command line.
+ * The last step of the setup: builds the missing node images, or those that are named, so that the first deploy does not have to. In a terminal,
+ * stderr shows the progress. The exit codes are those of the command line.
+ * - `--next`: also the images to which nodes can be upgraded.
+ * - `--base`: only gets Debian's image, and prints `{ tag }` or `{ error }` as JSON. With `--stdin`, from a tar of Debian 13 that mmdebstrap wrote.
  */
 const watch = new EngineWatch();
 const stop = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
+const engine = currentEngine(watch);
+const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
 
-async function prepare(): Promise<void> {
-  await watch.look();
-  const images = new Images({ engine: currentEngine(watch), resources: join(packageRoot, 'resources', 'images') });
-  const build = async (name: string, signal: AbortSignal) => {
+async function getBase(isOnStdin: boolean): Promise<string> {
+  if (isOnStdin)
+    await engine.importImage({ tag: await images.tag('base:trixie'), tar: await slimBase(process.stdin) }, stop.signal);
+  return images.ensure('base', () => undefined, stop.signal);
+}
+
+async function prepareBase(isOnStdin: boolean): Promise<void> {
+  const result = await getBase(isOnStdin).then(
+    (tag) => ({ tag }),
+    (error: unknown) => ({ error: toWireError(error) }),
+  );
+  process.stdout.write(`${JSON.stringify(result)}\n`);
+  if ('error' in result) process.exitCode = exitCodeOf(result.error.code);
+}
+
+async function prepareNodeImages(names: readonly string[]): Promise<void> {
+  const build = async (name: string) => {
     const startedAt = performance.now();
-    const tag = await images.ensure(name, progress, signal);
-    progress('');
-    process.stderr.write(`  ${tag} (${((performance.now() - startedAt) / 1000).toFixed(1)} s)\n`);
+    await images.prebuild(name, progress, stop.signal).finally(() => progress(''));
+    process.stderr.write(`  ${await images.tag(name)} (${((performance.now() - startedAt) / 1000).toFixed(1)} s)\n`);
   };
-  await makeImages(nodeImages(recipes, process.argv.includes('--next')), build, stop.signal);
+  const failures = await makeImages(names, build, stop.signal);
+  const errors = [...failures.values()].map(toWireError);
+  // Images with the same parent fail with the same error.
+  const texts = errors.map(({ message, detail, fix }) =>
+    [message, detail, fix && `→ ${fix}`].filter(Boolean).join('\n'),
+  );
+  for (const text of new Set(texts)) process.stderr.write(`\n${text}\n`);
+  if (failures.size > 0) process.stderr.write(`\nNot built: ${[...failures.keys()].join(', ')}.\n`);
+  const code = stop.signal.aborted ? 'cancelled' : errors[0]?.code;
+  if (code !== undefined) process.exitCode = exitCodeOf(code);
 }
 
 /** Replaces the progress line. Prints nothing if stderr is not a terminal, since a log only needs the results. */
@@ -37,13 +64,11 @@ function progress(line: string): void {
 }
 
 try {
-  await prepare();
-} catch (thrown) {
-  const error = thrown instanceof LabError ? thrown : new LabError('internal', String(thrown), { cause: thrown });
-  process.stderr.write(
-    `\n${error.message}\n${error.detail === undefined ? '' : `${error.detail}\n`}${error.fix === undefined ? '' : `→ ${error.fix}\n`}`,
-  );
-  process.exitCode = exitCodeOf(error.code);
+  const options = { base: { type: 'boolean' }, stdin: { type: 'boolean' }, next: { type: 'boolean' } } as const;
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const names = positionals.length > 0 ? positionals : nodeImages(recipes, values.next === true);
+  await watch.look();
+  await (values.base === true ? prepareBase(values.stdin === true) : prepareNodeImages(names));
 } finally {
   await watch.close();
 }

@@ -77,9 +77,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const closing = new AbortController();
   const makeAll = async () => {
     await places.whenReady(closing.signal);
-    await makeImages(nodeImages(recipes), (name, signal) => images.ensure(name, () => {}, signal), closing.signal);
+    await makeImages(nodeImages(recipes), (name) => images.prebuild(name, () => {}, closing.signal), closing.signal);
   };
-  // If a build fails, the deploy that needs the image reports why.
+  // `images` keeps the error of a failed build for the card of its recipe. Only closing rejects this.
   const making = options.makesImages === true ? makeAll().catch(() => undefined) : Promise.resolve();
   const client = directClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals });

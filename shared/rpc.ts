@@ -238,6 +238,8 @@ export interface LabDocuments {
 /** A recipe on Home, with the state of its node image. */
 export interface RecipeCard extends RecipeInfo {
   readonly image: ImageState;
+  /** Why the last build of one of its images failed. */
+  readonly imageError?: WireError;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
 }
@@ -248,7 +250,7 @@ export type CallOutput<N extends CallName> = Outputs[N];
 
 export const topicSchemas = {
   engine: v.strictObject({}),
-  /** The state of the node image of each recipe. */
+  /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
   labs: v.strictObject({}),
   /** The observers of a lab run while it is watched. */
@@ -273,7 +275,7 @@ export const topicSchemas = {
 
 interface TopicValues {
   engine: EngineHealth;
-  images: Readonly<Record<string, ImageState>>;
+  images: Readonly<Record<string, ImageState | WireError>>;
   labs: readonly LabSummary[];
   lab: LabView;
   events: readonly LabEvent[];

@@ -1,6 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Engine } from '../engines/engine.ts';
-import { withBaseTree } from './base-tree.ts';
+import { hasProgram, thisHost } from '../engines/host.ts';
+import { debootstrap } from './debootstrap.ts';
+import { mmdebstrap } from './mmdebstrap.ts';
 
 /** Debian releases for node images, preferred first. */
 const suites = ['trixie', 'bookworm'] as const;
@@ -15,8 +17,10 @@ export function suiteOf(name: string): Suite | null {
 
 export interface BaseImageOptions {
   readonly engine: Engine;
-  /** Whether this process can run debootstrap: only as root on Linux. */
+  /** Whether Debian may be bootstrapped on this machine: only on Linux. */
   readonly canBootstrap: boolean;
+  /** By default, whether this process is. */
+  readonly isRoot?: boolean | undefined;
   /** Null for the best one available. */
   readonly suite: Suite | null;
 }
@@ -39,11 +43,13 @@ export async function ensureBaseImage(
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<string> {
-  const { engine } = options;
+  const { engine, canBootstrap, isRoot = process.getuid?.() === 0 } = options;
   const present = await findBaseImage(engine, options.suite);
   if (present !== null) return present;
   const tried: string[] = [];
   let fix = `Save the image on a machine that has it, then load it here: \`${engine.traits.cli} load < quorate-base.tar\``;
+  const [program, bootstrap] = (canBootstrap ? await findBootstrap(isRoot) : null) ?? [];
+  if (bootstrap === undefined && canBootstrap) fix = installFix(isRoot);
   const attempt = async (what: string, work: () => Promise<void>): Promise<boolean> => {
     onLine(what);
     try {
@@ -61,13 +67,24 @@ export async function ensureBaseImage(
   for (const suite of options.suite === null ? suites : [options.suite]) {
     const pulled = `debian:${suite}-slim`;
     if (await attempt(`Pull ${pulled}`, () => engine.pullImage(pulled, onLine, signal))) return pulled;
-    if (!options.canBootstrap) continue;
+    if (bootstrap === undefined) continue;
     const tag = `quorate/base:${suite}`;
-    const bootstrap = () => withBaseTree(suite, (tar) => engine.importImage({ tag, tar }, signal), onLine, signal);
-    if (await attempt(`Bootstrap Debian (${suite}) with debootstrap`, bootstrap)) return tag;
+    const build = () => bootstrap(suite, (tar) => engine.importImage({ tag, tar }, signal), onLine, signal);
+    if (await attempt(`Bootstrap Debian (${suite}) with ${program}`, build)) return tag;
   }
   throw new LabError('image/unavailable', 'The base image is missing, and could be neither pulled nor built.', {
     fix,
     detail: tried.join('\n\n'),
   });
+}
+
+/** The installed program that can build the image for this user. mmdebstrap is faster, and needs no root. */
+async function findBootstrap(isRoot: boolean) {
+  if (await hasProgram(thisHost(), 'mmdebstrap')) return ['mmdebstrap', mmdebstrap] as const;
+  return isRoot && (await hasProgram(thisHost(), 'debootstrap')) ? (['debootstrap', debootstrap] as const) : null;
+}
+
+function installFix(isRoot: boolean): string {
+  const install = 'apt-get install mmdebstrap debian-archive-keyring';
+  return `Install the program that can build it, then try again: \`${isRoot ? install : `sudo ${install} uidmap`}\``;
 }

@@ -22,7 +22,7 @@ describe('Images', () => {
       await writeFile(join(resources, name, 'Dockerfile'), text);
     }
     engine = new FakeEngine();
-    images = new Images({ engine, resources, isRoot: false });
+    images = new Images({ engine, resources, platform: 'darwin', isRoot: false });
   });
   afterEach(() => rm(resources, { recursive: true }));
   const built = () => engine.calls.filter((call) => call.startsWith('buildImage'));
@@ -84,13 +84,65 @@ describe('Images', () => {
     });
   });
 
-  it('as root without debootstrap, says how to install it', async () => {
-    vi.stubEnv('PATH', '');
-    images = new Images({ engine, resources, platform: 'linux', isRoot: true });
-    await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
-      fix: expect.stringContaining('`apt-get install debootstrap`') as string,
-    });
-    vi.unstubAllEnvs();
+  it.each([
+    [true, '`apt-get install mmdebstrap debian-archive-keyring`'],
+    [false, '`sudo apt-get install mmdebstrap debian-archive-keyring uidmap`'],
+  ])(
+    'on Linux without a program that builds the base image, says how to install one (root: %s)',
+    async (isRoot, command) => {
+      vi.stubEnv('PATH', '');
+      images = new Images({ engine, resources, platform: 'linux', isRoot });
+      await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
+        fix: expect.stringContaining(command) as string,
+      });
+      vi.unstubAllEnvs();
+    },
+  );
+
+  it('reports a failed build for the image and its children, with a remedy, until it is built', async () => {
+    engine.images.add('quorate/base:trixie');
+    const detail = "Temporary failure resolving 'mirror.example'";
+    engine.fail('buildImage', 1, new LabError('image/build-failed', 'Not built.', { detail }));
+    await expect(images.prebuild('ovn', quiet, signal)).rejects.toThrow('Not built.');
+    await expect(images.prebuild('microovn', quiet, signal)).rejects.toThrow('Not built.');
+    expect(built()).toHaveLength(1);
+    expect(await images.failure('microovn')).toMatchObject({ detail, fix: expect.stringContaining('DNS') as string });
+    await images.ensure('ovn', quiet, signal);
+    expect([await images.failure('ovn'), await images.failure('microovn')]).toEqual([null, null]);
+  });
+
+  it('forgets that the base image was unavailable when the user has loaded one', async () => {
+    await expect(images.prebuild('ovn', quiet, signal)).rejects.toMatchObject({ code: 'image/unavailable' });
+    expect(await images.failure('microovn')).toMatchObject({ code: 'image/unavailable' });
+    engine.images.add('quorate/base:trixie');
+    expect(await images.failure('microovn')).toBeNull();
+  });
+
+  it('interrupts the background builds that a deploy does not need, and starts them again afterwards', async () => {
+    await mkdir(join(resources, 'lxd'));
+    await writeFile(join(resources, 'lxd', 'Dockerfile'), 'ARG PARENT\nFROM ${PARENT}\n');
+    engine.images.add('quorate/base:trixie');
+    const running = new Map<string, () => void>();
+    const started: string[] = [];
+    engine.buildImage = ({ tag }, _onLine, abort) => {
+      const name = /\/(.*):/.exec(tag)?.[1] ?? '';
+      started.push(name);
+      return new Promise<void>((resolve, reject) => {
+        running.set(name, () => resolve(void engine.images.add(tag)));
+        abort.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')));
+      }).finally(() => running.delete(name));
+    };
+    const runs = (...names: string[]) => vi.waitFor(() => expect([...running.keys()].toSorted()).toEqual(names));
+    const background = ['ovn', 'lxd'].map((name) => images.prebuild(name, quiet, signal));
+    await runs('lxd', 'ovn');
+    const deploy = images.ensure('microovn', quiet, signal);
+    for (const name of ['ovn', 'microovn', 'lxd']) {
+      await runs(name);
+      running.get(name)?.();
+    }
+    await Promise.all([deploy, ...background]);
+    expect(started.slice(2)).toEqual(['microovn', 'lxd']);
+    expect(await images.failure('lxd')).toBeNull();
   });
 
   it('builds only on the Debian release that an image names', async () => {

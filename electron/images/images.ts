@@ -1,10 +1,12 @@
 import { readdir } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { join } from 'node:path';
-import { LabError } from '../../shared/errors.ts';
+import { fromWireError, LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { ImageState, RemovedImage } from '../../shared/recipe.ts';
 import type { Engine, FoundImage } from '../engines/engine.ts';
-import { ensureBaseImage, findBaseImage, suiteOf, type Suite } from './base-image.ts';
+import { ensureBaseImage, findBaseImage, suiteOf, type BaseImageOptions, type Suite } from './base-image.ts';
+import { withBuildFix } from './build-fix.ts';
+import { BuildOrder } from './build-order.ts';
 import { hashContext, packContext, readContext } from './context.ts';
 import { SharedWork } from './shared-work.ts';
 
@@ -26,16 +28,19 @@ export interface ImagesOptions {
 export class Images {
   private readonly engine: Engine;
   private readonly resources: string;
-  private readonly canBootstrap: boolean;
+  private readonly host: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
+  private readonly order = new BuildOrder();
   private readonly work = new Map<Engine, SharedWork<string>>();
-  private readonly building = new Set<string>();
+  /** A name is here once for each caller that builds it. */
+  private readonly building: string[] = [];
+  /** Why the last attempt to build an image failed. Only for the image whose own build failed, not for its children. */
+  private readonly failures = new Map<string, WireError>();
   private readonly listeners = new Set<() => void>();
 
   constructor(options: ImagesOptions) {
     this.engine = options.engine;
     this.resources = options.resources;
-    const isRoot = options.isRoot ?? process.getuid?.() === 0;
-    this.canBootstrap = (options.platform ?? process.platform) === 'linux' && isRoot;
+    this.host = { canBootstrap: (options.platform ?? process.platform) === 'linux', isRoot: options.isRoot };
   }
 
   /**
@@ -52,12 +57,12 @@ export class Images {
   }
 
   /**
-   * `building` while this process builds it; `unknown` if the engine is unreachable.
+   * `building` while this process builds it, or its parents for it; `unknown` if the engine is unreachable.
    * @throws LabError 'input/unknown'
    */
   async state(name: string): Promise<ImageState> {
     const tag = await this.tag(name);
-    if (this.building.has(name)) return 'building';
+    if (this.building.includes(name)) return 'building';
     const base = baseOf(name);
     try {
       const found = base === null ? this.engine.hasImage(tag) : findBaseImage(this.engine, base.suite);
@@ -69,6 +74,20 @@ export class Images {
     }
   }
 
+  /**
+   * Why this process could not build the image, or one that it is based on. Null if there was no such attempt, or the image exists by now.
+   * @throws LabError 'input/unknown'
+   */
+  async failure(name: string): Promise<WireError | null> {
+    if (this.failures.size === 0) return null;
+    for (const one of (await this.lineage(name)).toReversed()) {
+      if ((await this.state(one)) !== 'to-build') return null;
+      const failure = this.failures.get(one);
+      if (failure !== undefined) return failure;
+    }
+    return null;
+  }
+
   /** Calls the listener when a build starts or ends. Returns a function that removes the listener. */
   onChange(listener: () => void): () => void {
     this.listeners.add(listener);
@@ -77,7 +96,7 @@ export class Images {
 
   /**
    * Builds the image if it does not exist, and returns its tag. Simultaneous calls share one build, which is
-   * cancelled when all are aborted.
+   * cancelled when all are aborted. Builds of {@link prebuild} that this one does not need are interrupted until it has ended.
    * @param engine by default the one whose images `state` shows
    * @throws LabError 'image/unavailable' | 'image/build-failed' | 'cancelled' | 'engine/*'
    */
@@ -87,13 +106,23 @@ export class Images {
     signal: AbortSignal,
     engine: Engine = this.engine,
   ): Promise<string> {
-    const work = this.work.get(engine) ?? new SharedWork<string>();
-    this.work.set(engine, work);
-    try {
-      return await work.join(name, (line, abort) => this.make(name, engine, line, abort), onLine, signal);
-    } catch (error) {
-      if (signal.aborted) throw new LabError('cancelled', 'Cancelled.', { cause: error });
-      throw error;
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    const tag = await this.tag(name);
+    if (await engine.hasImage(tag)) return tag;
+    return this.order.first(await this.lineage(name), () => this.join(name, engine, onLine, signal));
+  }
+
+  /**
+   * Builds the image while no caller of {@link ensure} waits for another one. A parent that has failed is not tried again.
+   * @throws as `ensure`
+   */
+  async prebuild(name: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
+    if ((await this.state(name)) === 'ready') return;
+    for (const one of await this.lineage(name)) {
+      const failure = await this.failure(one);
+      if (failure !== null) throw fromWireError(failure);
+      const build = (abort: AbortSignal) => this.whileBuilding(name, () => this.join(one, this.engine, onLine, abort));
+      await this.order.later(one, build, signal);
     }
   }
 
@@ -131,6 +160,28 @@ export class Images {
     }
   }
 
+  /** The image and those that it is based on, the base first. */
+  private async lineage(name: string): Promise<readonly string[]> {
+    if (baseOf(name) !== null) return [name];
+    return [...(await this.lineage((await readContext(this.folder(name), name)).parent)), name];
+  }
+
+  private async join(
+    name: string,
+    engine: Engine,
+    onLine: (line: string) => void,
+    signal: AbortSignal,
+  ): Promise<string> {
+    const work = this.work.get(engine) ?? new SharedWork<string>();
+    this.work.set(engine, work);
+    try {
+      return await work.join(name, (line, abort) => this.make(name, engine, line, abort), onLine, signal);
+    } catch (error) {
+      if (signal.aborted) throw new LabError('cancelled', 'Cancelled.', { cause: error });
+      throw error;
+    }
+  }
+
   private async make(
     name: string,
     engine: Engine,
@@ -139,21 +190,43 @@ export class Images {
   ): Promise<string> {
     const base = baseOf(name);
     if (base !== null) {
-      const { canBootstrap } = this;
-      return ensureBaseImage({ engine, canBootstrap, suite: base.suite }, onLine, signal);
+      const options = { ...this.host, engine, suite: base.suite };
+      const present = await findBaseImage(engine, base.suite);
+      return present ?? this.attempt(name, engine, signal, () => ensureBaseImage(options, onLine, signal));
     }
     const tag = await this.tag(name);
     if (await engine.hasImage(tag)) return tag;
-    if (engine === this.engine) this.building.add(name);
+    const build = async () => {
+      const context = await readContext(this.folder(name), name);
+      const parent = await this.join(context.parent, engine, onLine, signal);
+      const tar = Readable.from([await packContext(context, parent)]);
+      onLine(`Build ${tag}`);
+      await this.attempt(name, engine, signal, () => engine.buildImage({ tag, tar }, onLine, signal));
+      return tag;
+    };
+    return engine === this.engine ? this.whileBuilding(name, build) : build();
+  }
+
+  /** Runs the build of one image, and keeps its error for `failure`. */
+  private async attempt<T>(name: string, engine: Engine, signal: AbortSignal, build: () => Promise<T>): Promise<T> {
+    const isShown = engine === this.engine;
+    if (isShown && this.failures.delete(name)) this.changed();
+    try {
+      return await build();
+    } catch (thrown) {
+      const error = withBuildFix(thrown);
+      if (isShown && !signal.aborted) this.failures.set(name, toWireError(error));
+      throw error;
+    }
+  }
+
+  private async whileBuilding<T>(name: string, build: () => Promise<T>): Promise<T> {
+    this.building.push(name);
     this.changed();
     try {
-      const context = await readContext(this.folder(name), name);
-      const parent = await this.ensure(context.parent, onLine, signal, engine);
-      onLine(`Build ${tag}`);
-      await engine.buildImage({ tag, tar: Readable.from([await packContext(context, parent)]) }, onLine, signal);
-      return tag;
+      return await build();
     } finally {
-      if (engine === this.engine) this.building.delete(name);
+      this.building.splice(this.building.indexOf(name), 1);
       this.changed();
     }
   }

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { LabError } from '../../shared/errors.ts';
 import { FakeEngine } from '../../test/fakes/fake-engine.ts';
 import { deferred, type Deferred } from '../deferred.ts';
 import { recipes } from '../recipes/index.ts';
@@ -16,24 +17,26 @@ test('nodeImages lists each image once, in the order of the recipes, and images 
   expect(nodeImages(recipes, true).filter((name) => !names.includes(name))).toEqual(['lxd-next', 'incus-next']);
 });
 
-test('makeImages builds two images at a time, and cancels the other one when one fails', async () => {
+test('makeImages builds the first image alone, then two at a time, and goes on after a failure', async () => {
   const builds = new Map<string, Deferred<void>>();
-  const ensure = (name: string, signal: AbortSignal) => {
-    const build = deferred();
-    signal.addEventListener('abort', () => build.reject(new Error(`${name} was ended`)));
-    builds.set(name, build);
-    return build.promise;
+  const build = (name: string) => {
+    const one = deferred();
+    builds.set(name, one);
+    return one.promise;
   };
-  const made = makeImages(['a', 'b', 'c', 'd'], ensure, new AbortController().signal);
-  expect([...builds.keys()]).toEqual(['a', 'b']);
-  builds.get('b')?.resolve();
-  await vi.waitFor(() => expect([...builds.keys()]).toEqual(['a', 'b', 'c']));
-  builds.get('a')?.reject(new Error('no base'));
-  await expect(made).rejects.toThrow('no base');
-  expect([...builds.keys()]).toEqual(['a', 'b', 'c']);
+  const started = (...names: string[]) => vi.waitFor(() => expect([...builds.keys()]).toEqual(names));
+  const made = makeImages(['a', 'b', 'c', 'd'], build, new AbortController().signal);
+  await started('a');
+  builds.get('a')?.resolve();
+  await started('a', 'b', 'c');
+  const error = new Error('no space');
+  builds.get('b')?.reject(error);
+  await started('a', 'b', 'c', 'd');
+  for (const name of ['c', 'd']) builds.get(name)?.resolve();
+  expect([...(await made)]).toEqual([['b', error]]);
 });
 
-test('watchImages reports an image as missing, building and ready', async () => {
+test('watchImages reports an image as missing, building, ready and failed', async () => {
   const resources = await mkdtemp(join(tmpdir(), 'quorate-test-'));
   await mkdir(join(resources, 'ovn'));
   await writeFile(join(resources, 'ovn', 'Dockerfile'), 'ARG PARENT\nFROM ${PARENT}\n');
@@ -61,6 +64,10 @@ test('watchImages reports an image as missing, building and ready', async () => 
   build.resolve();
   await made;
   await vi.waitFor(() => expect(reported).toEqual(['to-build', 'building', 'ready']));
+  engine.images.delete(await images.tag('ovn'));
+  engine.fail('buildImage', 1, new LabError('image/build-failed', 'Not built.'));
+  await expect(images.prebuild('ovn', () => {}, new AbortController().signal)).rejects.toThrow('Not built.');
+  await vi.waitFor(() => expect(reported.at(-1)).toMatchObject({ message: 'Not built.' }));
   undo();
   await rm(resources, { recursive: true });
 });

@@ -1,3 +1,4 @@
+import type { WireError } from '../../shared/errors.ts';
 import type { ImageState } from '../../shared/recipe.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import type { Images } from './images.ts';
@@ -17,44 +18,43 @@ export function nodeImages(recipes: Recipes, withUpgrades = false): readonly str
 }
 
 /**
- * Builds images in this order, two at a time, since one can unpack packages while the other downloads. The first failure cancels the other
- * build, and is thrown when that has ended.
+ * Builds images in this order. The first one is built alone, since most users deploy it first. The others follow two at a time: one can
+ * unpack packages while the other downloads. A failure does not stop the others.
+ * @returns the errors, by the name of the image
  */
 export async function makeImages(
   names: readonly string[],
-  ensure: (name: string, signal: AbortSignal) => Promise<unknown>,
+  build: (name: string) => Promise<unknown>,
   signal: AbortSignal,
-): Promise<void> {
-  const queue = [...names];
-  const failures: unknown[] = [];
-  const failed = new AbortController();
-  const anySignal = AbortSignal.any([signal, failed.signal]);
-  const work = async () => {
-    try {
-      for (let name = queue.shift(); name !== undefined; name = queue.shift()) await ensure(name, anySignal);
-    } catch (error) {
-      failures.push(error);
-      failed.abort();
-    }
+): Promise<ReadonlyMap<string, unknown>> {
+  const failures = new Map<string, unknown>();
+  const work = async (queue: string[]) => {
+    for (let name = queue.shift(); name !== undefined && !signal.aborted; name = queue.shift())
+      await build(name).catch((error: unknown) => failures.set(name, error));
   };
-  await Promise.all([work(), work()]);
-  if (failures.length > 0) throw failures[0];
+  await work(names.slice(0, 1));
+  const rest = names.slice(1);
+  await Promise.all([work(rest), work(rest)]);
+  return failures;
 }
 
 /**
- * Calls `push` with the image state of each recipe, at once and after each possible change. Returns a function that stops this.
+ * Calls `push` with the image state of each recipe, or why one of its images could not be built: at once and after each possible change. Returns a function that stops this.
  * @param onEngine calls its listener at once and after each change of the engine, and returns a function that stops this
  */
 export function watchImages(
   images: Images,
   recipes: Recipes,
   onEngine: (listener: () => void) => () => void,
-  push: (states: Readonly<Record<string, ImageState>>) => void,
+  push: (states: Readonly<Record<string, ImageState | WireError>>) => void,
 ): () => void {
   let latest = 0;
   const update = async () => {
     const request = ++latest;
-    const states = [...recipes].map(async ([kind, { image }]) => [kind, await images.state(image)] as const);
+    const states = [...recipes].map(async ([kind, { image, otherImages = [] }]) => {
+      const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
+      return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
+    });
     const all = Object.fromEntries(await Promise.all(states));
     // Skip outdated results: a later request may finish first.
     if (request === latest) push(all);

@@ -1,8 +1,17 @@
 import { createInterface } from 'node:readline/promises';
 import { SetupError } from './say.mjs';
 
-/** Whether the user has agreed to every change beforehand: `npm start --yes`, `npm test --yes`, or `CI=true`. */
-const isAgreed = () => process.env.npm_config_yes === 'true' || /^(true|1)$/.test(process.env.CI ?? '');
+/** npm keeps these for itself before a `--`, and passes them on after it. */
+export const yesFlags = ['--yes', '-y'];
+
+/** Whether the user has agreed to every change beforehand: `--yes` or `-y`, before or after `--`, or `CI=true`. */
+export const isAgreed = () =>
+  process.env.npm_config_yes === 'true' ||
+  process.argv.slice(2).some((word) => yesFlags.includes(word)) ||
+  /^(true|1)$/.test(process.env.CI ?? '');
+
+/** Whether somebody can answer a question. */
+export const hasTerminal = () => process.stdin.isTTY === true && process.stderr.isTTY === true;
 
 /**
  * Asks whether the set-up may change this machine outside its folder, e.g. install a package.
@@ -13,7 +22,7 @@ const isAgreed = () => process.env.npm_config_yes === 'true' || /^(true|1)$/.tes
 export async function askPermission(question, command) {
   if (isAgreed()) return;
   const { stdin, stderr } = process;
-  if (!stdin.isTTY || !stderr.isTTY) {
+  if (!hasTerminal()) {
     const message = `${question} There is no terminal to ask in, so nothing was changed.`;
     throw new SetupError(message, `${command}, or agree beforehand: npm start --yes, npm test --yes`, 3);
   }

@@ -2,6 +2,7 @@
   import type { RecipeCard } from '../../shared/rpc.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
+  import ImageFailure from './image-failure.svelte';
   import RecipeDrawing from './recipe-drawing.svelte';
 
   interface Props {
@@ -16,13 +17,17 @@
   }
   let { recipe, primary, enabled, busy, onDeploy, onOptions }: Props = $props();
 
-  const image = $derived(words.home.image[recipe.image]);
+  const image = $derived(recipe.imageError === undefined ? words.home.image[recipe.image] : '');
 </script>
 
 <article class="card" aria-label={recipe.title}>
   <RecipeDrawing {recipe} />
   <h2>{recipe.title}</h2>
-  <p>{recipe.summary}</p>
+  {#if recipe.imageError === undefined}
+    <p>{recipe.summary}</p>
+  {:else}
+    <ImageFailure recipe={recipe.title} error={recipe.imageError} />
+  {/if}
   <footer>
     <span class="facts">
       {words.home.nodes(recipe.defaultNodes)}

@@ -12,9 +12,12 @@ export class Stores {
   #labs = $state.raw<readonly LabSummary[] | null>(null);
   #runs = $state.raw<readonly RunView[] | null>(null);
   #recipes = $state.raw<readonly RecipeCard[] | null>(null);
-  #images = $state.raw<Readonly<Record<string, ImageState>>>({});
+  #images = $state.raw<Readonly<Record<string, ImageState | WireError>>>({});
   readonly #cards = $derived(
-    this.#recipes?.map((card) => ({ ...card, image: this.#images[card.kind] ?? card.image })) ?? null,
+    this.#recipes?.map((card): RecipeCard => {
+      const image = this.#images[card.kind] ?? card.image;
+      return typeof image === 'string' ? { ...card, image } : { ...card, image: 'to-build', imageError: image };
+    }) ?? null,
   );
   #walkthroughs = $state.raw<readonly WalkthroughCard[]>([]);
   #recipesError = $state.raw<WireError | null>(null);

@@ -15,6 +15,9 @@ export const homeWords = {
     databases: (number: number) => count(number, 'database'),
     /** Empty for the usual state. */
     image: { ready: '', 'to-build': 'image not built yet', building: 'building image…', unknown: '' },
+    imageFailed: 'Image build failed',
+    imageFailedOf: (recipe: string) => `Image build of ${recipe} failed`,
+    imageOutput: 'Show output…',
     labs: 'Your labs',
     running: (number: number) => `${number} running`,
     needsAttention: (number: number) => `${number} ${number === 1 ? 'needs' : 'need'} attention`,

@@ -1,0 +1,37 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { isRoot, runAsRoot } from './as-root.mjs';
+
+const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
+
+/** The same as in `images/mmdebstrap.ts`, which cannot run before the build. */
+export const mmdebstrapArguments = () => [
+  ...['--variant=minbase', '--format=tar', '--dpkgopt=force-unsafe-io'],
+  `--mode=${isRoot() ? 'root' : 'unshare'}`,
+  ...(existsSync(keyring) ? [`--keyring=${keyring}`] : []),
+  'trixie',
+];
+
+const docker = (...words) =>
+  runAsRoot(['docker', ...words]).then(
+    () => true,
+    () => false,
+  );
+
+/**
+ * Pulls or bootstraps Debian for a Docker that has just been installed, while the app is still being built. This only saves time: after any
+ * failure the app tries again, and reports why.
+ * @returns {Promise<Buffer | null>} mmdebstrap's tar; null if the image was pulled, or after a failure
+ */
+export async function beginBaseImage() {
+  for (const deadline = Date.now() + 60_000; !(await docker('version')); await delay(200))
+    if (Date.now() > deadline) return null;
+  if (await docker('pull', 'debian:trixie-slim')) return null;
+  const options = { encoding: 'buffer', maxBuffer: Infinity, env: { TMPDIR: '/var/tmp', ...process.env } };
+  return promisify(execFile)('mmdebstrap', mmdebstrapArguments(), options).then(
+    ({ stdout }) => stdout,
+    () => null,
+  );
+}
