@@ -34,7 +34,8 @@ protocols:
 electronFuses:
   # `quorate` runs in Electron's binary as in Node. This gives nobody more rights: the app has none beyond those of its user.
   runAsNode: true
-  enableCookieEncryption: true
+  # The app has no cookies, and without a certificate macOS would ask for the Keychain.
+  enableCookieEncryption: false
   enableNodeOptionsEnvironmentVariable: false
   enableNodeCliInspectArguments: false
   enableEmbeddedAsarIntegrityValidation: true
@@ -66,6 +67,7 @@ mac:
     - target: dmg
       arch: [x64, arm64]
   hardenedRuntime: true
+  minimumSystemVersion: '13.0'
 win:
   icon: resources/icons/icon.png
   target: [nsis]

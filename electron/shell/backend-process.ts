@@ -1,5 +1,8 @@
 import { MessageChannelMain, utilityProcess, type UtilityProcess, type WebContents } from 'electron';
 
+/** Milliseconds that the backend has to end by itself. */
+const endTimeout = 5000;
+
 /**
  * Runs the backend in its own process, so that it cannot freeze or crash the window. The process is started when a page connects. When it
  * ends, the pages are notified and connect again.
@@ -19,12 +22,20 @@ export class BackendProcess {
     page.once('destroyed', () => this.#pages.delete(page));
   }
 
-  /** Asks the backend to end, and resolves when it has. This closes all terminals, but labs keep running. */
+  /** Asks the backend to end, kills it if it hangs, and then resolves. This closes all terminals, but labs keep running. */
   end(): Promise<void> {
     const child = this.#child;
     if (child === null) return Promise.resolve();
     return new Promise((resolve) => {
-      child.once('exit', () => resolve());
+      const timer = setTimeout(() => {
+        // Not `child.kill()`: it sends SIGTERM, which a hanging process may never act on.
+        if (child.pid !== undefined) process.kill(child.pid, 'SIGKILL');
+        resolve();
+      }, endTimeout);
+      child.once('exit', () => {
+        clearTimeout(timer);
+        resolve();
+      });
       child.postMessage({ end: true });
     });
   }

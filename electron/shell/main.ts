@@ -9,7 +9,7 @@ import { installMenu } from './menu.ts';
 import { confine, denyPermissions, openWindow } from './window.ts';
 
 /**
- * Entry of the desktop app. The order matters: sandbox and scheme have to be set up before the app is ready, and the single-instance lock
+ * Entry of the desktop app. The order matters: the scheme has to be set up before the app is ready, and the single-instance lock
  * has to be taken before a window is opened.
  */
 const dist = import.meta.dirname;
@@ -25,6 +25,7 @@ function show(route: string): void {
   }
   if (route !== '') void window.loadURL(`${appOrigin}/index.html${route}`);
   if (window.isMinimized()) window.restore();
+  window.show();
   window.focus();
 }
 
@@ -51,16 +52,18 @@ function start(): void {
   });
   const from = packageWithoutCommand(homedir());
   installMenu(process.platform, () => app.showAboutPanel(), from && (() => void addCommand(from)));
+  // Not earlier: macOS can send it before the app is ready, when no window can be opened.
+  app.on('activate', () => show(''));
   open(earlyLink ?? linkOfArguments(process.argv));
 }
 
-app.enableSandbox();
 protocol.registerSchemesAsPrivileged([
   { scheme: appScheme, privileges: { standard: true, secure: true, supportFetchAPI: true } },
 ]);
 if (!app.requestSingleInstanceLock()) app.quit();
 else {
-  app.setAsDefaultProtocolClient('quorate');
+  // From a clone, this would register Electron's bare binary.
+  if (app.isPackaged) app.setAsDefaultProtocolClient('quorate');
   app.setAboutPanelOptions({
     applicationName: 'Quorate',
     applicationVersion: app.getVersion(),
@@ -73,7 +76,6 @@ else {
     if (app.isReady()) open(link);
     else earlyLink = link;
   });
-  app.on('activate', () => show(''));
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin') app.quit();
   });

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { beforeEach, expect, test, vi } from 'vitest';
 
 /** Records calls to Electron, whose real module needs the binary. */
@@ -7,12 +8,12 @@ vi.mock('electron', () => ({
     constructor(options: unknown) {
       electron.options.push(options);
     }
-    once() {}
     loadURL(url: string) {
       electron.loaded.push(url);
       return Promise.resolve();
     }
   },
+  nativeTheme: { shouldUseDarkColors: true },
   shell: { openExternal: (url: string) => (electron.opened.push(url), Promise.resolve()) },
 }));
 
@@ -26,7 +27,6 @@ test('the window has a sandbox, an isolated context and no access to Node', () =
   openWindow('/app/preload.cjs', '#/link?recipe=microovn');
   expect(electron.options).toMatchObject([
     {
-      show: false,
       minWidth: 1024,
       webPreferences: {
         preload: '/app/preload.cjs',
@@ -41,6 +41,14 @@ test('the window has a sandbox, an isolated context and no access to Node', () =
     },
   ]);
   expect(electron.loaded).toEqual(['quorate-app://app/index.html#/link?recipe=microovn']);
+});
+
+test('the window is visible at once, in the colour of the page', () => {
+  openWindow('/app/preload.cjs', '');
+  const { show = true, backgroundColor } = electron.options[0] as { show?: boolean; backgroundColor: string };
+  expect(show).toBe(true);
+  const tokens = readFileSync(new URL('../../renderer/lib/tokens.css', import.meta.url), 'utf8');
+  expect(tokens).toContain(`--bg: ${backgroundColor};`);
 });
 
 /** A fake page with the listeners that `confine` adds. */
@@ -85,7 +93,7 @@ test('webviews and new windows are denied, and web links open in the default bro
   expect(electron.opened).toEqual(['https://example.org/']);
 });
 
-test("the only permission is writing to the clipboard, for Quorate's own page", () => {
+test("the only permissions are those for the clipboard, for Quorate's own page", () => {
   type Ask = (
     contents: null,
     permission: string,
@@ -107,6 +115,8 @@ test("the only permission is writing to the clipboard, for Quorate's own page", 
   };
   expect(ask('clipboard-sanitized-write', 'quorate-app://app/index.html')).toEqual([true, true]);
   expect(ask('clipboard-sanitized-write', 'https://example.org/')).toEqual([false, false]);
+  expect(ask('clipboard-read', 'quorate-app://app/index.html')).toEqual([true, true]);
+  expect(ask('clipboard-read', 'https://example.org/')).toEqual([false, false]);
   expect(ask('media', 'quorate-app://app/index.html')).toEqual([false, false]);
   expect(device()).toBe(false);
 });

@@ -1,14 +1,18 @@
-import { BrowserWindow, shell, type Session, type WebContents } from 'electron';
+import { BrowserWindow, nativeTheme, shell, type Session, type WebContents } from 'electron';
 import { appOrigin } from './app-scheme.ts';
 
-/** Opens the window. It becomes visible once the page is painted. */
+/**
+ * Opens the window. It is shown at once, since `ready-to-show` does not always fire on Wayland (electron#48859). The sandbox is set here
+ * and not with `app.enableSandbox()`, which removes the `--no-sandbox` that root and some AppImages need.
+ */
 export function openWindow(preload: string, route: string): BrowserWindow {
   const window = new BrowserWindow({
     width: 1440,
     height: 900,
     minWidth: 1024,
     minHeight: 700,
-    show: false,
+    // `--bg` of renderer/lib/tokens.css, until the page is painted.
+    backgroundColor: nativeTheme.shouldUseDarkColors ? '#0c1011' : '#eff1f1',
     title: 'Quorate',
     webPreferences: {
       preload,
@@ -23,7 +27,6 @@ export function openWindow(preload: string, route: string): BrowserWindow {
       spellcheck: false,
     },
   });
-  window.once('ready-to-show', () => window.show());
   void window.loadURL(`${appOrigin}/index.html${route}`);
   return window;
 }
@@ -43,10 +46,11 @@ export function confine(contents: WebContents): void {
   });
 }
 
-/** Denies all permissions, except that Quorate's own page can write text to the clipboard. */
+/** Denies all permissions, except that Quorate's own page can copy and paste. */
 export function denyPermissions(session: Session): void {
   const allowed = (permission: string, origin: string) =>
-    permission === 'clipboard-sanitized-write' && (origin === appOrigin || origin.startsWith(`${appOrigin}/`));
+    ['clipboard-sanitized-write', 'clipboard-read'].includes(permission) &&
+    (origin === appOrigin || origin.startsWith(`${appOrigin}/`));
   session.setPermissionRequestHandler((_contents, permission, answer, details) =>
     answer(allowed(permission, details.requestingUrl)),
   );

@@ -50,7 +50,7 @@ export class MessageChannelMain {
 class App extends EventEmitter {
   #ready = false;
   #holdsLock = false;
-  enableSandbox = () => report('sandbox');
+  readonly isPackaged = setting('DOUBLE_PACKAGED') === 'yes';
   setAsDefaultProtocolClient = (name: string) => report('deep links', name);
   setAboutPanelOptions = () => {};
   showAboutPanel = () => {};
@@ -80,6 +80,8 @@ class App extends EventEmitter {
   whenReady(): Promise<void> {
     return new Promise((resolve) => {
       setImmediate(() => {
+        // As macOS can do.
+        this.emit('activate');
         this.#ready = true;
         report('ready');
         resolve();
@@ -115,6 +117,7 @@ export const session = {
   },
 };
 
+export const nativeTheme = { shouldUseDarkColors: false };
 export const ipcMain = new EventEmitter();
 export const shell = { openExternal: (url: string) => Promise.resolve(report('external', url)) };
 export const dialog = { showErrorBox: (title: string, text: string) => report('error', [title, text]) };
@@ -183,6 +186,7 @@ export class BrowserWindow extends EventEmitter {
   #destroyed = false;
   constructor(options: { webPreferences: { preload: string } }) {
     super();
+    if (!app.isReady()) throw new Error('Cannot create BrowserWindow before app is ready');
     report('window', options.webPreferences);
     this.webContents = new Contents(this.#open(options.webPreferences.preload));
     app.emit('web-contents-created', {}, this.webContents);
@@ -223,7 +227,6 @@ export class BrowserWindow extends EventEmitter {
     report('load', url);
     const page = await this.webContents.page;
     await page.goto(url.replace(`${scheme}://app`, pageOrigin));
-    this.emit('ready-to-show');
   }
   show = () => report('show');
   focus = () => report('focus');
@@ -246,6 +249,9 @@ class Utility extends EventEmitter {
       report('backend ended', code);
       this.emit('exit', code);
     });
+  }
+  get pid() {
+    return this.#child.pid;
   }
   postMessage(message: unknown, ports: readonly PortMain[] = []) {
     const ids = ports.map((port) => {

@@ -74,7 +74,7 @@ test('the fuses are set as the app needs them', async () => {
     filePrivileges: on(FuseV1Options.GrantFileProtocolExtraPrivileges),
   }).toEqual({
     runAsNode: true,
-    cookies: true,
+    cookies: false,
     nodeOptions: false,
     inspect: false,
     integrity: true,

@@ -62,6 +62,7 @@ beforeAll(async () => {
   environment = {
     ...process.env,
     DOUBLE_ROOT: join(root, 'package.json'),
+    DOUBLE_PACKAGED: 'yes',
     DOUBLE_CHROMIUM: chromiumPath,
     DOUBLE_LOCK: join(work, 'lock'),
     DOUBLE_PORT: String(await freePort()),
@@ -97,7 +98,6 @@ test(
       30_000,
     );
     expect(events(first.reports).filter((event) => !['show', 'menu', 'permissions'].includes(event))).toEqual([
-      'sandbox',
       'schemes',
       'lock',
       'deep links',
@@ -122,13 +122,13 @@ test(
 
     const second = start('quorate://deploy/ovn-raft?nodes=1');
     expect(await second.ended).toBe(0);
-    expect(events(second.reports)).toEqual(['sandbox', 'schemes', 'second instance', 'quit']);
+    expect(events(second.reports)).toEqual(['schemes', 'second instance', 'quit']);
     const form = page.getByRole('dialog', { name: /OVN on Raft/ });
     await form.waitFor();
     expect(await form.getByLabel('Nodes').inputValue()).toBe('1');
     // The link disappears from the address, so that a reload does not ask again.
     expect(page.url()).not.toContain('link');
-    expect(first.reports.filter(({ event }) => event === 'focus')).toHaveLength(1);
+    expect(events(first.reports).filter((event) => ['show', 'focus'].includes(event))).toEqual(['show', 'focus']);
 
     const backend = first.reports.find(({ event }) => event === 'backend')?.detail as number;
     await page.close();
@@ -138,30 +138,39 @@ test(
   },
 );
 
-test('a backend that dies is restarted, and the page reconnects', { timeout: 90_000 }, async () => {
-  const shell = start();
-  const backends = () => shell.reports.filter(({ event }) => event === 'backend').map(({ detail }) => detail as number);
-  const firstBackend = await until(
-    () => backends()[0] ?? null,
-    () => shell.reports,
-    30_000,
-  );
-  const browser = await chromium.connectOverCDP(`http://127.0.0.1:${environment['DOUBLE_PORT'] ?? ''}`);
-  const page = browser.contexts()[0]?.pages()[0] as Page;
-  await page
-    .getByText(/is ready|No container engine/)
-    .first()
-    .waitFor();
-  process.kill(firstBackend, 'SIGKILL');
-  await until(
-    () => backends()[1] ?? null,
-    () => shell.reports,
-    30_000,
-  );
-  await page
-    .getByText(/is ready|No container engine/)
-    .first()
-    .waitFor();
-  await page.close();
-  expect(await shell.ended).toBe(0);
-});
+test(
+  'from a clone, the app takes no links, restarts a backend that dies, and kills one that hangs',
+  { timeout: 90_000 },
+  async () => {
+    environment = { ...environment, DOUBLE_PACKAGED: 'no' };
+    const shell = start();
+    const backends = () =>
+      shell.reports.filter(({ event }) => event === 'backend').map(({ detail }) => detail as number);
+    const firstBackend = await until(
+      () => backends()[0] ?? null,
+      () => shell.reports,
+      30_000,
+    );
+    const browser = await chromium.connectOverCDP(`http://127.0.0.1:${environment['DOUBLE_PORT'] ?? ''}`);
+    const page = browser.contexts()[0]?.pages()[0] as Page;
+    await page
+      .getByText(/is ready|No container engine/)
+      .first()
+      .waitFor();
+    process.kill(firstBackend, 'SIGKILL');
+    const secondBackend = await until(
+      () => backends()[1] ?? null,
+      () => shell.reports,
+      30_000,
+    );
+    await page
+      .getByText(/is ready|No container engine/)
+      .first()
+      .waitFor();
+    expect(events(shell.reports)).not.toContain('deep links');
+    process.kill(secondBackend, 'SIGSTOP');
+    await page.close();
+    expect(await shell.ended).toBe(0);
+    await expect.poll(() => alive(secondBackend), { timeout: 10_000 }).toBe(false);
+  },
+);
