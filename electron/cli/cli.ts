@@ -2,6 +2,7 @@ import type { EngineHealth } from '../../shared/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
 import type { Engine } from '../engines/engine.ts';
+import { askInWindowsConsole, isInWindowsConsole } from './windows-console.ts';
 
 /** What every command of the command line can use. */
 export interface Cli {
@@ -104,12 +105,13 @@ export async function requireConsent(
 
 /** Asks a yes-or-no question. Without a terminal nobody can answer, so the result is yes. */
 export async function confirm(cli: Cli, question: string): Promise<boolean> {
+  const isYes = (answer: string) => /^y(es)?$/i.test(answer.trim());
+  if (!cli.stdin.isTTY && isInWindowsConsole()) return isYes(await askInWindowsConsole(`${question} [y/N] `));
   if (!cli.stdin.isTTY || !cli.stderr.isTTY) return true;
   const { createInterface } = await import('node:readline/promises');
   const readline = createInterface({ input: cli.stdin, output: cli.stderr });
   try {
-    const answer = await readline.question(`${question} [y/N] `, { signal: cli.signal });
-    return /^y(es)?$/i.test(answer.trim());
+    return isYes(await readline.question(`${question} [y/N] `, { signal: cli.signal }));
   } finally {
     readline.close();
   }

@@ -3,6 +3,7 @@ import { historyEnvironment } from '../walkthroughs/record/history.ts';
 import type { Cli } from './cli.ts';
 import { runningNode } from './find-node.ts';
 import { passOutput } from './pass-output.ts';
+import { isInWindowsConsole } from './windows-console.ts';
 
 /**
  * Opens a login shell on a node in the current terminal, with the terminal's size and in raw mode, so that the
@@ -12,6 +13,10 @@ import { passOutput } from './pass-output.ts';
  */
 export async function shell(cli: Cli, lab: string, nodeName: string): Promise<number> {
   const { stdin, stdout } = cli;
+  if (!stdin.isTTY && isInWindowsConsole())
+    throw new LabError('input/invalid', "The desktop app's `quorate` cannot pass keys to a shell on Windows.", {
+      fix: 'Open a terminal in the app, or use the `quorate` of the npm package: `npm install --global ./quorate-VERSION.tgz`',
+    });
   if (!stdin.isTTY || !stdout.isTTY)
     throw new LabError('input/invalid', '`quorate shell` needs a terminal.', {
       fix: `\`quorate exec ${lab} ${nodeName} -- COMMAND\``,
