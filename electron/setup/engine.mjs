@@ -1,31 +1,66 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { canInstall, ensurePackages } from './packages.mjs';
+import { canBeRoot, isRoot } from './as-root.mjs';
+import * as docker from './docker.mjs';
+import { canInstall } from './packages.mjs';
 import { askPermission } from './permission.mjs';
-import { has, runQuietly, SetupError } from './say.mjs';
+import { has, SetupError } from './say.mjs';
 
-/** Variables with which the user chooses an engine. */
-const choices = ['DOCKER_HOST', 'CONTAINER_HOST', 'DOCKER_CONTEXT', 'QUORATE_ENGINE'];
+/** Whether the user has chosen an engine with a variable. */
+const isChosen = () =>
+  ['DOCKER_HOST', 'CONTAINER_HOST', 'DOCKER_CONTEXT', 'QUORATE_ENGINE'].some((name) => process.env[name]);
+
+/** Whether Docker has to be installed, as far as that is known before the app is built. */
+export const needsDocker = () => !isChosen() && canInstall() && docker.hasNoTraceOfEngine();
 
 /**
- * Makes sure that there is a container engine. If none responds, it starts the installed Docker daemon, or installs docker.io from Debian.
- * Both need root and the permission of the user.
+ * Makes sure that there is a container engine. If none responds, it starts the installed Docker daemon, or installs docker.io. If Docker
+ * denies access, it adds the user to its group. All need root or sudo, and the permission of the user.
  * @param {string} cli path of the built command line
  * @param {'docker' | 'any'} kind `docker` for the tests; `any` includes an installed Podman, whose service Quorate starts itself
  * @throws SetupError (exit code 3) with the fix if there is no engine afterwards
  */
 export async function ensureEngine(cli, kind) {
-  const isChosen = choices.some((name) => process.env[name]);
-  const found = look(cli, isChosen ? 'any' : kind);
+  const found = look(cli, isChosen() ? 'any' : kind);
   if (found.state === 'ready') return `${found.engine} ${found.version} responds`;
-  const canStart = process.platform === 'linux' && process.getuid() === 0 && (has('dockerd') || canInstall());
-  if (isChosen || found.state === 'denied' || !canStart) throw new SetupError(found.message, found.fix, 3);
-  if (has('dockerd')) await askPermission('Docker is installed, but it does not respond. Start it?', found.fix);
-  else await ensurePackages(['docker.io']);
-  await startDocker(cli);
-  return 'Docker started';
+  const refusal = new SetupError(found.message, found.fix, 3);
+  if (isChosen() || !canBeRoot()) throw refusal;
+  if (found.state === 'denied') {
+    if (!canJoin(found)) throw refusal;
+    await askPermission(`You cannot use Docker yet. May the set-up ${docker.joining()}?`, found.fix);
+  } else if (has('dockerd')) {
+    const more = isRoot() ? '' : `, and if necessary ${docker.joining()}`;
+    await askPermission(`Docker is installed, but it does not respond. Start it${more}?`, found.fix);
+    await docker.startDocker();
+  } else if (canInstall()) await (await docker.askToInstallDocker([]))();
+  else throw refusal;
+  return waitForDocker(cli);
 }
+
+/**
+ * Waits until Docker responds to this user. Call it only if the user has agreed to join Docker's group.
+ * @param {string} cli path of the built command line
+ * @throws SetupError (exit code 3) after 60 s
+ */
+export async function waitForDocker(cli) {
+  const deadline = Date.now() + 60_000;
+  for (;;) {
+    const found = look(cli, 'docker');
+    if (found.state === 'ready') return `${found.engine} ${found.version} responds`;
+    if (Date.now() > deadline)
+      throw new SetupError(
+        `Docker did not respond within 60 s. ${found.message}`,
+        `See its log: ${docker.dockerLog()}`,
+        3,
+      );
+    if (canJoin(found)) await docker.joinDockerGroup();
+    else await delay(100);
+  }
+}
+
+/** Whether it is the Docker of this system that denies access, and its group would help. */
+const canJoin = ({ tried = [] }) =>
+  !isRoot() && tried.includes(`${docker.dockerSocket}: permission denied`) && docker.hasDockerGroup();
 
 /** Searches for an engine as the app does, since it knows every place where one can be. */
 function look(cli, kind) {
@@ -35,23 +70,5 @@ function look(cli, kind) {
     return JSON.parse(stdout).engine;
   } catch (cause) {
     throw new Error(`quorate doctor failed:\n${stderr}`, { cause });
-  }
-}
-
-/** Starts the Docker daemon as a systemd service, or without systemd as a detached process. */
-async function startDocker(cli) {
-  if (existsSync('/run/systemd/system')) await runQuietly('systemctl', ['start', 'docker']);
-  else {
-    const log = openSync('/var/log/quorate-dockerd.log', 'a');
-    spawn('dockerd', [], { detached: true, stdio: ['ignore', log, log] }).unref();
-    closeSync(log);
-  }
-  const deadline = Date.now() + 60_000;
-  for (let found = look(cli, 'docker'); found.state !== 'ready'; found = look(cli, 'docker')) {
-    if (Date.now() > deadline) {
-      const message = `dockerd did not respond within 60 s. ${found.message}`;
-      throw new SetupError(message, 'See its log: /var/log/quorate-dockerd.log', 3);
-    }
-    await delay(100);
   }
 }

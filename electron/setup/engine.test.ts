@@ -2,11 +2,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { thisHost } from '../engines/host.ts';
+import { knownSockets } from '../engines/known-sockets.ts';
 
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
 const { ensureEngine } = (await import(join(import.meta.dirname, 'engine.mjs'))) as {
   ensureEngine(cli: string, kind: 'any'): Promise<string>;
 };
+const { engineTraces } = (await import(join(import.meta.dirname, 'docker.mjs'))) as { engineTraces(): string[] };
 let folder = '';
 
 /** Puts a program on the PATH that only writes its arguments to a file. */
@@ -57,4 +60,35 @@ it('installs nothing beside an engine that denies access, or that the user has c
   vi.stubEnv('DOCKER_CONTEXT', 'desktop-linux');
   await expect(ensure('absent')).rejects.toThrow('No engine.');
   expect(calls()).not.toContain('install');
+});
+
+it.runIf(process.platform === 'linux')(
+  'adds a user to the group of Docker after a question, and opens its socket at once',
+  async () => {
+    vi.spyOn(process, 'getuid').mockReturnValue(1000);
+    writeFileSync(join(folder, 'stat'), '#!/bin/sh\necho docker\n', { mode: 0o755 });
+    program('sudo');
+    const cli = join(folder, 'cli.cjs');
+    const denied = { state: 'denied', tried: ['/var/run/docker.sock: permission denied'], message: '', fix: '' };
+    const ready = { state: 'ready', engine: 'Docker', version: '28' };
+    const isOpen = `require('fs').readFileSync(__dirname + '/calls', 'utf8').includes('chown')`;
+    writeFileSync(
+      cli,
+      `console.log(JSON.stringify({ engine: ${isOpen} ? ${JSON.stringify(ready)} : ${JSON.stringify(denied)} }))`,
+    );
+    writeFileSync(join(folder, 'calls'), '');
+    await expect(ensureEngine(cli, 'any')).rejects.toThrow(/root access.*nothing was changed/s);
+    expect(calls()).toBe('');
+    vi.stubEnv('npm_config_yes', 'true');
+    expect(await ensureEngine(cli, 'any')).toBe('Docker 28 responds');
+    expect(calls()).toMatch(/gpasswd --add \S+ docker\n.*chown \S+ \/var\/run\/docker.sock\n$/s);
+  },
+);
+
+it.runIf(process.platform === 'linux')('knows a trace of every engine that the app would find', () => {
+  vi.stubEnv('XDG_RUNTIME_DIR', '/run/user/1000');
+  const unknown = knownSockets(thisHost()).filter(
+    ({ path }) => !engineTraces().some((trace) => path.startsWith(trace)),
+  );
+  expect(unknown).toEqual([]);
 });

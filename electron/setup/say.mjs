@@ -70,18 +70,34 @@ export function runQuietly(command, args, options = {}) {
 
 /** Runs a program in this terminal. Resolves to its exit code, 143 if it was ended by a signal. */
 export function runInTerminal(command, args, options = {}) {
+  return untilClosed(spawn(command, args, { stdio: 'inherit', ...options }));
+}
+
+/**
+ * As {@link runInTerminal}, but returns its stdout instead of showing it.
+ * @param {{ cwd?: string; input?: Buffer | null }} options `input` is for its stdin
+ * @returns {Promise<{ code: number; stdout: string }>}
+ */
+export async function runForOutput(command, args, { cwd, input } = {}) {
+  const child = spawn(command, args, { cwd, stdio: [input ? 'pipe' : 'inherit', 'pipe', 'inherit'] });
+  // If it ends before it has read everything, its exit code says so.
+  child.stdin?.on('error', () => undefined).end(input);
+  let stdout = '';
+  child.stdout.setEncoding('utf8').on('data', (text) => (stdout += text));
+  return { code: await untilClosed(child), stdout };
+}
+
+/**
+ * Passes SIGINT and SIGTERM on to a program until it has ended. Resolves to its exit code, 143 if it was ended by a signal.
+ * @param {import('node:child_process').ChildProcess} child
+ * @returns {Promise<number>}
+ */
+export function untilClosed(child) {
+  const forward = (signal) => child.kill(signal);
+  process.on('SIGINT', forward).on('SIGTERM', forward);
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { stdio: 'inherit', ...options });
-    const forward = (signal) => child.kill(signal);
-    process.on('SIGINT', forward);
-    process.on('SIGTERM', forward);
-    child.on('error', reject);
-    child.on('close', (code) => {
-      process.off('SIGINT', forward);
-      process.off('SIGTERM', forward);
-      resolve(code ?? 143);
-    });
-  });
+    child.on('error', reject).on('close', (code) => resolve(code ?? 143));
+  }).finally(() => process.off('SIGINT', forward).off('SIGTERM', forward));
 }
 
 /** Whether a program is on the PATH. */

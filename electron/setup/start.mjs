@@ -1,43 +1,48 @@
 /**
- * `npm start`: sets up, then opens the app, in Electron if its binary and a display are available, else in the browser. The app then builds
- * the missing node images in the background. A deploy only waits for the image that it needs.
+ * `npm start`: sets up, then opens the app: in Electron if that can run here, else in the browser. The app then builds the missing node images
+ * in the background. `npm start deploy RECIPE` deploys a lab instead, and prints its state.
  */
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fail, runInTerminal, say } from './say.mjs';
-import { root, setUp } from './setup.mjs';
+import { runInBrowser } from './browser.mjs';
+import { deployAndInspect } from './first-lab.mjs';
+import { yesFlags } from './permission.mjs';
+import { fail, say, SetupError, step } from './say.mjs';
+import { root, setUp, setUpBaseImage } from './setup.mjs';
+import { electronBinary, fetchElectron, hasDisplay, runWindow, sandboxProblem } from './window.mjs';
 
-/** Path of Electron's binary, or the reason why it cannot be used. */
-function electron() {
-  if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY)
-    return { reason: 'there is no display' };
-  const folder = process.env.ELECTRON_OVERRIDE_DIST_PATH ?? join(root, 'node_modules', 'electron', 'dist');
-  const pathFile = join(root, 'node_modules', 'electron', 'path.txt');
-  const name = existsSync(pathFile)
-    ? readFileSync(pathFile, 'utf8')
-    : process.platform === 'win32'
-      ? 'electron.exe'
-      : 'electron';
-  const binary = join(folder, name);
-  return existsSync(binary)
-    ? { binary }
-    : { reason: "Electron's binary is not installed (`npx install-electron` downloads it)" };
+const usage = 'npm start [--yes] [-- --port N], or npm start [--yes] -- deploy RECIPE|FILE [OPTION…]';
+
+/** @param {readonly string[]} args none, or `--port N`, which asks for the browser */
+async function openApp(args) {
+  const wantsWindow = hasDisplay() && args.length === 0;
+  const fetching = wantsWindow && electronBinary(root) === null ? fetchElectron(root) : null;
+  await setUpBaseImage().catch((error) => {
+    if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
+    // Existing labs work without it, and the cards of the recipes show the details.
+    say(`    ${error.message.split('\n')[0]}\n    → ${error.fix}`);
+  });
+  process.env.QUORATE_MAKE_IMAGES = 'yes';
+  let problem = wantsWindow ? null : hasDisplay() ? '--port is for the browser' : 'there is no display';
+  if (fetching !== null)
+    await step('Electron', async () => ((problem = await fetching) === null ? 'downloaded' : 'failed'));
+  problem ??= sandboxProblem(electronBinary(root));
+  if (problem === null) {
+    const window = await runWindow(electronBinary(root), root);
+    if (window.problem === null) return window.code;
+    problem = window.problem;
+  }
+  say(`\nNo window: ${problem}.`);
+  say(`${hasDisplay() ? 'Opening' : 'Open'} this address in your browser. Ctrl+C ends Quorate, but labs keep running.`);
+  return runInBrowser(root, args, hasDisplay());
 }
 
 try {
-  await setUp();
-  process.env.QUORATE_MAKE_IMAGES = 'yes';
-  const found = electron();
-  if (found.binary) {
-    const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-    process.exitCode = await runInTerminal(found.binary, [...sandbox, root]);
-  } else {
-    say(`\nNo window: ${found.reason}. Open this address in your browser. Ctrl+C ends Quorate, but labs keep running.`);
-    process.exitCode = await runInTerminal(process.execPath, [
-      join(root, 'dist', 'serve.js'),
-      ...process.argv.slice(2),
-    ]);
-  }
+  const words = process.argv.slice(2).filter((word) => !yesFlags.includes(word));
+  const deploys = words[0] === 'deploy' && words.length > 1;
+  if (!deploys && !/^(--port[ =]\d+)?$/.test(words.join(' ')))
+    throw new SetupError(`Cannot start with "${words.join(' ')}". Nothing was changed.`, usage, 2);
+  await setUp({ getsBase: true });
+  if (deploys) await setUpBaseImage();
+  process.exitCode = await (deploys ? deployAndInspect(root, words.slice(1)) : openApp(words));
 } catch (error) {
   fail(error);
 }

@@ -1,0 +1,75 @@
+/** Installs and starts Docker on Linux, and gives a user access to it. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import { isRoot, runAsRoot } from './as-root.mjs';
+import { askToInstall, bootstrapPackages, installPackages, missingPackages, systemFile } from './packages.mjs';
+import { has } from './say.mjs';
+
+export const dockerSocket = '/var/run/docker.sock';
+const log = '/var/log/quorate-dockerd.log';
+const hasSystemd = () => existsSync('/run/systemd/system');
+
+/** Where to look if Docker does not start. */
+export const dockerLog = () => (hasSystemd() ? 'journalctl -u docker' : log);
+
+/** What it means to {@link joinDockerGroup}, for questions. */
+export const joining = () => `add ${userInfo().username} to the group docker, whose members have root access`;
+
+/** Files and folders of which every engine in `engines/known-sockets.ts`, and every Docker context, has one. */
+export function engineTraces() {
+  const runtime = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
+  const atHome = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);
+  return [dockerSocket, '/run/podman', `${runtime}/docker.sock`, `${runtime}/podman`, ...atHome];
+}
+
+/** True if this machine surely has no engine. Otherwise only the built app can tell. */
+export const hasNoTraceOfEngine = () =>
+  !['docker', 'dockerd', 'podman'].some(has) && !process.env.DOCKER_CONFIG && !engineTraces().some(existsSync);
+
+/** What `docker.io` only recommends, but needs here. */
+function dockerPackages() {
+  const system = systemFile('/etc/os-release');
+  const version = /^VERSION_ID="?(\d+)/m.exec(system)?.[1];
+  const hasOwnCli = /^ID=debian$/m.test(system) && (version === undefined || Number(version) >= 13);
+  const hasAppArmor = systemFile('/sys/module/apparmor/parameters/enabled').startsWith('Y');
+  return ['docker.io', ...(hasOwnCli ? ['docker-cli'] : []), 'ca-certificates', ...(hasAppArmor ? ['apparmor'] : [])];
+}
+
+/**
+ * Asks once for all that a machine without an engine needs. One run of apt is much faster than several.
+ * @param {readonly string[]} others more packages to install with it
+ * @returns {Promise<() => Promise<string>>} installs and starts Docker, and returns a remark
+ * @throws SetupError if the user does not agree
+ */
+export async function askToInstallDocker(others) {
+  const missing = missingPackages([...dockerPackages(), ...bootstrapPackages(), ...others]);
+  await askToInstall(missing, isRoot() ? ', and start Docker' : `, start Docker, and ${joining()}`);
+  return async () => {
+    const startedAt = performance.now();
+    const remark = await installPackages(missing);
+    await startDocker();
+    return `${remark} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`;
+  };
+}
+
+/** Starts the daemon as a systemd service, or without systemd as a detached process. Does not wait for its socket. */
+export async function startDocker() {
+  if (hasSystemd()) await runAsRoot(['systemctl', 'start', 'docker']);
+  // The first setsid leaves the terminal of sudo, which sends SIGHUP when sudo ends.
+  else await runAsRoot(['setsid', '--fork', '--wait', 'sh', '-c', 'setsid --fork dockerd >>"$0" 2>&1 </dev/null', log]);
+}
+
+/** Whether the socket belongs to the group docker, as the packages set it up. */
+export const hasDockerGroup = () =>
+  spawnSync('stat', ['-L', '-c', '%G', dockerSocket], { encoding: 'utf8' }).stdout?.trim() === 'docker';
+
+/**
+ * Adds the user to the group. That only counts from the next login, so the user also becomes the owner of the socket, until Docker creates it
+ * again. This run and the next commands in the same shell then work.
+ */
+export async function joinDockerGroup() {
+  const { username } = userInfo();
+  await runAsRoot(['gpasswd', '--add', username, 'docker']);
+  await runAsRoot(['chown', username, dockerSocket]);
+}

@@ -1,0 +1,34 @@
+import { crc32 } from 'node:zlib';
+
+/** An uncompressed zip archive of executable files (PKWARE's APPNOTE, section 4.3). Node has no writer. */
+export function zip(files: Readonly<Record<string, string>>): Buffer {
+  /** Little-endian numbers, each with its size in bytes. */
+  const numbers = (...fields: (readonly [value: number, size: number])[]) =>
+    Buffer.concat(
+      fields.map(([value, size]) => {
+        const bytes = Buffer.alloc(size);
+        bytes.writeUIntLE(value, 0, size);
+        return bytes;
+      }),
+    );
+  let entries = Buffer.alloc(0);
+  let directory = Buffer.alloc(0);
+  for (const [path, text] of Object.entries(files)) {
+    const [name, data] = [Buffer.from(path), Buffer.from(text)];
+    const common = numbers(
+      [10, 2],
+      [0, 6],
+      [33, 2],
+      [crc32(data), 4],
+      [data.length, 4],
+      [data.length, 4],
+      [name.length, 4],
+    );
+    const place = numbers([0, 6], [0, 2], [0o100755, 2], [entries.length, 4]);
+    directory = Buffer.concat([directory, numbers([0x02014b50, 4], [0x031e, 2]), common, place, name]);
+    entries = Buffer.concat([entries, numbers([0x04034b50, 4]), common, name, data]);
+  }
+  const count = Object.keys(files).length;
+  const end = numbers([0x06054b50, 4], [0, 4], [count, 2], [count, 2], [directory.length, 4], [entries.length, 6]);
+  return Buffer.concat([entries, directory, end]);
+}
