@@ -1,4 +1,4 @@
-# Builds the packages for every system. A tag such as v0.2.0 also publishes them as a release.
+# Runs all tests and builds the packages for every system. For a tag such as v0.2.0, publishes them if all tests pass.
 name: Release
 
 on:
@@ -10,31 +10,14 @@ permissions:
   contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
+  all-tests:
+    uses: ./.github/workflows/all-tests.yml
+
   package:
-    strategy:
-      matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-      - if: runner.os == 'Linux'
-        run: sudo apt-get update && sudo apt-get install --yes rpm
-      - run: npm run package
-      - uses: actions/upload-artifact@v7
-        with:
-          name: ${{ runner.os }}
-          path: |
-            release/*.AppImage
-            release/*.deb
-            release/*.rpm
-            release/*.tgz
-            release/*.dmg
-            release/*.exe
-          if-no-files-found: error
+    uses: ./.github/workflows/desktop.yml
 
   kit:
     runs-on: ubuntu-latest
@@ -46,19 +29,20 @@ jobs:
       - run: sh electron/setup/pack-kit.sh release
       - uses: actions/upload-artifact@v7
         with:
-          name: kit
+          name: release-kit
           path: release/*.tar.gz
           if-no-files-found: error
 
   publish:
     if: github.ref_type == 'tag'
-    needs: [package, kit]
+    needs: [test, all-tests, package, kit]
     runs-on: ubuntu-latest
     permissions:
       contents: write
     steps:
       - uses: actions/download-artifact@v8
         with:
+          pattern: release-*
           merge-multiple: true
           path: release
       - run: sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .
