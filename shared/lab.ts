@@ -91,13 +91,16 @@ export interface LinkState {
   readonly loss: number;
 }
 
-/** A tunnel between two nodes, as both ends report it. */
+/** A tunnel between two nodes. */
 export interface TunnelView {
   readonly from: string;
   readonly to: string;
   /** `geneve` */
   readonly type: string;
-  /** `up`: both ends report it. `half`: only one does. `down`: one end is not running or is disconnected. */
+  /**
+   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected. `half`: only one end has
+   * it. `unknown`: not tested yet, or one end does not respond.
+   */
   readonly state: 'up' | 'half' | 'down' | 'unknown';
 }
 

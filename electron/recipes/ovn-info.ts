@@ -15,7 +15,11 @@ export const ovnSources: OvnSources = {
     { ...southbound, name: 'OVN_Southbound', ...pathsOf('sb') },
   ],
   controlSocket: null,
-  ovsSocket: '/var/run/openvswitch/db.sock',
+  chassis: {
+    ovsSocket: '/var/run/openvswitch/db.sock',
+    ovnRun: '/var/run/ovn',
+    services: { controller: 'ovn-controller', vswitchd: 'ovs-vswitchd' },
+  },
 };
 
 function pathsOf(id: 'nb' | 'sb') {

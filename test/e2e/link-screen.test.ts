@@ -37,6 +37,6 @@ test('a link between containers cannot be changed', async ({ page }) => {
   const side = page.getByRole('complementary');
   await side.getByText('Tunnels').click();
   await side.getByRole('button', { name: /node-1.*node-2/ }).click();
-  await expect(side.getByText('Both ends report this tunnel.')).toBeVisible();
+  await expect(side.getByText('Test packets cross this tunnel in both directions.')).toBeVisible();
   await expect(side.getByRole('region', { name: 'Quality' })).toHaveCount(0);
 });

@@ -1,10 +1,11 @@
 import type { DatabaseView } from '../../../shared/database.ts';
 import type { Observed } from '../../../shared/lab.ts';
+import { quorumOf } from '../../../shared/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
-import { detachedAddresses } from '../addresses.ts';
 import { LabSockets } from '../lab-sockets.ts';
 import { NodeSources, watchedNodes, type WatchedNode } from '../node-sources.ts';
 import type { Observations, ObserveContext, Observer } from '../observer.ts';
+import { ChassisWatch, type ChassisPaths } from './chassis-watch.ts';
 import { DaemonSource, type Daemon } from './daemon-source.ts';
 import type { OvnDatabase } from './database-server.ts';
 import { DatabaseWatch } from './database-watch.ts';
@@ -12,12 +13,10 @@ import { LabNodes } from './lab-nodes.ts';
 import type { RespondingNode } from './member-status.ts';
 import { MembersWatch } from './members-watch.ts';
 import { memberTables, type Member } from './members.ts';
-import { SwitchSource } from './switch-source.ts';
 import { SyncWarnings } from './sync-warnings.ts';
 import { SyncWatch } from './sync-watch.ts';
 import { TablesWatch, type ContentSource } from './tables-watch.ts';
 import { logicalView, northboundTables, southboundTables } from './topology.ts';
-import { tunnelViews, type TunnelEnds } from './tunnels.ts';
 import { DatabaseWarnings } from './warnings.ts';
 
 /** Where OVN's sources are in a node; the same in every node of a lab. */
@@ -25,8 +24,8 @@ export interface OvnSources {
   readonly databases: readonly OvnDatabase[];
   /** Path of the daemon's control socket if the database `cluster` has a table of members (our MicroOVN), else null. */
   readonly controlSocket: string | null;
-  /** Path of the socket of the node's own Open_vSwitch database; null if there is none. */
-  readonly ovsSocket: string | null;
+  /** Null if the nodes are no chassis. */
+  readonly chassis: ChassisPaths | null;
   /** Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy`: what makes one active, if the user does not. */
   readonly sync?: { readonly promotedBy?: string };
   /** Whether a node is set up as a chassis without database servers. */
@@ -59,8 +58,8 @@ class OvnObserver implements Observer {
   readonly #nodes = new LabNodes();
   readonly #databases: readonly Watch[];
   readonly #contents: ReadonlyMap<OvnDatabase['id'], TablesWatch>;
-  /** Null if the nodes have no switch. */
-  readonly #switches: NodeSources<SwitchSource> | null;
+  /** Null if the nodes are no chassis. */
+  readonly #chassis: ChassisWatch | null;
   readonly #sockets: LabSockets;
   readonly #warnings: DatabaseWarnings;
   readonly #rafts: readonly DatabaseWatch[];
@@ -78,7 +77,7 @@ class OvnObserver implements Observer {
     private readonly sources: OvnSources,
   ) {
     const { now, engine, request } = context;
-    const { sync, ovsSocket, controlSocket } = sources;
+    const { sync, chassis: paths, controlSocket } = sources;
     const sockets = (this.#sockets = new LabSockets(engine));
     const report = () => this.#report();
     const common = { sockets: (nodeId: string) => sockets.of(nodeId), now, onChange: () => this.#changed() };
@@ -97,12 +96,8 @@ class OvnObserver implements Observer {
         ? []
         : sources.databases.map((database) => new SyncWatch(database, { ...common, ...sync, nodeAt }));
     this.#databases = [...this.#rafts, ...this.#syncs];
-    this.#switches =
-      ovsSocket === null
-        ? null
-        : new NodeSources(
-            ({ id, name }) => new SwitchSource({ ...common, sockets: sockets.of(id), node: name, socket: ovsSocket }),
-          );
+    this.#chassis =
+      paths === null ? null : new ChassisWatch({ ...common, lab: request.name, paths, nodes: this.#nodes, sockets });
     this.#daemons = (sources.daemons ?? []).map(
       (daemon) => new NodeSources(({ id }) => new DaemonSource(sockets.of(id), daemon, report)),
     );
@@ -139,7 +134,7 @@ class OvnObserver implements Observer {
     this.#isUpdating = true;
     for (const database of this.#databases) database.nodes(watched);
     for (const daemon of this.#daemons) daemon.set(watched);
-    this.#switches?.set(watched);
+    this.#chassis?.nodes(watched);
     this.#sockets.keep(nodes);
     this.#isUpdating = false;
     this.#changed();
@@ -159,7 +154,7 @@ class OvnObserver implements Observer {
     );
     return (
       this.#databases.every(({ sources }) => sources.every(isSettled)) &&
-      this.#switches?.all.every(isSettled) !== false &&
+      this.#chassis?.switches.all.every(isSettled) !== false &&
       contents &&
       this.#syncs.every((sync) => sync.measured) &&
       this.#rafts.every((raft) => raft.isJudged) &&
@@ -169,7 +164,7 @@ class OvnObserver implements Observer {
   }
 
   awaitsWarnings(): boolean {
-    return this.#warnings.waiting || this.#syncWarnings.waiting;
+    return this.#warnings.waiting || this.#syncWarnings.waiting || this.#chassis?.waiting === true;
   }
 
   close(): void {
@@ -179,7 +174,7 @@ class OvnObserver implements Observer {
     this.#members?.close();
     for (const database of this.#databases) database.close();
     for (const daemon of this.#daemons) daemon.close();
-    this.#switches?.close();
+    this.#chassis?.close();
     this.#sockets.close();
   }
 
@@ -219,7 +214,7 @@ class OvnObserver implements Observer {
 
   #answers(name: string): Observed {
     const databases = this.#databases.flatMap(({ sources }) => sources.filter(({ node }) => node === name));
-    const onNode = [...databases, ...[this.#switches?.of(name)].filter((source) => source !== undefined)];
+    const onNode = [...databases, ...[this.#chassis?.switches.of(name)].filter((source) => source !== undefined)];
     const at = Math.max(0, ...onNode.map((source) => source.lastAnswerAt ?? 0));
     const responds = onNode.some((source) => ('nodeResponds' in source ? source.nodeResponds : source.answers));
     return {
@@ -244,6 +239,16 @@ class OvnObserver implements Observer {
       nodeOf: (chassis) => this.#nodes.ofChassis(chassis),
     });
     const chassis = new Set(logical.chassis.map((view) => this.#nodes.ofChassis(view)));
+    const southbound = databases.find(({ id }) => id === 'sb');
+    const { tunnels = [], warnings = [] } =
+      this.#chassis?.look({
+        registered: chassis,
+        southboundWorks: logical.sb.answers && southbound !== undefined && quorumOf(southbound).leader !== null,
+        isEnabled: (node) => {
+          const services = members.find(({ member }) => member.name === node)?.services ?? [];
+          return this.#members === null || (services.includes('chassis') && services.includes('switch'));
+        },
+      }) ?? {};
     return {
       databases,
       members: members.map(({ member }) => member),
@@ -255,7 +260,7 @@ class OvnObserver implements Observer {
             this.sources.isClient?.(node) === true &&
             (chassis.has(node) || !logical.sb.answers || this.#nodes.stateOf(node) !== 'running'),
         ),
-      tunnels: tunnelViews(this.#tunnelEnds(), (address) => this.#nodes.at(address)),
+      tunnels,
       logical,
       entities: null,
       services: new Map(this.#nodes.all.map(({ node }) => [node, this.#services(node, databases, members, chassis)])),
@@ -264,6 +269,7 @@ class OvnObserver implements Observer {
         ...this.#warnings.of(databases, this.context.now()),
         ...this.#rafts.flatMap((raft) => raft.warnings()),
         ...this.#syncWarnings.of(this.context.now()),
+        ...warnings,
       ],
     };
   }
@@ -281,20 +287,8 @@ class OvnObserver implements Observer {
       replicas.some(({ answers, votes }) => answers && votes !== null) && 'central',
       this.#runs('northd', node) === true && 'northd',
       chassis.has(node) && 'chassis',
-      this.#switches?.of(node)?.answers === true && 'switch',
+      this.#chassis?.switches.of(node)?.answers === true && 'switch',
     ];
     return found.filter((service) => service !== false);
-  }
-
-  #tunnelEnds(): readonly TunnelEnds[] {
-    return this.#nodes.all.map((node) => {
-      const source = this.#switches?.of(node.node);
-      return {
-        node: node.node,
-        able: node.state === 'running' && detachedAddresses(node).length === 0,
-        answers: source?.answers === true,
-        remotes: source?.ends ?? [],
-      };
-    });
   }
 }

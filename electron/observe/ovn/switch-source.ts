@@ -5,7 +5,7 @@ import type { JsonRpcSession } from '../../../shared/ovsdb/session.ts';
 import { Monitors } from './monitors.ts';
 import type { NodeSockets } from '../node-sockets.ts';
 import { OvsdbConnection } from './ovsdb-connection.ts';
-import { interfaceTables, readTunnelEnds, type TunnelEnd } from './tunnels.ts';
+import { hasRemote, readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
 
 export interface SwitchOptions {
   readonly sockets: NodeSockets;
@@ -24,6 +24,7 @@ const timeout = 10_000;
 export class SwitchSource {
   readonly #connection: OvsdbConnection;
   #ends: readonly TunnelEnd[] = [];
+  #hasRemote = false;
   #loaded = false;
 
   constructor(private readonly options: SwitchOptions) {
@@ -65,6 +66,11 @@ export class SwitchSource {
     return this.#ends;
   }
 
+  /** Whether it has the address of the Southbound; the last known value while it does not respond. */
+  get hasRemote(): boolean {
+    return this.#hasRemote;
+  }
+
   close(): void {
     this.#connection.close();
   }
@@ -73,9 +79,10 @@ export class SwitchSource {
     try {
       const read = (tables: Tables) => {
         this.#ends = readTunnelEnds(tables);
+        this.#hasRemote = hasRemote(tables);
         this.options.onChange();
       };
-      const tables = await new Monitors(session).follow('Open_vSwitch', interfaceTables, read, timeout);
+      const tables = await new Monitors(session).follow('Open_vSwitch', switchTables, read, timeout);
       this.#loaded = true;
       read(tables);
     } catch (error) {

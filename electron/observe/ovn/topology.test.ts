@@ -1,8 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { Tables } from '../../../shared/ovsdb/rows.ts';
 import { readMembers } from './members.ts';
 import { logicalView } from './topology.ts';
-import { readTunnelEnds, tunnelViews, type TunnelEnds } from './tunnels.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
 const tables = (contents: Record<string, Record<string, object>>): Tables => {
@@ -71,54 +70,6 @@ test('logicalView binds ports to the nodes of their chassis', () => {
     chassis: [{ name: 'chassis-1', hostname: 'node-1', encapType: 'geneve', encapIp: '172.28.32.11' }],
     nb: observed,
     sb: observed,
-  });
-});
-
-describe('tunnels', () => {
-  const nodeAt = (address: string) => `node-${address.slice(-1)}`;
-  const end = (node: string, to: readonly string[], facts: Partial<TunnelEnds> = {}): TunnelEnds => ({
-    node,
-    able: true,
-    answers: true,
-    remotes: to.map((address) => ({ address, works: true })),
-    ...facts,
-  });
-  const state = (...ends: TunnelEnds[]) =>
-    tunnelViews(ends, nodeAt).map(({ from, to, state }) => `${from} ${to} ${state}`);
-
-  test('are up if both ends report them, and half if only one does', () => {
-    expect(state(end('node-1', ['10.0.0.2']), end('node-2', ['10.0.0.1']))).toEqual(['node-1 node-2 up']);
-    expect(state(end('node-1', []), end('node-2', ['10.0.0.1']))).toEqual(['node-1 node-2 half']);
-    expect(state(end('node-1', ['10.0.0.9']))).toEqual([]);
-  });
-
-  test('are down if one end cannot work, and unknown if one does not respond', () => {
-    const other = end('node-2', ['10.0.0.1']);
-    expect(state(end('node-1', ['10.0.0.2'], { able: false }), other)).toEqual(['node-1 node-2 down']);
-    expect(state(end('node-1', ['10.0.0.2'], { answers: false }), other)).toEqual(['node-1 node-2 unknown']);
-    const broken = end('node-1', [], { remotes: [{ address: '10.0.0.2', works: false }] });
-    expect(state(broken, other)).toEqual(['node-1 node-2 down']);
-  });
-
-  test('are read from the interfaces', () => {
-    const options = (ip: string) => [
-      'map',
-      [
-        ['key', 'flow'],
-        ['remote_ip', ip],
-      ],
-    ];
-    const interfaces = tables({
-      Interface: {
-        a: { type: 'geneve', options: options('10.0.0.2') },
-        b: { type: 'geneve', options: options('10.0.0.3'), bfd_status: ['map', [['state', 'down']]] },
-        c: { type: 'geneve' },
-      },
-    });
-    expect(readTunnelEnds(interfaces)).toEqual([
-      { address: '10.0.0.2', works: true },
-      { address: '10.0.0.3', works: false },
-    ]);
   });
 });
 

@@ -67,7 +67,11 @@ const sources: OvnSources = {
     { ...southbound, name: 'OVN_Southbound', ...server('ovn/ovnsb_db', 'ovn-ovsdb-server-sb') },
   ],
   controlSocket: `${common}/state/control.socket`,
-  ovsSocket: `${common}/run/switch/db.sock`,
+  chassis: {
+    ovsSocket: `${common}/run/switch/db.sock`,
+    ovnRun: `${common}/run/ovn`,
+    services: { controller: 'chassis', vswitchd: 'switch' },
+  },
 };
 
 /** A client has the addresses of all servers, and writes to the leader, with the certificate of its own node. */

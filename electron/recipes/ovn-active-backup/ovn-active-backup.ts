@@ -62,7 +62,7 @@ const sources: OvnSources = {
     },
   ],
   controlSocket: null,
-  ovsSocket: null,
+  chassis: null,
   sync: {},
   daemons: [{ service: 'northd', pidFile: northdPid }],
 };

@@ -23,7 +23,7 @@
 </script>
 
 <PanelHead title={labWords.lab.tunnelEnds(link.from, link.to)} onClose={() => lab.deselect()} />
-<Section title={words.tunnel} note={words.byItsEnds}>
+<Section title={words.tunnel} note={words.tested}>
   <Facts
     facts={[
       { name: words.type, value: link.type, plain: true },

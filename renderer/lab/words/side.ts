@@ -26,14 +26,14 @@ export const sideWords = {
     nobody: 'nobody',
     ms: (number: number) => `${String(number)} ms`,
     tunnel: 'Tunnel',
-    byItsEnds: 'reported by both ends',
+    tested: 'tested with packets',
     type: 'Type',
     state: 'State',
     link: {
-      up: 'Both ends report this tunnel.',
+      up: 'Test packets cross this tunnel in both directions.',
       half: 'Only one end reports this tunnel.',
-      down: 'One end is not running, or its network is cut.',
-      unknown: 'Neither end responds.',
+      down: 'Packets do not cross this tunnel in both directions, or one end is not running.',
+      unknown: 'This tunnel has not been tested yet, or one end does not respond.',
     } satisfies Record<TunnelView['state'], string>,
   },
 

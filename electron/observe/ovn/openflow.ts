@@ -1,0 +1,80 @@
+/**
+ * The few messages of OpenFlow 1.5 that test a tunnel (OpenFlow Switch Specification 1.5.1, chapter 7). ovn-controller speaks this version, so
+ * every integration bridge accepts it.
+ */
+
+const version = 6;
+const headerLength = 8;
+
+/** `enum ofp_type`. */
+export const messageType = {
+  hello: 0,
+  error: 1,
+  echoRequest: 2,
+  echoReply: 3,
+  packetOut: 13,
+  multipartRequest: 18,
+  multipartReply: 19,
+  barrierRequest: 20,
+  barrierReply: 21,
+} as const;
+
+const portStatistics = 4;
+const controllerPort = 0xfffffffd;
+
+export interface Message {
+  readonly type: number;
+  /** A reply has the id of its request. */
+  readonly id: number;
+  readonly body: Buffer;
+}
+
+export function encode({ type, id, body }: Message): Buffer {
+  const header = Buffer.from([version, type, 0, 0, 0, 0, 0, 0]);
+  header.writeUInt16BE(headerLength + body.length, 2);
+  header.writeUInt32BE(id, 4);
+  return Buffer.concat([header, body]);
+}
+
+/** The complete messages at the start of these bytes, and what is left. */
+export function decode(bytes: Buffer): { readonly messages: readonly Message[]; readonly rest: Buffer } {
+  const messages: Message[] = [];
+  let rest = bytes;
+  while (rest.length >= headerLength) {
+    const length = Math.max(headerLength, rest.readUInt16BE(2));
+    if (rest.length < length) break;
+    messages.push({ type: rest.readUInt8(1), id: rest.readUInt32BE(4), body: rest.subarray(headerLength, length) });
+    rest = rest.subarray(length);
+  }
+  return { messages, rest };
+}
+
+/** Body of `ofp_packet_out`: an Ethernet frame without payload, out of these ports. */
+export function packetOut(ports: readonly number[], etherType: number): Buffer {
+  const head = Buffer.from('ffffffff' + '00000000' + '0001000c' + '80000004' + '00000000' + '00000000', 'hex');
+  head.writeUInt16BE(16 * ports.length, 4);
+  head.writeUInt32BE(controllerPort, 16);
+  const outputs = ports.map((port) => {
+    const action = Buffer.alloc(16);
+    action.writeUInt16BE(action.length, 2);
+    action.writeUInt32BE(port, 4);
+    return action;
+  });
+  const frame = Buffer.from('ffffffffffff' + '020000000000' + '0000', 'hex');
+  frame.writeUInt16BE(etherType, 12);
+  return Buffer.concat([head, ...outputs, frame]);
+}
+
+/** Body of the request for the counters of one port. */
+export function countersRequest(port: number): Buffer {
+  const body = Buffer.alloc(16);
+  body.writeUInt16BE(portStatistics, 0);
+  body.writeUInt32BE(port, 8);
+  return body;
+}
+
+/** The port and `rx_packets` in the reply to {@link countersRequest}; null if the bridge has no such port. */
+export function readCounter(body: Buffer): readonly [port: number, received: number] | null {
+  if (body.length < 32 || body.readUInt16BE(0) !== portStatistics) return null;
+  return [body.readUInt32BE(12), Number(body.readBigUInt64BE(24))];
+}
