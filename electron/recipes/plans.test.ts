@@ -82,7 +82,7 @@ describe('the plan of a deploy', () => {
       if (step.kind !== 'commands') return step.id;
       return `${step.id}${step.asNodesStart === true ? ' as nodes start' : ''}${step.beside === true ? ' beside' : ''}`;
     });
-    expect(order.slice(2, -1)).toEqual([
+    expect(order.slice(2)).toEqual([
       'nodes',
       'ready as nodes start',
       'bootstrap',
@@ -90,6 +90,8 @@ describe('the plan of a deploy', () => {
       'add:node-3 beside',
       'join:node-2',
       'join:node-3 beside',
+      'health',
+      'packet',
     ]);
   });
 });

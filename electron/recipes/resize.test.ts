@@ -30,9 +30,9 @@ function ovnView(down: readonly string[], facts: Partial<LabView> = {}): LabView
   } as unknown as LabView;
 }
 
-/** What the last wait of a plan is missing. */
+/** What the last wait of a plan is missing, apart from that for a packet. */
 function lastWait(steps: ReturnType<Recipe['addMember']>): StepOf<'wait'>['unmet'] {
-  const step = steps.findLast((one): one is StepOf<'wait'> => one.kind === 'wait');
+  const step = steps.findLast((one): one is StepOf<'wait'> => one.kind === 'wait' && one.id !== 'packet');
   if (step === undefined) throw new Error('The plan has no wait.');
   return step.unmet;
 }

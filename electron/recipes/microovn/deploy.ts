@@ -5,6 +5,7 @@ import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { hasNoLeader } from '../ovn-health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../ovn-info.ts';
+import { packetSteps } from '../ovn-packet.ts';
 import type { LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';
 import { addMember, joinMember, logicalPorts, revokeToken, workloadPort } from './commands.ts';
@@ -42,6 +43,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const first = places.find(({ node }) => members.has(node)) ?? places[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joining = places.filter(({ node }) => node !== first.node && !members.has(node));
+  const health = healthStep(places, demo);
   return [
     ...ground,
     ...(members.has(first.node)
@@ -57,7 +59,8 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
     ...joining.map(({ node }) => joinStep(node)).map(besideOthers),
     ...(demo ? demoSteps(request, first.node, places) : []),
-    healthStep(places, demo),
+    health,
+    ...packetSteps(lab, places, demo, health),
   ];
 }
 

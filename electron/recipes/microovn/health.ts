@@ -1,12 +1,12 @@
 import type { LabView } from '../../../shared/lab.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step, StepOf } from '../../flows/step.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { missingJoin, missingMembership, missingStatus } from '../database-health.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../ovn-health.ts';
 import { on } from '../commands.ts';
 
 /** Waits until all nodes are members with their final role, every database has its replicas and a leader, and all chassis exist. */
-export function healthStep(places: readonly OvnPlace[], demo: boolean): Step {
+export function healthStep(places: readonly OvnPlace[], demo: boolean): StepOf<'wait'> {
   const nodes = places.map(({ node }) => node);
   return {
     kind: 'wait',

@@ -7,6 +7,7 @@ import { refuseQuorumLoss, serversOn } from '../database-health.ts';
 import { hasNoLeader, missingRemoval } from '../ovn-health.ts';
 import type { LabNow } from '../recipe.ts';
 import type { OvnLab } from '../ovn-info.ts';
+import { joinedPacketStep } from '../ovn-packet.ts';
 import { commandsStep, on } from '../commands.ts';
 import { ovnDatabases } from './commands.ts';
 import { demoSteps, joinStep, membersOf, nodeKind, readSettings, readyStep, tokenStep } from './deploy.ts';
@@ -27,6 +28,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
     ...(demo ? demoSteps(request, peer, [place]) : []),
     joinedStep(node, demo),
+    joinedPacketStep(place, placeOf(peer, subnets)),
   ];
 }
 

@@ -88,14 +88,14 @@ describe('the balancer', () => {
     expect(lines(deploy(requestFor({ address: 'vip' }))).join()).not.toContain('listen_on_master_ip_only');
   });
 
-  it('gets a configuration that HAProxy checks first, and finally a test write', () => {
+  it('gets a configuration that HAProxy checks first, and later a test write', () => {
     const [write, check, move, ...more] = configuring(deploy());
     expect(write).toMatch(/^balancer: dd status=none of=\/etc\/haproxy\/haproxy.cfg.new <</);
     expect([check, move, ...more]).toEqual([
       'balancer: haproxy -c -f /etc/haproxy/haproxy.cfg.new',
       'balancer: mv -f /etc/haproxy/haproxy.cfg.new /etc/haproxy/haproxy.cfg',
     ]);
-    expect(lines(deploy()).at(-1)).toBe('node-1: ovn-nbctl --db=tcp:172.28.0.100:6641 --timeout=20 --wait=sb sync');
+    expect(lines(deploy())).toContain('node-1: ovn-nbctl --db=tcp:172.28.0.100:6641 --timeout=20 --wait=sb sync');
     expect(lines(deploy(requestFor({ address: 'vip' }))).join()).not.toContain('--wait=sb');
   });
 

@@ -2,6 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodeSpec, requestedNodes, placeOf } from '../lab-objects.ts';
 import type { OvnLab, OvnPlace } from '../ovn-info.ts';
+import { packetSteps } from '../ovn-packet.ts';
 import { logicalPorts } from '../ovn-raft/commands.ts';
 import type { LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';
@@ -37,6 +38,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const balances = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
   const prepare = (runs: boolean) =>
     prepareSteps(first.node, masterIp(subnets, settings), settings, runs, runs ? lab.view : null);
+  const health = healthStep(names, settings.demo);
   return [
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(image)),
     ...(settings.balanced ? [balancerImageStep(lab)] : []),
@@ -54,8 +56,9 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     pushStep(first.node),
     promotedStep(first.node, names, masterIp(subnets, settings), settings),
     clientsStep(places, masterIp(subnets, settings), settings),
-    healthStep(names, settings.demo),
+    health,
     ...writeSteps(first.node, masterIp(subnets, settings), settings),
+    ...packetSteps(lab, places, settings.demo, health),
   ];
 }
 

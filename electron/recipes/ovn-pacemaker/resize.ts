@@ -6,6 +6,7 @@ import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../data
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';
 import type { LabNow } from '../recipe.ts';
 import type { OvnLab } from '../ovn-info.ts';
+import { joinedPacketStep } from '../ovn-packet.ts';
 import { commandsStep, on } from '../commands.ts';
 import { balancer, configureStep, membersOf, refuseWithoutBalancer } from './balancer.ts';
 import { forgetMember, masterIp, pcs } from './commands.ts';
@@ -52,6 +53,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
       : []),
     clientsStep([place], masterIp(subnets, settings), settings),
     healthStep(names, demo),
+    joinedPacketStep(place, placeOf(peer, subnets)),
   ];
 }
 

@@ -3,11 +3,12 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
 import type { LabRequest } from '../../../shared/request.ts';
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../lab-objects.ts';
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../ovn-info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../ovn-health.ts';
+import { packetSteps } from '../ovn-packet.ts';
 import { commandsStep, on } from '../commands.ts';
 import {
   chassisSettings,
@@ -52,6 +53,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     ...(demo && place === places[0] ? demoCommands(place, places, lab.view === null) : []),
   ]);
   const withoutCertificate = places.filter(({ node }) => !hasCertificate(lab, node));
+  const health = healthStep(request, places);
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn', nodeOf(request, image)),
     nodesStep(request, places, nodeOf(request, image)),
@@ -74,7 +76,8 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
             { timeout: 180_000 },
           ),
         ]),
-    healthStep(request, places),
+    health,
+    ...packetSteps(lab, places, demo, health),
   ];
 }
 
@@ -195,7 +198,7 @@ function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boole
  * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports exist. After a join this only
  * checks the new node, since a problem of another node does not make the join fail.
  */
-export function healthStep(request: LabRequest, places: readonly OvnPlace[]): Step {
+export function healthStep(request: LabRequest, places: readonly OvnPlace[]): StepOf<'wait'> {
   const { demo } = readSettings(request);
   const servers = serversAmong(request, places).map(({ node }) => node);
   const nodes = places.map(({ node }) => node);

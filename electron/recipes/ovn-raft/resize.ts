@@ -7,6 +7,7 @@ import type { OvnPlace, OvnSubnets, OvnLab } from '../ovn-info.ts';
 import { refuseQuorumLoss, serversOn } from '../database-health.ts';
 import { hasNoLeader, missingRemoval } from '../ovn-health.ts';
 import type { LabNow } from '../recipe.ts';
+import { joinedPacketStep } from '../ovn-packet.ts';
 import { commandsStep, on } from '../commands.ts';
 import {
   clientSocket,
@@ -67,6 +68,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
         ]
       : []),
     healthStep(request, [place]),
+    joinedPacketStep(place, placeOf(peer, subnets)),
   ];
 }
 

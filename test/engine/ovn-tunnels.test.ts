@@ -1,0 +1,114 @@
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { commandsStep, on } from '../../electron/recipes/commands.ts';
+import { recipes } from '../../electron/recipes/index.ts';
+import { placeOf } from '../../electron/recipes/lab-objects.ts';
+import { joinedPacketStep } from '../../electron/recipes/ovn-packet.ts';
+import type { Recipe } from '../../electron/recipes/recipe.ts';
+import { subnetsOf } from '../../electron/labs/subnets.ts';
+import type { LabView } from '../../shared/lab.ts';
+import { openLab, type OpenLab } from './recipe-suite-lab.ts';
+import { pingAll } from './tunnels.ts';
+
+const geneve = 'priority=100,udp,tp_dst=6081';
+const dropGeneve = `ovs-ofctl add-flow br-phy ${geneve},actions=drop`;
+
+/** E.g. `up down down, tunnel/down on node-3`. */
+const summary = ({ tunnels, warnings }: LabView) =>
+  [tunnels.map(({ state }) => state).join(' '), ...warnings.map(({ code, node }) => `${code} on ${node}`)].join(', ');
+
+describe.each([
+  { kind: 'ovn-raft', image: 'ovn', controller: 'ovn-controller' },
+  { kind: 'microovn', image: 'microovn', controller: 'chassis' },
+])('the tunnels of $kind', ({ kind, image, controller }) => {
+  const name = `tunnels-${kind}-${process.pid}`;
+  let lab: OpenLab;
+  const sh = async (node: string, line: string) => {
+    const { exitCode, stdout, stderr } = await lab.exec(node, 'sh', '-ec', line);
+    expect(exitCode, stderr).toBe(0);
+    return stdout.trim();
+  };
+  const shows = (expected: string) =>
+    lab.labs.waitFor(name, (view) => (summary(view) === expected ? null : summary(view)), {
+      timeout: 60_000,
+      signal: new AbortController().signal,
+    });
+
+  beforeAll(async () => {
+    lab = await openLab(name, image);
+    await lab.done(lab.runs.deploy({ recipe: kind, name, settings: { electionTimer: 1000 } }));
+  });
+  afterAll(() => lab.close());
+
+  test('carry packets whatever hardware address a peer has learned', async () => {
+    const address = await sh('node-2', 'echo ${QUORATE_UNDERLAY%/*}');
+    await sh('node-1', `ovs-appctl tnl/neigh/set br-phy ${address} 02:11:11:11:11:11; ovs-appctl revalidator/purge`);
+    await sh('node-1', 'ping -c 1 -i 0.1 -w 10 -I vm1 10.0.0.2');
+  });
+
+  test('are down, with a warning, while a node drops Geneve', async () => {
+    await shows('up up up');
+    await sh('node-3', dropGeneve);
+    await shows('up down down, tunnel/down on node-3');
+    await sh('node-3', `ovs-ofctl --strict del-flows br-phy ${geneve}`);
+    await shows('up up up');
+  });
+
+  test('are down while ovn-encap-ip is the address of another network', async () => {
+    const set = (address: string) => sh('node-3', `ovs-vsctl set open . external_ids:ovn-encap-ip=${address}`);
+    await set("$(ip -4 -o address show scope global | awk -F '[ /]+' '$2 ~ /^eth/ { print $4 }')");
+    await shows('up down down, tunnel/down on node-3');
+    await set('${QUORATE_UNDERLAY%/*}');
+    await shows('up up up');
+  });
+
+  test('stay up without ovn-controller, which has a warning of its own', async () => {
+    await sh('node-3', `sv down ${controller}`);
+    await shows('up up up, chassis/not-working on node-3');
+    await sh('node-3', `sv up ${controller}`);
+    await shows('up up up');
+    await pingAll(await lab.nodes(), lab.exec);
+  });
+
+  test('raise no warning while a node is killed and comes back', async () => {
+    const id = (await lab.labs.find(name)).nodes.find(({ node }) => node === 'node-3')?.id ?? '';
+    const warned = new Set<string>();
+    const note = ({ warnings }: LabView) => warnings.forEach(({ code }) => warned.add(code));
+    onTestFinished(lab.labs.watch(name, note, () => undefined));
+    await lab.engine.kill(id);
+    await shows('up down down');
+    await lab.engine.start(id);
+    await shows('up up up');
+    expect([...warned].filter((code) => /^(tunnel|chassis)\//.test(code))).toEqual([]);
+  });
+});
+
+test('a deploy fails if no packet comes back', { timeout: 180_000 }, async () => {
+  const name = `tunnels-dead-${process.pid}`;
+  const real = recipes.get('ovn-raft') ?? expect.fail('no recipe');
+  const fault = commandsStep('fault', 'Drop Geneve', [[on('node-3', ...dropGeneve.split(' '))]]);
+  const broken: Recipe = { ...real, deploy: (lab) => real.deploy(lab).toSpliced(-1, 0, fault) };
+  const lab = await openLab(name, 'ovn', new Map([['ovn-raft', broken]]));
+  try {
+    const run = await lab.runs.done((await lab.runs.deploy({ recipe: 'ovn-raft', name })).runId);
+    expect(run.error?.message).toBe(
+      'No packet came back through the tunnel between node-1 and node-3: vm1 cannot ping vm3.',
+    );
+  } finally {
+    await lab.close();
+  }
+});
+
+test('without workloads, a deploy, a new node and the commands of a script send their own packets', async () => {
+  const name = `tunnels-bare-${process.pid}`;
+  const lab = await openLab(name, 'ovn');
+  try {
+    await lab.done(lab.runs.deploy({ recipe: 'ovn-raft', name, nodes: 2, settings: { demo: false } }));
+    await lab.done(lab.runs.addMember(name));
+    const subnets = subnetsOf(await lab.labs.find(name), ['mgmt', 'underlay']) ?? expect.fail('no networks');
+    const { script } = joinedPacketStep(placeOf('node-3', subnets), placeOf('node-1', subnets));
+    for (const { node, words } of script)
+      expect(await lab.exec(node, ...words.map(String))).toMatchObject({ exitCode: 0, stderr: '' });
+  } finally {
+    await lab.close();
+  }
+});
