@@ -1,0 +1,71 @@
+import { afterEach, expect, test } from 'vitest';
+import { recipes } from '../../electron/recipes/index.ts';
+import type { LabRequest } from '../../shared/request.ts';
+import { openLab, type OpenLab } from './recipe-suite-lab.ts';
+
+let lab: OpenLab | null = null;
+
+afterEach(async () => {
+  await lab?.close();
+  lab = null;
+});
+
+/** Deploys a lab. @returns what a command line prints on a node; it must succeed */
+async function deploy(recipe: string, nodes: number, settings: LabRequest['settings'] = {}) {
+  const name = `tools-${recipe}-${process.pid}`;
+  const open = (lab = await openLab(name, recipes.get(recipe)?.image ?? ''));
+  await open.done(open.runs.deploy({ recipe, name, nodes, settings }));
+  return async (node: string, line: string) => {
+    const { exitCode, stdout, stderr } = await open.exec(node, 'bash', '-o', 'pipefail', '-c', line);
+    expect(exitCode, `${line}: ${stderr}`).toBe(0);
+    return stdout;
+  };
+}
+
+type Shell = Awaited<ReturnType<typeof deploy>>;
+
+const trace = `ovn-trace --minimal ls0 'inport == "vm1" && eth.src == 02:00:00:00:00:01 && eth.dst == 02:00:00:00:00:02'`;
+const detrace = 'ovs-appctl ofproto/trace br-int in_port=vm2,dl_src=02:00:00:00:00:02 | ovn-detrace';
+const northd = /^Status: (active|standby)/;
+
+async function expectChassisTools(sh: Shell, node: string): Promise<void> {
+  expect(await sh(node, 'ovs-appctl dpif/show')).toContain('br-int');
+  expect(await sh(node, 'ovs-appctl -t ovsdb-server ovsdb-server/list-dbs')).toContain('Open_vSwitch');
+  expect(await sh(node, 'ovn-appctl -t ovn-controller connection-status')).toBe('connected\n');
+  expect(await sh(node, trace)).toContain('output("vm2")');
+  expect(await sh(node, `ovn-nbctl -f json --columns=name list Logical_Switch | jq -r '.data[][]'`)).toBe('ls0\n');
+}
+
+test('the tools work in ovn-raft, also with TLS on a node without a database server', async () => {
+  const sh = await deploy('ovn-raft', 3, { transport: 'ssl' });
+  await expectChassisTools(sh, 'node-2');
+  expect(await sh('node-2', detrace)).toContain('Port Binding: logical_port "vm2"');
+  expect(await sh('node-1', 'ovn-appctl -t ovn-northd status')).toMatch(northd);
+  await sh('node-3', 'sv -w 10 down ovn-sb');
+  expect(await sh('node-3', trace)).toContain('output("vm2")');
+});
+
+test('the tools work in microovn, which says that it has no ovn-detrace', async () => {
+  const sh = await deploy('microovn', 2, { electionTimer: 1000 });
+  await expectChassisTools(sh, 'node-2');
+  expect(await sh('node-1', 'ovn-appctl -t ovn-northd status')).toMatch(northd);
+  expect(await sh('node-1', '! ovn-detrace 2>&1')).toContain('not part of MicroOVN');
+});
+
+test('the tools work in ovn-pacemaker', { timeout: 240_000 }, async () => {
+  const sh = await deploy('ovn-pacemaker', 2);
+  await expectChassisTools(sh, 'node-2');
+  expect(await sh('node-2', detrace)).toContain('Port Binding: logical_port "vm2"');
+  expect(await sh('node-2', 'ovn-appctl -t ovn-northd status')).toMatch(northd);
+});
+
+test('the tools work in ovn-active-backup, which has no chassis', async () => {
+  const sh = await deploy('ovn-active-backup', 2);
+  expect(await sh('node-1', 'ovn-appctl -t ovn-northd status')).toMatch(northd);
+  await sh('node-1', 'ovn-nbctl --timeout=20 --wait=sb --may-exist ls-add ls0 -- --may-exist lsp-add ls0 vm1');
+  for (const node of ['node-1', 'node-2']) {
+    await sh(node, 'ovn-sbctl --timeout=20 wait-until Port_Binding vm1');
+    expect(await sh(node, `ovn-trace ls0 'inport == "vm1"'`)).toContain('ingress(dp="ls0", inport="vm1")');
+  }
+  expect(await sh('node-2', 'jq -n 1+1')).toBe('2\n');
+});
