@@ -54,7 +54,7 @@
     element.scrollTop = output.length > 0 && command.state !== 'done' ? element.scrollHeight : 0;
   };
   /** Lines of a table do not wrap. */
-  const isTable = $derived(/^[+|]/m.test(output));
+  const isTable = $derived(/^([+|]|-{4})/m.test(output));
 </script>
 
 <div class="command {command.state}">
@@ -106,6 +106,7 @@
   }
   .line {
     display: flex;
+    flex-wrap: wrap;
     align-items: flex-start;
     gap: 6px;
     min-height: 24px;
@@ -126,7 +127,7 @@
   }
   .text {
     flex: 1;
-    min-width: 0;
+    min-width: 120px;
     padding: 0;
     border: 0;
     border-radius: 2px;

@@ -52,8 +52,15 @@ function wasCancelled(run: RunView): boolean {
   return failedStep(run) === undefined;
 }
 
+/** Whether a failed action has started again what it had stopped. */
+const wentBack = ({ kind, state, steps }: RunView) =>
+  kind === 'flow' && state === 'failed' && steps.some((step) => step.state === 'undone');
+
 /** The state of the lab after a run that stopped. */
-function labAfter({ kind, lab }: RunView): string {
+function labAfter(run: RunView): string {
+  const { kind, lab, steps, error } = run;
+  if (wentBack(run)) return words.run.wentBack;
+  if (steps[0]?.state === 'failed' && error?.code === 'input/invalid') return words.run.unchanged(lab);
   if (kind === 'restore-snapshot') return words.run.partlyRestored(lab);
   return kind === 'take-snapshot' ? words.run.unchanged(lab) : words.run.earlierSteps;
 }
@@ -86,7 +93,7 @@ export function footerText(run: RunView): string {
     return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
   if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
   const hasCreated = made.containers + made.networks > 0;
-  if (kind === 'flow' && !hasCreated) return words.run.flowChanges;
+  if (kind === 'flow' && !hasCreated) return wentBack(run) ? title : words.run.flowChanges;
   if (!isOpen) return title;
   if (!hasCreated) return words.run.createdNothing;
   const objects = createdObjects(run);

@@ -38,7 +38,7 @@
   const note = $derived(
     !open
       ? text.note
-      : [step.note, step.commands.length > 1 ? words.run.commands(step.commands.length) : '']
+      : [step.hasResult ? '' : step.note, step.commands.length > 1 ? words.run.commands(step.commands.length) : '']
           .filter((part) => part !== '')
           .join(' · '),
   );
@@ -69,7 +69,7 @@
       {#if text.command === null || open}<span class="title cut">{text.title}</span>{:else}<code class="cut"
           >{text.command}</code
         >{/if}
-      {#if note}<span class="note cut">{note}</span>{/if}
+      {#if note}<span class="note cut" title={note}>{note}</span>{/if}
     </span>
     <time>{time}</time>
     <span class="fold"
@@ -90,6 +90,7 @@
           alone={commands.length === 1}
         />
       {/each}
+      {#if step.hasResult}<p class="result">{step.note}</p>{/if}
       {#if step.error?.detail && commands.every((command) => !command.output.includes(step.error?.detail ?? ''))}
         <pre>{step.error.detail}</pre>
       {/if}
@@ -99,6 +100,10 @@
 </li>
 
 <style>
+  .result {
+    margin: 2px 0 6px;
+    overflow-wrap: anywhere;
+  }
   .step {
     border-bottom: 1px solid var(--line);
   }

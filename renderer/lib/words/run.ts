@@ -73,6 +73,7 @@ export const runWords = {
     lastTime: (time: string) => `${time} last time`,
     inTotal: (time: string) => `${time} in total`,
     failed: (title: string) => `${inQuotes(title)} failed.`,
+    wentBack: 'Earlier steps were undone.',
     earlierSteps: 'Earlier steps were kept.',
     cancelling: 'Cancelling…',
     cancellingNote: 'Waiting for the running commands to end. Then everything created so far is removed.',
