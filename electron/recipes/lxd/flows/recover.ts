@@ -63,7 +63,7 @@ function recover(dialect: Dialect, lab: FlowRequest): readonly Step[] {
       'start',
       `Start the daemon of ${node}`,
       [[...startAgain(dialect, node), waitReady(dialect, node, 200)]],
-      { timeout: 210_000 },
+      { timeout: 210_000, noWayBack: {} },
     ),
     commandsStep('list', 'List the members, which still include the lost ones', [
       [client(dialect, node, 'cluster', 'list')],

@@ -6,7 +6,7 @@ import { clone, pcs, resource, virtualIp } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { unmetResponse } from '../unresponsive.ts';
 import { nodeOf, settled, statusOf, controlNode } from './asked.ts';
-import { compareSteps } from './keep-rows.ts';
+import { compareSteps } from '../keep-rows.ts';
 
 /** Where resources run, why, and how an operator moves them. */
 export const resourceFlows: readonly RecipeFlow[] = [

@@ -1,10 +1,9 @@
-import type { LabView } from '../../../../shared/lab.ts';
-import { quorumOf } from '../../../../shared/quorum.ts';
-import type { Step } from '../../../flows/step.ts';
-import { procedureStep } from '../../commands.ts';
-import { acceptLosses, type Consent } from '../../losses.ts';
-import { notCopied } from '../../ovsdb-copies.ts';
-import { statusOf } from './asked.ts';
+import type { LabView } from '../../../shared/lab.ts';
+import { quorumOf } from '../../../shared/quorum.ts';
+import type { Step } from '../../flows/step.ts';
+import { procedureStep } from '../commands.ts';
+import { acceptLosses, type Consent } from '../losses.ts';
+import { notCopied } from '../ovsdb-copies.ts';
 
 /**
  * For an action that makes Pacemaker promote another node. Pacemaker only checks that a server runs, and the old active one then copies the new. So a
@@ -16,13 +15,14 @@ export function compareSteps(
   move: { readonly from: string } | { readonly to: string },
   consent: Consent,
 ): readonly Step[] {
+  const isOnline = (node: string) => view?.members.find(({ name }) => name === node)?.status === 'online';
   const pairs = (view?.databases ?? [])
     .filter(({ protocol }) => protocol === 'ovsdb-sync')
     .flatMap((database) => {
       const { leader: active } = quorumOf(database);
       if (active === null || ('from' in move && move.from !== active)) return [];
       return database.replicas
-        .filter(({ node, answers, leads }) => answers && leads === false && statusOf(view, node) === 'online')
+        .filter(({ node, answers, leads }) => answers && leads === false && isOnline(node))
         .filter(({ node }) => !('to' in move) || move.to === node)
         .map(({ node }) => ({ database, active, backup: node }));
     });

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { actOnNode } from '../../electron/actions.ts';
+import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
+import { failureOf } from './failure-of.ts';
+import { LxdFlowLab } from './lxd-flow-lab.ts';
+
+/** No action erases the volumes of a member without `force`. */
+const lab = new LxdFlowLab(lxdDialect);
+const { name } = lab;
+const hasVolume = () => lab.ask('node-3', 'ls', '/var/lib/lxd/storage-pools/kept/custom');
+
+it('refuses to remove a stopped member that has a volume', async () => {
+  const { runs, engine, labs } = lab.open;
+  await lab.open.done(runs.deploy({ recipe: 'lxd', name }));
+  await lab.do('storage-pool', undefined, { name: 'kept' });
+  expect(await lab.ask('node-1', ...'lxc storage volume create kept web --target node-3'.split(' '))).toContain(
+    'created',
+  );
+  await labs.waitFor(
+    name,
+    ({ entities }) => (entities?.entities.some((one) => one.name === 'kept/web') ? null : 'no volume'),
+    {
+      timeout: 60_000,
+      signal: new AbortController().signal,
+    },
+  );
+  await actOnNode({ engine, labs }, name, 'node-3', 'stop');
+  const { message } = await failureOf(lab.open, runs.removeMember(name, 'node-3', false));
+  expect(message).toContain('node-3 has the only copy of 1 custom volume (kept/web).');
+});
+
+it('does not reset that node in a finish, after somebody has removed it from the cluster', async () => {
+  await lab.settles('node-1', 'lxc cluster remove node-3 --force --yes'.split(' '), (said) => !said.startsWith('exit'));
+  const { message } = await failureOf(lab.open, lab.open.runs.finish(name));
+  expect(message).toContain('node-3 is not a member, but has instances or volumes.');
+  expect(await hasVolume()).toContain('web');
+});

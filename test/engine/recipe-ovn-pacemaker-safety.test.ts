@@ -1,0 +1,38 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { missingHealth } from '../../electron/recipes/ovn-pacemaker/health.ts';
+import { failureOf } from './failure-of.ts';
+import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
+
+/** Pacemaker would promote a backup that lacks rows. No action lets it do that without `force`. */
+const name = `rec-pcm-safety-${process.pid}`;
+let lab: PacemakerLab;
+let [active, backup] = ['', ''];
+
+const exclude = (tables: string) =>
+  lab.output(backup, `ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/set-sync-exclude-tables ${tables}`);
+
+beforeAll(async () => {
+  lab = await openPacemaker(name);
+  await lab.open.done(lab.open.runs.deploy({ recipe: 'ovn-pacemaker', name, nodes: 2 }));
+  active = await lab.promoted();
+  backup = active === 'node-1' ? 'node-2' : 'node-1';
+  await exclude('OVN_Northbound:Address_Set');
+  await lab.nbctl(active, 'create', 'Address_Set', 'name=precious');
+}, 600_000);
+afterAll(() => lab.open.close());
+
+it.each(['move', 'standby', 'stop-cluster'])('refuses %s', async (flow) => {
+  const { message } = await failureOf(
+    lab.open,
+    lab.open.runs.flow(name, { flow, node: flow === 'move' ? backup : active }),
+  );
+  expect(message).toContain(`OVN NB on ${backup} lacks writes of ${active} to 1 row: Address_Set precious.`);
+  expect(await lab.promoted()).toBe(active);
+});
+
+it('moves the role when the backup has all rows again', async () => {
+  await exclude('');
+  await lab.waitFor((view) => missingHealth(view, ['node-1', 'node-2']));
+  await lab.flow('move', backup);
+  expect(await lab.nbctl(backup, 'list', 'Address_Set')).toContain('precious');
+});
