@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/drill.ts';
+import { damagedFiles } from '../state/state-file.ts';
 import { drillsFile, DrillHistory } from './kept-drills.ts';
 
 let folder = '';
@@ -44,11 +45,23 @@ test('does not save unfinished drills, skips unreadable lines, and limits the si
   const known = JSON.stringify({ ...(await one()), at: 5 });
   writeFileSync(file, ['{"lab":', '{}', known, known].map((line) => `${line}\n`).join(''));
   expect((await kept.list()).map(({ at }) => at)).toEqual([5]);
-  for (let at = 10; at < 10 + 5 * maxStoredDrills; at++) await kept.keep(drill('a', at));
+  for (let at = 10; at < 20 + maxStoredDrills; at++) await kept.keep(drill('a', at));
   const list = await kept.list();
   expect(list).toHaveLength(maxStoredDrills);
-  expect(list[0]?.at).toBe(9 + 5 * maxStoredDrills);
-  expect(readFileSync(file, 'utf8').split('\n').length).toBeLessThan(4 * maxStoredDrills + 2);
+  expect(list[0]?.at).toBe(19 + maxStoredDrills);
+  expect(readFileSync(file, 'utf8').split('\n').length).toBe(maxStoredDrills + 2);
+});
+
+test('keeps the next result after a torn line, and never deletes lines of a later version', async () => {
+  const file = join(folder, 'drills.jsonl');
+  const later = [JSON.stringify({ ...(await one()), sides: 2 }), '{"experiment":"partition"}'];
+  writeFileSync(file, `${later.join('\n')}\n{"lab":"torn`);
+  const kept = new DrillHistory(file);
+  await kept.keep(drill('next', 2));
+  expect((await kept.list())[0]?.lab).toBe('next');
+  expect(readFileSync((await damagedFiles(folder))[0] ?? '', 'utf8')).toContain('torn');
+  for (let at = 10; at < 10 + maxStoredDrills; at++) await kept.keep(drill('a', at));
+  expect(readFileSync(file, 'utf8').split('\n').slice(0, 2)).toEqual(later);
 });
 
 /** A saved drill. */

@@ -1,6 +1,7 @@
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
+import { StateFile } from '../state/state-file.ts';
 
 /** Characters that a file name cannot have on one of the systems. */
 const impossible = /[\\/:*?"<>|\p{Cc}]/gu;
@@ -20,12 +21,8 @@ export class KeptFiles {
         field: 'fileName',
         fix: 'Walkthroughs are Markdown files, whose names end with .md.',
       });
-    await mkdir(this.folder, { recursive: true });
     const path = join(this.folder, name);
-    // Another file replaces the old one, so that nobody reads half of it.
-    const next = `${path}.${process.pid}`;
-    await writeFile(next, content);
-    await rename(next, path);
+    await new StateFile(path).write(content);
     return path;
   }
 

@@ -1,7 +1,5 @@
-import { watch, type FSWatcher } from 'node:fs';
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import * as v from 'valibot';
+import { parsed, StateFile } from '../state/state-file.ts';
 
 /** How far a user is in a walkthrough. */
 const progressSchema = v.object({
@@ -20,7 +18,9 @@ const progressSchema = v.object({
 });
 export type Progress = v.InferOutput<typeof progressSchema>;
 
-const fileSchema = v.object({ version: v.literal(1), walkthroughs: v.record(v.string(), progressSchema) });
+/** Keys that a later version has added are kept. */
+const fileSchema = v.looseObject({ version: v.literal(1), walkthroughs: v.record(v.string(), v.unknown()) });
+const laterSchema = v.object({ version: v.pipe(v.number(), v.gtValue(1)) });
 
 export type AllProgress = Readonly<Record<string, Progress>>;
 
@@ -28,14 +28,18 @@ export type AllProgress = Readonly<Record<string, Progress>>;
 export class KeptProgress {
   readonly #listeners = new Set<(all: AllProgress) => void>();
   #writing: Promise<void> = Promise.resolve();
-  #watcher: FSWatcher | null = null;
+  readonly #file: StateFile;
+  #unwatch: (() => void) | null = null;
 
-  /** @param file absolute */
-  constructor(private readonly file: string) {}
+  /** @param path absolute */
+  constructor(path: string) {
+    this.#file = new StateFile(path);
+  }
 
   /** By the name of the walkthrough. */
   async all(): Promise<AllProgress> {
-    return (await this.#read()).walkthroughs;
+    // The next `keep` reports why the file cannot be read.
+    return readFile(await this.#file.read().catch(() => null)).walkthroughs;
   }
 
   /**
@@ -44,14 +48,18 @@ export class KeptProgress {
    */
   keep(name: string, progress: Progress | null): Promise<void> {
     const write = async () => {
-      const before = Object.entries((await this.#read({ toWrite: true })).walkthroughs);
-      const others = Object.fromEntries(before.filter(([other]) => other !== name));
-      const walkthroughs = progress === null ? others : { ...withoutLab(others, progress.lab), [name]: progress };
-      await mkdir(dirname(this.file), { recursive: true });
-      // Another file replaces the old one, so that a crash leaves one or the other.
-      const next = `${this.file}.${process.pid}`;
-      await writeFile(next, `${JSON.stringify({ version: 1, walkthroughs }, null, 2)}\n`);
-      await rename(next, this.file);
+      let walkthroughs: AllProgress = {};
+      await this.#file.change((text) => {
+        if (v.is(laterSchema, parsed(text ?? '')))
+          throw new Error(`${this.#file.path} was written by a later version of Quorate, so it is not changed.`);
+        const { rest, isDamaged, ...before } = readFile(text);
+        const { [name]: own, ...others } = before.walkthroughs;
+        walkthroughs =
+          progress === null
+            ? others
+            : { ...withoutLab(others, progress.lab), [name]: { ...laterKeys(own), ...progress } };
+        return { text: `${JSON.stringify({ ...rest, version: 1, walkthroughs }, null, 2)}\n`, isDamaged };
+      });
       for (const listener of this.#listeners) listener(walkthroughs);
     };
     const writing = this.#writing.then(write);
@@ -67,48 +75,36 @@ export class KeptProgress {
   /** Calls back after each change, also those by other instances. Returns a function that stops this. */
   watch(onChange: (all: AllProgress) => void): () => void {
     this.#listeners.add(onChange);
-    void this.#follow();
+    this.#unwatch ??= this.#file.watch(() => void this.#tell());
     return () => {
       this.#listeners.delete(onChange);
       if (this.#listeners.size > 0) return;
-      this.#watcher?.close();
-      this.#watcher = null;
+      this.#unwatch?.();
+      this.#unwatch = null;
     };
   }
 
-  async #follow(): Promise<void> {
-    try {
-      await mkdir(dirname(this.file), { recursive: true });
-      if (this.#watcher !== null || this.#listeners.size === 0) return;
-      const tell = async () => {
-        const all = await this.all();
-        for (const listener of this.#listeners) listener(all);
-      };
-      this.#watcher = watch(dirname(this.file), { persistent: false }, (_event, file) => {
-        if (file === null || this.file.endsWith(file)) void tell();
-      });
-      this.#watcher.on('error', () => undefined);
-    } catch {
-      // If the folder cannot be created or watched, changes by other instances are seen at the next start.
-    }
-  }
-
-  async #read(options: { readonly toWrite?: true } = {}): Promise<v.InferOutput<typeof fileSchema>> {
-    const empty = { version: 1 as const, walkthroughs: {} };
-    let value: unknown;
-    try {
-      value = JSON.parse(await readFile(this.file, 'utf8'));
-    } catch {
-      // It does not exist yet, or was damaged by something else.
-      return empty;
-    }
-    const read = v.safeParse(fileSchema, value);
-    if (read.success) return read.output;
-    if (options.toWrite === true)
-      throw new Error(`${this.file} was written by a later version of Quorate, so it is not changed.`);
-    return empty;
+  async #tell(): Promise<void> {
+    const all = await this.all();
+    for (const listener of this.#listeners) listener(all);
   }
 }
+
+/** Everything that can be read. One damaged entry does not take the others with it. */
+function readFile(text: string | null): {
+  readonly walkthroughs: AllProgress;
+  readonly rest: object;
+  readonly isDamaged: boolean;
+} {
+  const file = v.safeParse(fileSchema, parsed(text ?? ''));
+  if (!file.success) return { walkthroughs: {}, rest: {}, isDamaged: text !== null };
+  const entries = Object.entries(file.output.walkthroughs);
+  const whole = entries.flatMap(([name, one]) => (v.is(progressSchema, one) ? [[name, one] as const] : []));
+  return { walkthroughs: Object.fromEntries(whole), rest: file.output, isDamaged: whole.length < entries.length };
+}
+
+const laterKeys = (progress: Progress | undefined): object =>
+  Object.fromEntries(Object.entries(progress ?? {}).filter(([key]) => !(key in progressSchema.entries)));
 
 /** A lab has one walkthrough at a time, so the others no longer use it. */
 function withoutLab(all: AllProgress, lab: string | null): Record<string, Progress> {

@@ -1,0 +1,68 @@
+// JavaScript, because the set-up needs it before anything is built.
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/**
+ * Address of the socket that serves as a lock. The system releases it when the process that listens there ends, even if it was killed.
+ * @param {string} name
+ */
+function lockAddress(name) {
+  const short = `quorate-lock-${createHash('sha256').update(name).digest('hex').slice(0, 16)}`;
+  if (process.platform === 'win32') return `\\\\.\\pipe\\${short}`;
+  return process.platform === 'linux' ? `\0${short}` : join(tmpdir(), `${short}.sock`);
+}
+
+/**
+ * Does work that only one caller on this machine may do at a time. The others wait.
+ * @template T
+ * @param {string} name what is locked, e.g. an absolute path
+ * @param {() => Promise<T>} work
+ * @param {{ limit: number; tooLong: () => Error }} waiting ms to wait for each other caller, and what is thrown then
+ * @returns {Promise<T>}
+ */
+export async function withProcessLock(name, work, { limit, tooLong }) {
+  const address = lockAddress(name);
+  /** @type {Set<import('node:net').Socket>} */
+  const waiting = new Set();
+  const server = createServer((socket) => waiting.add(socket.on('error', () => undefined)));
+  while (!(await acquire(server, address))) if (!(await released(address, limit))) throw tooLong();
+  try {
+    return await work();
+  } finally {
+    server.close();
+    for (const socket of waiting) socket.destroy();
+  }
+}
+
+/** @param {unknown} error */
+const codeOf = (error) => (error instanceof Error && 'code' in error ? error.code : undefined);
+
+/** @param {import('node:net').Server} server @param {string} address */
+async function acquire(server, address) {
+  try {
+    await once(server.listen(address), 'listening');
+    return true;
+  } catch (error) {
+    if (codeOf(error) === 'EADDRINUSE') return false;
+    throw error;
+  }
+}
+
+/** Whether the holder has released the lock in time. @param {string} address @param {number} limit */
+async function released(address, limit) {
+  const socket = connect(address);
+  try {
+    await once(socket.resume(), 'close', { signal: AbortSignal.timeout(limit) });
+  } catch (error) {
+    if (codeOf(error) === 'ABORT_ERR') return false;
+    // On macOS the socket is a file, which remains when its process is killed.
+    if (codeOf(error) === 'ECONNREFUSED' && !address.startsWith('\0')) rmSync(address, { force: true });
+  } finally {
+    socket.destroy();
+  }
+  return true;
+}
