@@ -4,7 +4,7 @@ import { defineConfig } from 'vite';
 
 /**
  * The page, as static files under `dist/renderer`: relative addresses, so that the same files serve from 127.0.0.1 and from the
- * window's own scheme; nothing inline that the content security policy would refuse.
+ * window's own scheme; nothing inline but what the content security policy names.
  */
 export default defineConfig({
   root: fileURLToPath(new URL('.', import.meta.url)),
@@ -18,8 +18,12 @@ export default defineConfig({
     target: 'chrome120',
     assetsInlineLimit: 0,
     chunkSizeWarningLimit: 2000,
-    // How long plugins take is nobody's news at a start.
-    rolldownOptions: { checks: { pluginTimings: false } },
+    rolldownOptions: {
+      // How long plugins take is nobody's news at a start.
+      checks: { pluginTimings: false },
+      // Nothing is loaded later: the first terminal opens while a lab starts, when browsers cancel requests (see index.html).
+      output: { codeSplitting: false },
+    },
   },
   worker: { format: 'es' },
   cacheDir: fileURLToPath(new URL('../node_modules/.cache/vite', import.meta.url)),

@@ -35,20 +35,31 @@ export function takeToken(
   return storage.getItem(storageKey) ?? '';
 }
 
+/**
+ * Milliseconds before each further attempt. Browsers cancel a socket that is being opened when a network of this machine appears or goes, and to
+ * the page this looks like a refusal.
+ */
+const pauses = [50, 100, 200, 400];
+
 /** Connects with a WebSocket to the same origin. The token is sent as a sub-protocol, so that it is not in the address or in logs. */
 export function dialSocket(origin: string, token: string): Dial {
-  return () =>
-    new Promise((resolve, reject) => {
+  const open = () =>
+    new Promise<Transport | null>((resolve) => {
       const socket = new WebSocket(origin.replace(/^http/, 'ws') + '/rpc', ['quorate', `token.${token}`]);
       socket.binaryType = 'arraybuffer';
       socket.onopen = () => resolve(socketTransport(socket));
-      // Browsers do not say why a socket was refused. If the page itself can still be loaded, the backend is there.
-      socket.onclose = () =>
-        void fetch(origin, { cache: 'no-store' }).then(
-          () => reject(new LabError('auth/refused', words.connection[token === '' ? 'noToken' : 'oldToken'])),
-          () => reject(new LabError('door/closed', 'The Quorate backend is not responding.')),
-        );
+      socket.onclose = () => resolve(null);
     });
+  return async () => {
+    let transport = await open();
+    for (const pause of pauses) transport ??= await new Promise((resolve) => setTimeout(resolve, pause)).then(open);
+    if (transport !== null) return transport;
+    // Browsers do not say why a socket was refused. If the page itself can still be loaded, the backend is there.
+    await fetch(origin, { cache: 'no-store' }).catch(() => {
+      throw new LabError('door/closed', 'The Quorate backend is not responding.');
+    });
+    throw new LabError('auth/refused', words.connection[token === '' ? 'noToken' : 'oldToken']);
+  };
 }
 
 function socketTransport(socket: WebSocket): Transport {
