@@ -1,11 +1,10 @@
-/** `npm run bench [-- a b …]`: sets up, builds the benchmark and runs these parts (letters in `test/bench/bench.ts`) or all. */
+/** `npm run bench [-- PART…]`: sets up, builds the benchmark and runs these parts (see docs/benchmarks.md), or all. */
 import { join } from 'node:path';
 import { fail, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 
 try {
   await setUp({ packages: ['chromium-headless-shell', 'debootstrap'], engine: 'docker' });
-  await setUpImages();
   const { build } = await import('esbuild');
   await build({
     absWorkingDir: root,
@@ -21,7 +20,14 @@ try {
     },
     logLevel: 'warning',
   });
-  process.exitCode = await runInTerminal(process.execPath, [join(root, 'dist', 'bench.js'), ...process.argv.slice(2)]);
+  const bench = (...words) => runInTerminal(process.execPath, [join(root, 'dist', 'bench.js'), ...words]);
+  const parts = process.argv.slice(2);
+  // A wrong name must not cost the time to build the images.
+  process.exitCode = await bench('--check', ...parts);
+  if (process.exitCode === 0) {
+    await setUpImages();
+    process.exitCode = await bench(...parts);
+  }
 } catch (error) {
   fail(error);
 }

@@ -19,7 +19,7 @@ const common = {
 };
 
 /** @type {import('esbuild').BuildOptions} */
-export const asModule = {
+const asModule = {
   ...common,
   format: 'esm',
   banner: {

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { limit, roundsOr, spread, type Result } from './measure.ts';
+import { comparison, limit, roundsOr, type Result } from './measure.ts';
+import { plainEnvironment } from './plain-environment.ts';
 
 const dist = join(import.meta.dirname, '..', 'dist');
 /** Milliseconds per sample. It must be long, because the kernel counts processor time in ticks of 10 ms. */
@@ -21,7 +22,7 @@ function usage(pid: number): { cpu: number; memory: number } {
 export async function startDoor(environment: NodeJS.ProcessEnv = {}): Promise<{ child: ChildProcess; url: string }> {
   const child = spawn(process.execPath, [join(dist, 'serve.js'), '--port', '0'], {
     stdio: ['ignore', 'pipe', 'ignore'],
-    env: { ...process.env, ...environment },
+    env: { ...plainEnvironment, ...environment },
   });
   if (child.stdout === null) throw new Error('no stdout');
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
@@ -30,10 +31,13 @@ export async function startDoor(environment: NodeJS.ProcessEnv = {}): Promise<{ 
   return { child, url };
 }
 
-/** (g) The idle backend: CPU in percent of one core, and memory compared with an empty Node process. */
+/** The idle backend: CPU in percent of one core, and memory compared with an empty Node process. */
 export async function benchIdle(): Promise<Result[]> {
   const { child } = await startDoor();
-  const bare = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e6)'], { stdio: 'ignore' });
+  const bare = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e6)'], {
+    stdio: 'ignore',
+    env: plainEnvironment,
+  });
   try {
     // Wait until the garbage of the start-up has been collected.
     await delay(5000);
@@ -45,22 +49,10 @@ export async function benchIdle(): Promise<Result[]> {
       const cpu = (100 * (after.cpu - before.cpu)) / watched;
       samples.push({ cpu, memory: after.memory, bare: usage(bare.pid ?? 0).memory });
     }
-    const subject = spread(samples.map(({ memory }) => memory));
-    const reference = spread(samples.map((sample) => sample.bare));
-    const ratio = subject.median / reference.median;
-    const cpu = samples.map((sample) => sample.cpu);
+    const all = (key: 'cpu' | 'memory' | 'bare') => samples.map((sample) => sample[key]);
     return [
-      limit({ name: '(g) backend idle, CPU', unit: '% of a core', judged: 'median', bar: 1, samples: cpu }),
-      {
-        name: '(g) backend idle, memory',
-        unit: 'MiB',
-        subject,
-        reference,
-        ratio,
-        bar: 3,
-        sense: 'most',
-        reached: ratio <= 3,
-      },
+      limit({ name: 'backend idle, CPU', unit: '% of a core', judged: 'median', bar: 1, samples: all('cpu') }),
+      comparison({ name: 'backend idle, memory', unit: 'MiB', bar: 1.5 }, all('memory'), all('bare')),
     ];
   } finally {
     for (const process of [child, bare]) {

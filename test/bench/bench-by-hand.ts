@@ -11,17 +11,16 @@ import { openSubject, stepTimes, type Timed } from './subject.ts';
 const rounds = roundsOr(8);
 const reference = { name: 'bench-raw-sync', mgmt: '172.27.103' };
 
-/** (k) Time until a lab is healthy, compared with the fastest sequence of engine calls with the same image, daemons and commands. */
+/** Time until a lab is healthy, compared with the fastest sequence of engine calls with the same image, daemons and commands. */
 export const benchActiveBackup = (): Promise<Result[]> =>
-  benchDeploy('(k) ovn-active-backup deploy', 'ovn-active-backup', { demo: false }, deployActiveBackup);
+  benchDeploy('ovn-active-backup deploy', 'ovn-active-backup', { demo: false }, deployActiveBackup);
 
-/** (r) The same for PostgreSQL with two standbys. */
-export const benchPostgres = (): Promise<Result[]> =>
-  benchDeploy('(r) postgres deploy', 'postgres', {}, deployPostgres);
+/** The same for PostgreSQL with two standbys. */
+export const benchPostgres = (): Promise<Result[]> => benchDeploy('postgres deploy', 'postgres', {}, deployPostgres);
 
-/** (x) The same for two hosts with one database. */
+/** The same for two hosts with one database. */
 export const benchOpenattic = (): Promise<Result[]> =>
-  benchDeploy('(x) openattic deploy', 'openattic', {}, deployOpenattic);
+  benchDeploy('openattic deploy', 'openattic', {}, deployOpenattic);
 
 async function benchDeploy(
   name: string,

@@ -5,6 +5,7 @@ import type { LabView } from '../../shared/lab.ts';
 import { record } from '../e2e/lab/record.ts';
 import { labView, type Shape } from '../e2e/lab/views.ts';
 import { compare, format, percentile, roundsOr, type Result } from './measure.ts';
+import { openPage } from './open-page.ts';
 import { openStagedDoor, type StagedDoor } from './staged-door.ts';
 
 const folder = join(import.meta.dirname, 'renderer');
@@ -14,7 +15,7 @@ const viewport = { width: 1440, height: 900 };
 const tick = 250;
 
 /**
- * (e) Milliseconds per frame while the canvas is panned and zoomed with one wheel event per frame, and one node changes four times a second.
+ * Milliseconds per frame while the canvas is panned and zoomed with one wheel event per frame, and one node changes four times a second.
  * Compared with an empty page that gets the same events. Rendering uses the processor, not a graphics card.
  */
 export async function benchCanvas(): Promise<Result[]> {
@@ -29,10 +30,10 @@ export async function benchCanvas(): Promise<Result[]> {
       const page = await browser.newPage({ viewport });
       const view = labView({ ...healthy, nodes });
       const door = await openStagedDoor(folder, view, record(view, null));
-      await page.goto(door.url);
+      await openPage(page, door.url);
       await page.locator('[data-node]').last().waitFor();
       const late: number[] = [];
-      const name = `(e) frame of the canvas, ${nodes} nodes`;
+      const name = `frame of the canvas, ${nodes} nodes`;
       const result = await compare({
         name,
         unit: 'ms',

@@ -12,7 +12,7 @@ const reference = { name: 'bench-raw', mgmt: '172.27.101', underlay: '172.27.102
 const plain = { settings: { demo: false } };
 
 /**
- * (a) and (b): time until a lab is healthy, compared with the fastest sequence of engine calls with the same image. (c): time of a destroy,
+ * Time until a lab is healthy, compared with the fastest sequence of engine calls with the same image. Time of a destroy,
  * compared with a forced removal. Cleaning up is not measured.
  */
 export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]> {
@@ -51,14 +51,14 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
   try {
     // This builds the images, so that the build is not measured.
     await deployed('microovn')(0);
-    if (parts.has('a'))
-      await contest({ name: '(a) ovn-raft deploy', bar: 1.15, subject: deployed('ovn-raft'), reference: raw });
-    if (parts.has('b'))
-      await contest({ name: '(b) microovn deploy', bar: 2, subject: deployed('microovn'), reference: raw });
-    if (parts.has('c'))
+    if (parts.has('deploy-ovn-raft'))
+      await contest({ name: 'ovn-raft deploy', bar: 1.1, subject: deployed('ovn-raft'), reference: raw });
+    if (parts.has('deploy-microovn'))
+      await contest({ name: 'microovn deploy', bar: 1.5, subject: deployed('microovn'), reference: raw });
+    if (parts.has('destroy'))
       await contest({
-        name: '(c) destroy',
-        bar: 1.5,
+        name: 'destroy',
+        bar: 1.1,
         subject: async (round) => {
           await subject.deploy({ recipe: 'ovn-raft', name: lab, ...plain });
           return keep(await subject.destroy(lab), round);

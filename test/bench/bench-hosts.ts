@@ -12,7 +12,7 @@ const { signal } = new AbortController();
 /**
  * `t`: time until a lab on three hosts is healthy, compared with the same lab on this machine. `u`: how the time to create, start and list nodes grows with
  * their number. The hosts are containers of this machine, so no real network is measured.
- * @param parts the selected letters
+ * @param parts the names of the selected parts
  */
 export async function benchHosts(parts: ReadonlySet<string>): Promise<Result[]> {
   const cluster = await IncusCluster.open('10.218.8');
@@ -20,8 +20,8 @@ export async function benchHosts(parts: ReadonlySet<string>): Promise<Result[]> 
   try {
     await cluster.addRemote('bench');
     return [
-      ...(parts.has('t') ? await benchSpread() : []),
-      ...(parts.has('u') ? await benchGrowth(await cluster.engine()) : []),
+      ...(parts.has('deploy-hosts') ? await benchSpread() : []),
+      ...(parts.has('hosts') ? await benchGrowth(await cluster.engine()) : []),
     ];
   } finally {
     await cluster.close();
@@ -43,7 +43,7 @@ async function benchSpread(): Promise<Result[]> {
   };
   try {
     const result = await compare({
-      ...{ name: '(t) ovn-raft on three hosts', unit: 'ms', rounds: roundsOr(5), bar: 1.5 },
+      ...{ name: 'ovn-raft on three hosts', unit: 'ms', rounds: roundsOr(5), bar: 1.5 },
       ...{ subject: deployed({ on: place }), reference: deployed({}) },
     });
     return [{ ...result, where: stepTimes(runs) }];
@@ -91,9 +91,9 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
   engine.close();
   return [
     {
-      ...limit({ name: '(u) start of a node, of up to 30', unit: 'ms', judged: 'worst', bar: 2500, samples: starts }),
+      ...limit({ name: 'start of a node, of up to 30', unit: 'ms', judged: 'worst', bar: 2500, samples: starts }),
       where,
     },
-    limit({ name: '(u) list, for each of up to 100 nodes', unit: 'ms', judged: 'worst', bar: 40, samples: lists }),
+    limit({ name: 'list, for each of up to 100 nodes', unit: 'ms', judged: 'worst', bar: 40, samples: lists }),
   ];
 }

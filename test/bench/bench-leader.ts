@@ -6,6 +6,7 @@ import { nodeTimers } from '../../electron/observe/node-timers.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
 import { startDoor } from './bench-backend.ts';
 import { limit, roundsOr, type Result } from './measure.ts';
+import { openPage } from './open-page.ts';
 import { openSubject } from './subject.ts';
 
 const lab = 'bench-leader';
@@ -19,7 +20,7 @@ interface Sight {
 }
 
 /**
- * (f) Time from a database server's own message that it leads until the lab's page shows this leader. The benchmark gets the message with its
+ * Time from a database server's own message that it leads until the lab's page shows this leader. The benchmark gets the message with its
  * own monitor. The page runs in Chromium, and its web server in a separate process.
  */
 export async function benchLeader(): Promise<Result[]> {
@@ -55,7 +56,7 @@ export async function benchLeader(): Promise<Result[]> {
       if (sight() === undefined) continue;
       samples.push((sight()?.at ?? Number.NaN) - (push?.at ?? Number.NaN));
     }
-    return [limit({ name: '(f) leader change to screen', unit: 'ms', judged: 'worst', bar: 500, samples })];
+    return [limit({ name: 'leader change to screen', unit: 'ms', judged: 'worst', bar: 500, samples })];
   } finally {
     for (const session of sessions) session.close();
     await browser.close();
@@ -98,7 +99,7 @@ async function monitor(engine: Engine, id: string, onLeads: () => void): Promise
 /** Opens the lab's page and reports each new leader of the Northbound on a card, with the time of the frame that shows it. */
 async function watchPage(page: Page, url: string, onLeader: (sight: Sight) => void): Promise<void> {
   await page.exposeFunction('benchLeader', (node: string, at: number) => onLeader({ node, at }));
-  await page.goto(url);
+  await openPage(page, url);
   await page.locator('[data-node] .role').first().waitFor();
   await page.evaluate(() => {
     const tell = (window as unknown as { benchLeader: (node: string, at: number) => void }).benchLeader;

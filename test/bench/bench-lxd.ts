@@ -9,7 +9,7 @@ const docker = new Docker();
 const lab = 'bench-lxd';
 const raw = { name: 'bench-lxd-raw', mgmt: '172.27.103' };
 
-/** (i) and (j): time until an LXD cluster of three and of seven is healthy, compared with the fastest sequence of engine calls for the same preseeds. */
+/** Time until an LXD cluster of three and of seven is healthy, compared with the fastest sequence of engine calls for the same preseeds. */
 export async function benchLxd(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();
   const images = new Images({
@@ -45,8 +45,8 @@ export async function benchLxd(parts: ReadonlySet<string>): Promise<Result[]> {
     results.push({ ...result, where: stepTimes(runs) });
   };
   try {
-    if (parts.has('i')) await contest('(i) lxd deploy of three', 3, roundsOr(6));
-    if (parts.has('j')) await contest('(j) lxd deploy of seven', 7, roundsOr(4));
+    if (parts.has('deploy-lxd')) await contest('lxd deploy of three', 3, roundsOr(6));
+    if (parts.has('deploy-lxd-7')) await contest('lxd deploy of seven', 7, roundsOr(4));
   } finally {
     await subject.close();
   }

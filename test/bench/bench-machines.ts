@@ -15,14 +15,14 @@ const input = { recipe: 'ovn-raft', name: lab, on: 'vm' };
 /** Milliseconds over which the processor time of idle machines is measured. */
 const idleTime = 15_000;
 
-/** (v) `ovn-raft` on three virtual machines: its deploy, its snapshots, and what it costs while nobody uses it. */
+/** `ovn-raft` on three virtual machines: its deploy, its snapshots, and what it costs while nobody uses it. */
 export async function benchMachines(): Promise<Result[]> {
   const subject = await openSubject();
   const destroyed = <T>(work: Promise<T>) => work.finally(() => subject.destroy(lab));
   const runs: Timed[] = [];
   try {
     const deploy = await compare({
-      ...{ name: '(v) ovn-raft deploy on machines', unit: 'ms', rounds, bar: 1.2 },
+      ...{ name: 'ovn-raft deploy on machines', unit: 'ms', rounds, bar: 1.2 },
       subject: async (round) => {
         const timed = await destroyed(subject.deploy(input));
         if (round > 0) runs.push(timed);
@@ -84,17 +84,17 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
   const idle = await Promise.all(nodes.map(({ id }) => idleShare(id)));
   const judged = 'median';
   return [
-    limit({ name: '(v) freeze of a snapshot with memory', unit: 'ms', judged, bar: 1200, samples: frozen }),
+    limit({ name: 'freeze of a snapshot with memory', unit: 'ms', judged, bar: 1200, samples: frozen }),
     limit({
-      name: '(v) restore until healthy',
+      name: 'restore until healthy',
       unit: 'ms',
       judged,
       bar: 6000,
       samples: restores.map(({ ms }) => ms),
       where: stepTimes(restores),
     }),
-    limit({ name: '(v) machine whose OVN has no clients', unit: '% of a core', judged, bar: 2, samples: withOvn }),
-    limit({ name: '(v) machine without services', unit: '% of a core', judged, bar: 2, samples: idle }),
+    limit({ name: 'machine whose OVN has no clients', unit: '% of a core', judged, bar: 2, samples: withOvn }),
+    limit({ name: 'machine without services', unit: '% of a core', judged, bar: 2, samples: idle }),
   ];
 }
 

@@ -9,7 +9,7 @@ const docker = new Docker();
 const lab = 'bench-pacemaker';
 const raw = { name: 'bench-pacemaker-raw', mgmt: '172.27.104', underlay: '172.27.105' };
 
-/** (l): time until a lab of OVN on Pacemaker is healthy, compared with the fastest sequence of engine calls for the same daemons and commands. */
+/** Time until a lab of OVN on Pacemaker is healthy, compared with the fastest sequence of engine calls for the same daemons and commands. */
 export async function benchPacemaker(): Promise<Result[]> {
   const subject = await openSubject();
   const resources = join(import.meta.dirname, '..', 'resources', 'images');
@@ -18,7 +18,7 @@ export async function benchPacemaker(): Promise<Result[]> {
   const runs: Timed[] = [];
   try {
     const result = await compare({
-      ...{ name: '(l) ovn-pacemaker deploy', unit: 'ms', rounds: roundsOr(4), bar: 1.3 },
+      ...{ name: 'ovn-pacemaker deploy', unit: 'ms', rounds: roundsOr(4), bar: 1.3 },
       subject: async (round) => {
         try {
           // No workloads, because the reference has none either.

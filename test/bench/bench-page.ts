@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { extname, join } from 'node:path';
 import { startDoor } from './bench-backend.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
+import { openPage } from './open-page.ts';
 
 const renderer = join(import.meta.dirname, 'renderer');
 const types: Readonly<Record<string, string>> = {
@@ -36,7 +37,7 @@ async function open(browser: Browser, url: string): Promise<{ paint: number; usa
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   try {
     const page = await context.newPage();
-    await page.goto(url, { waitUntil: 'commit' });
+    await openPage(page, url);
     await page.getByRole('heading', { name: 'Deploy a cluster' }).waitFor();
     return await page.evaluate(async () => {
       const paint = () => performance.getEntriesByName('first-contentful-paint')[0]?.startTime;
@@ -49,7 +50,7 @@ async function open(browser: Browser, url: string): Promise<{ paint: number; usa
   }
 }
 
-/** (h) First paint with a backend, and a usable Home without an engine. Both are compared with the same page without a backend. */
+/** First paint with a backend, and a usable Home without an engine. Both are compared with the same page without a backend. */
 export async function benchStart(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const files = await pageWithoutBackend();
@@ -60,7 +61,7 @@ export async function benchStart(): Promise<Result[]> {
     const without = async (what: 'paint' | 'usable') => (await open(browser, files.url))[what];
     return [
       await compare({
-        name: '(h) first paint',
+        name: 'first paint',
         unit: 'ms',
         rounds: roundsOr(10),
         bar: 1.5,
@@ -68,7 +69,7 @@ export async function benchStart(): Promise<Result[]> {
         reference: () => without('paint'),
       }),
       await compare({
-        name: '(h) usable Home, engine silent',
+        name: 'usable Home, engine silent',
         unit: 'ms',
         rounds: roundsOr(10),
         bar: 1.5,

@@ -46,13 +46,13 @@ const sized: readonly Sized[] = [
 /**
  * `s`: the size of each image, and the usage of an idle lab with three nodes that is not observed. `w`: what
  * observing a lab costs its nodes and the backend.
- * @param parts the selected letters
+ * @param parts the names of the selected parts
  */
 export async function benchSizes(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();
   const results: Result[] = [];
   try {
-    for (const one of sized.filter((each) => parts.has('s') || each.watched !== undefined)) {
+    for (const one of sized.filter((each) => parts.has('sizes') || each.watched !== undefined)) {
       await subject.deploy({ recipe: one.recipe, name: lab, ...(one.settings && { settings: one.settings }) });
       results.push(...(await sizesOf(subject, one, parts)));
       await subject.destroy(lab);
@@ -77,18 +77,18 @@ async function sizesOf(subject: Subject, of: Sized, parts: ReadonlySet<string>):
   const [before, after] = await twice(read);
   const unwatched = processor(before, after);
   const results: Limit[] = [];
-  if (parts.has('s')) {
+  if (parts.has('sizes')) {
     if (of.image !== undefined) {
       const { Image } = await docker.getContainer(measured[0]?.id ?? '').inspect();
       const { Size } = await docker.getImage(Image).inspect();
-      results.push(of1(`(s) image of ${name}`, 'MB', of.image, [Size / 1e6]));
+      results.push(of1(`image of ${name}`, 'MB', of.image, [Size / 1e6]));
     }
     const memory = after.map((one) => one.memory);
-    results.push(of1(`(s) node of ${name}`, 'MiB', of.memory, memory));
-    const all = `(s) idle ${name}${of.auxiliary === undefined ? ' of three' : ''}`;
+    results.push(of1(`node of ${name}`, 'MiB', of.memory, memory));
+    const all = `idle ${name}${of.auxiliary === undefined ? ' of three' : ''}`;
     results.push(of1(all, '% of a core', of.idle, [unwatched.reduce((sum, one) => sum + one, 0)]));
   }
-  if (parts.has('w') && of.watched !== undefined) {
+  if (parts.has('observing') && of.watched !== undefined) {
     const stop = subject.client.subscribe('lab', { lab }, () => undefined);
     // Skip the first requests, which are more expensive than watching.
     await delay(rest / 2);
@@ -100,9 +100,9 @@ async function sizesOf(subject: Subject, of: Sized, parts: ReadonlySet<string>):
     const [idle, looks] = [unwatched, looked].map((each) => spread(each).median);
     const samples = looked.map((one, index) => one - (unwatched[index] ?? 0));
     const where = [`a node uses ${idle?.toFixed(1)} % of a core unwatched, ${looks?.toFixed(1)} % watched`];
-    results.push({ ...of1(`(w) watching ${name}, a node`, '% of a core', of.watched, samples), where });
+    results.push({ ...of1(`watching ${name}, a node`, '% of a core', of.watched, samples), where });
     if (of.watching !== undefined)
-      results.push(of1(`(w) watching ${name} of three, the backend`, '% of a core', of.watching, [percent]));
+      results.push(of1(`watching ${name} of three, the backend`, '% of a core', of.watching, [percent]));
   }
   return results;
 }

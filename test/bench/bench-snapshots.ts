@@ -8,7 +8,7 @@ const nodes = ['node-1', 'node-2', 'node-3'];
 const writableWithin = 60_000;
 
 /**
- * (m) How long taking a snapshot pauses a lab of `ovn-raft`, according to the engine's events. (n) Time from the start of a restore until both
+ * How long taking a snapshot pauses a lab of `ovn-raft`, according to the engine's events. Time from the start of a restore until both
  * databases accept writes, compared with a restart of the same lab.
  */
 export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result[]> {
@@ -18,15 +18,15 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
   const take = async (name: string) => ended(client, (await client.call('snapshot.take', { lab, name })).runId);
   try {
     await subject.deploy({ recipe: 'ovn-raft', name: lab });
-    if (parts.has('m')) {
+    if (parts.has('snapshot')) {
       const samples: number[] = [];
       for (let round = 1; round <= rounds; round++) {
         samples.push(await frozenFor(subject, lab, () => take(`round-${round}`)));
         await client.call('snapshot.remove', { lab, name: `round-${round}` });
       }
-      results.push(limit({ name: '(m) freeze of a snapshot', unit: 'ms', judged: 'median', bar: 1000, samples }));
+      results.push(limit({ name: 'freeze of a snapshot', unit: 'ms', judged: 'median', bar: 1000, samples }));
     }
-    if (parts.has('n')) {
+    if (parts.has('restore')) {
       await take('saved');
       const restored = async () => {
         await ended(client, (await client.call('snapshot.restore', { lab, name: 'saved' })).runId);
@@ -34,7 +34,7 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
       const restarted = async () => {
         await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: 'restart' })));
       };
-      const contest = { name: '(n) restore until writable', unit: 'ms', rounds, bar: 1.3 };
+      const contest = { name: 'restore until writable', unit: 'ms', rounds, bar: 1.1 };
       results.push(
         await compare({
           ...contest,

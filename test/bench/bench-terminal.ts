@@ -16,8 +16,11 @@ const floods = {
   'short lines': { file: '/var/tmp/bench-short', make: 'seq 1 3000000' },
 } as const;
 
-/** (d) The throughput of Quorate's terminal over its WebSocket, compared with the engine's own tty stream of the same shell on the same node. */
-export async function benchTerminal(): Promise<Result[]> {
+/**
+ * The throughput of Quorate's terminal over its WebSocket, compared with the engine's own tty stream of the same shell on the same node.
+ * The part `terminal` adds its buffers, Ctrl-C and the echo of keys.
+ */
+export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[]> {
   const door = await openWatchedDoor();
   try {
     await door.deploy(lab);
@@ -35,28 +38,30 @@ export async function benchTerminal(): Promise<Result[]> {
       };
       results.push(
         await compare({
-          name: `(d) terminal throughput, ${name}`,
+          name: `terminal throughput, ${name}`,
           unit: 'MB/s',
           rounds: roundsOr(8),
-          bar: 0.25,
+          bar: 0.8,
           sense: 'least',
           subject: rate(ours),
           reference: rate(theirs),
         }),
       );
     }
-    results.push(
-      limit({
-        name: '(d) socket buffer, page that keeps up',
-        unit: 'kB',
-        judged: 'worst',
-        bar: 1000,
-        samples: [(await door.peak()) / 1000],
-      }),
-    );
-    results.push(await interrupts(door, ours), await stalled(door, ours));
-    for (const shell of [ours, theirs]) await ask(shell, 'stty echo\r', 'bench-ready> ');
-    results.push(await echoes(ours, theirs));
+    if (parts.has('terminal')) {
+      results.push(
+        limit({
+          name: 'socket buffer, page that keeps up',
+          unit: 'kB',
+          judged: 'worst',
+          bar: 1000,
+          samples: [(await door.peak()) / 1000],
+        }),
+      );
+      results.push(await interrupts(door, ours), await stalled(door, ours));
+      for (const shell of [ours, theirs]) await ask(shell, 'stty echo\r', 'bench-ready> ');
+      results.push(await echoes(ours, theirs));
+    }
     for (const shell of [ours, theirs]) await shell.close();
     return results;
   } finally {
@@ -104,7 +109,7 @@ async function interrupts(door: WatchedDoor, shell: Shell): Promise<Result> {
   await door.peak();
   const describe = (of: readonly number[]) => `${format(spread(of).median)} (at most ${format(Math.max(...of))})`;
   return {
-    ...limit({ name: '(d) Ctrl-C under a flood', unit: 'ms', judged: 'worst', bar: 500, samples }),
+    ...limit({ name: 'Ctrl-C under a flood', unit: 'ms', judged: 'worst', bar: 500, samples }),
     where: [
       `${describe(underWay)} kB came after the key, the last of them ${describe(arrived)} ms after it; the rest is drawing`,
     ],
@@ -129,7 +134,7 @@ async function stalled(door: WatchedDoor, shell: Shell): Promise<Result> {
     door.socket.resume();
     await ask(shell, '\x03', 'bench-ready> ');
   }
-  return limit({ name: '(d) socket buffer, page that reads nothing', unit: 'kB', judged: 'worst', bar: 1000, samples });
+  return limit({ name: 'socket buffer, page that reads nothing', unit: 'kB', judged: 'worst', bar: 1000, samples });
 }
 
 /** Bytes in the kernel's buffers for all connections to a port on this machine, in both directions and at both ends (proc_net_tcp). */
@@ -161,7 +166,7 @@ async function echoes(ours: Shell, theirs: Shell): Promise<Result> {
     `p95 ${format(percentile(of, 0.95))} ms, median ${format(spread(of).median)} ms`;
   return {
     ...limit({
-      name: '(d) key echo, p95 above that of the engine',
+      name: 'key echo, p95 above that of the engine',
       unit: 'ms',
       judged: 'median',
       bar: 16,

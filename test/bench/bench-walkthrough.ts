@@ -40,7 +40,7 @@ ovn-nbctl ls-add second
 `;
 
 /**
- * (o) Time of a jump to a step whose snapshot exists, until its checks have an answer. (p) Processor time of a lab and its backend while the
+ * Time of a jump to a step whose snapshot exists, until its checks have an answer. Processor time of a lab and its backend while the
  * pane of a walkthrough is open, minus that of the same lab without it.
  */
 export async function benchWalkthrough(parts: ReadonlySet<string>): Promise<Result[]> {
@@ -57,8 +57,8 @@ export async function benchWalkthrough(parts: ReadonlySet<string>): Promise<Resu
     await seen(subject, lab, ({ work, steps }) => work === null && steps[0]?.saved === true);
     await subject.client.call('walkthrough.jump', { lab, step: 1 });
     return [
-      ...(parts.has('o') ? [await jumps(subject, lab)] : []),
-      ...(parts.has('p') ? [await pane(subject, lab)] : []),
+      ...(parts.has('jump') ? [await jumps(subject, lab)] : []),
+      ...(parts.has('walkthrough') ? [await pane(subject, lab)] : []),
     ];
   } finally {
     if (lab !== '') await subject.destroy(lab).catch(() => undefined);
@@ -79,7 +79,7 @@ async function jumps(subject: Subject, lab: string): Promise<Result> {
     );
     samples.push(performance.now() - begun);
   }
-  return limit({ name: '(o) jump to a saved step', unit: 'ms', judged: 'median', bar: 5000, samples });
+  return limit({ name: 'jump to a saved step', unit: 'ms', judged: 'median', bar: 5000, samples });
 }
 
 /** The app observes the lab in both cases. */
@@ -99,7 +99,7 @@ async function pane(subject: Subject, lab: string): Promise<Result> {
   }
   const samples = open.map((one, index) => one - (without[index] ?? 0));
   const where = [`${spread(without).median.toFixed(1)} % without it, ${spread(open).median.toFixed(1)} % with it`];
-  return { ...limit({ name: '(p) open walkthrough', unit: '% of a core', judged: 'median', bar: 1, samples }), where };
+  return { ...limit({ name: 'open walkthrough', unit: '% of a core', judged: 'median', bar: 1, samples }), where };
 }
 
 /** Processor time of all nodes and of this process, in percent of a core. */

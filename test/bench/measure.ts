@@ -94,6 +94,15 @@ export async function compare(contest: Contest): Promise<Comparison> {
       `  ${contest.name} round ${round}: ${format(subject.at(-1))} against ${format(reference.at(-1))} ${contest.unit}\n`,
     );
   }
+  return comparison(contest, subject, reference);
+}
+
+/** The ratio of the medians of two lists of samples. */
+export function comparison(
+  contest: Pick<Contest, 'name' | 'unit' | 'bar' | 'sense'>,
+  subject: readonly number[],
+  reference: readonly number[],
+): Comparison {
   const ours = spread(subject);
   const theirs = spread(reference);
   const ratio = ours.median / theirs.median;
@@ -120,7 +129,7 @@ export function format(value: number | undefined): string {
   return value === undefined || Number.isNaN(value) ? '–' : Number(value.toPrecision(3)).toString();
 }
 
-/** One line of the report, e.g. `(a) … ratio 1.21 (bar at most 1.3: reached); 1270 ms [1240, 1310] against 1050 [1040, 1080], n = 8`. */
+/** One line of the report, e.g. `destroy: ratio 1.21 (bar at most 1.3: reached); 1270 ms [1240, 1310] against 1050 [1040, 1080], n = 8`. */
 export function line(result: Result): string {
   const range = (part: Spread) => `${format(part.median)} [${format(part.lower)}, ${format(part.upper)}]`;
   const verdict = result.reached ? 'reached' : 'NOT reached';

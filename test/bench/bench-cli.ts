@@ -1,0 +1,55 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { comparison, format, roundsOr, spread, type Result } from './measure.ts';
+import { plainEnvironment } from './plain-environment.ts';
+import { openSubject, type Subject } from './subject.ts';
+
+const lab = 'bench-cli';
+const cli = join(import.meta.dirname, 'cli.js');
+/** The `dist/cli.js` of another version, which then runs in the same rounds. */
+const other = process.env['QUORATE_BENCH_OTHER'];
+
+const commands = [
+  { words: ['--version'], bar: 3 },
+  { words: ['exec', lab, 'node-1', 'true'], bar: 6 },
+  { words: ['list'], bar: 8 },
+  { words: ['inspect', lab], bar: 8 },
+] as const;
+
+/** Time from the start of a command to its end, with one lab of `ovn-raft`, compared with `node -e 0`. */
+export async function benchCli(): Promise<Result[]> {
+  await inQuorate((subject) => subject.deploy({ recipe: 'ovn-raft', name: lab }));
+  try {
+    return commands.map(({ words, bar }) => measure(words, bar));
+  } finally {
+    await inQuorate((subject) => subject.destroy(lab));
+  }
+}
+
+/** Closes the backend afterwards, so that it does not observe the lab while commands are measured. */
+async function inQuorate(work: (subject: Subject) => Promise<unknown>): Promise<void> {
+  const subject = await openSubject();
+  await work(subject).finally(() => subject.close());
+}
+
+function measure(words: readonly string[], bar: number): Result {
+  const lines = [['-e', '0'], [cli, ...words], ...(other === undefined ? [] : [[other, ...words]])];
+  const turns = lines.map((line) => ({ line, samples: [] as number[] }));
+  for (let round = 0; round <= roundsOr(10); round++)
+    for (const { line, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(timed(line));
+  // The first round fills the caches.
+  const [bare = [], ours = [], theirs] = turns.map(({ samples }) => samples.slice(1));
+  const result = comparison({ name: `quorate ${words[0]}`, unit: 'ms', bar }, ours, bare);
+  if (theirs === undefined) return result;
+  const beyond = (samples: readonly number[]) => spread(samples).median - result.reference.median;
+  const share = `${format(beyond(ours) / beyond(theirs))} of the other version's ${format(beyond(theirs))} ms`;
+  return { ...result, where: [`${format(beyond(ours))} ms beyond Node's start, ${share}`] };
+}
+
+/** Milliseconds that Node runs with these arguments. @throws if it fails */
+function timed(line: readonly string[]): number {
+  const begun = performance.now();
+  const { status, stderr } = spawnSync(process.execPath, line, { env: plainEnvironment, timeout: 60_000 });
+  if (status !== 0) throw new Error(`node ${line.join(' ')} ended with ${status}: ${String(stderr)}`);
+  return performance.now() - begun;
+}

@@ -1,0 +1,45 @@
+import { benchActiveBackup, benchOpenattic, benchPostgres } from './bench-by-hand.ts';
+import { benchDeploy } from './bench-deploy.ts';
+import { benchIdle } from './bench-backend.ts';
+import { benchCanvas } from './bench-canvas.ts';
+import { benchCli } from './bench-cli.ts';
+import { benchHosts } from './bench-hosts.ts';
+import { benchLxd } from './bench-lxd.ts';
+import { benchMachines } from './bench-machines.ts';
+import { benchPacemaker } from './bench-pacemaker.ts';
+import { benchParsers } from './bench-parsers.ts';
+import { benchLeader } from './bench-leader.ts';
+import { benchStart } from './bench-page.ts';
+import { benchSizes } from './bench-sizes.ts';
+import { benchSnapshots } from './bench-snapshots.ts';
+import { benchTerminal } from './bench-terminal.ts';
+import { benchWalkthrough } from './bench-walkthrough.ts';
+import type { Result } from './measure.ts';
+
+/** Parts that share their set-up. `run` gets the names of all parts that were chosen. */
+export interface Parts {
+  readonly names: readonly string[];
+  readonly run: (chosen: ReadonlySet<string>) => Promise<Result[]>;
+}
+
+/** All parts of the benchmark, in the order in which they run. docs/benchmarks.md describes them. */
+export const allParts: readonly Parts[] = [
+  { names: ['cli'], run: benchCli },
+  { names: ['idle'], run: benchIdle },
+  { names: ['deploy-ovn-raft', 'deploy-microovn', 'destroy'], run: benchDeploy },
+  { names: ['throughput', 'terminal'], run: benchTerminal },
+  { names: ['canvas'], run: benchCanvas },
+  { names: ['leader'], run: benchLeader },
+  { names: ['page'], run: benchStart },
+  { names: ['deploy-lxd', 'deploy-lxd-7'], run: benchLxd },
+  { names: ['deploy-ovn-active-backup'], run: benchActiveBackup },
+  { names: ['deploy-ovn-pacemaker'], run: benchPacemaker },
+  { names: ['snapshot', 'restore'], run: benchSnapshots },
+  { names: ['jump', 'walkthrough'], run: benchWalkthrough },
+  { names: ['parsers'], run: benchParsers },
+  { names: ['deploy-postgres'], run: benchPostgres },
+  { names: ['deploy-openattic'], run: benchOpenattic },
+  { names: ['machines'], run: benchMachines },
+  { names: ['deploy-hosts', 'hosts'], run: benchHosts },
+  { names: ['sizes', 'observing'], run: benchSizes },
+];
