@@ -28,6 +28,11 @@ export class Backlog {
     return this.#bytes;
   }
 
+  /** Whether the oldest piece is one that `dropOld` can drop. */
+  get beginsPlain(): boolean {
+    return this.#pieces[0]?.isPlain === true;
+  }
+
   push(bytes: Uint8Array): void {
     const whole = this.#joinLine(bytes);
     for (let from = 0; from < whole.length;) {
@@ -79,7 +84,8 @@ export class Backlog {
     if (last === undefined || end === 0 || end === last.bytes.length) return bytes;
     this.#pieces.pop();
     this.#count(last, -1);
-    this.#put(analyse(last.bytes.subarray(0, end)));
+    const lines = last.bytes.subarray(0, end);
+    this.#put(last.isPlain && last.colours.length === 0 ? { ...last, bytes: lines } : analyse(lines));
     return Buffer.concat([last.bytes.subarray(end), bytes]);
   }
 }
@@ -92,6 +98,7 @@ function analyse(bytes: Uint8Array): Piece {
   let colours: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += 1) {
     const byte = bytes[at] ?? 0;
+    if (byte >= 0x20 && byte !== 0xc2) continue;
     if (byte === lineFeed) lines += 1;
     else if (byte === escape) {
       const end = colourEnd(bytes, at);
@@ -104,7 +111,7 @@ function analyse(bytes: Uint8Array): Piece {
         else colours.push(colour);
         at = end - 1;
       }
-    } else if (byte < 0x07 || (byte > 0x0d && byte < 0x20) || byte === 0xc2) isPlain = false;
+    } else if (byte < 0x07 || byte > 0x0d) isPlain = false;
   }
   return { bytes, lines, isPlain, colours, resets };
 }

@@ -67,8 +67,12 @@ export class Screen {
    */
   get keptLines(): number {
     const isIncomplete = incompleteTail(this.#tail) < this.#tail.length;
-    const scrolls = this.#pendingBytes === 0 && !isIncomplete && !this.isAlternate && !this.#hasRegion;
-    return scrolls ? scrollback + this.#terminal.rows : Infinity;
+    return this.#pendingBytes === 0 && !isIncomplete && this.scrolls ? scrollback + this.#terminal.rows : Infinity;
+  }
+
+  /** Whether new lines move the whole screen into the scrollback, as far as the output has been processed. */
+  get scrolls(): boolean {
+    return !this.isAlternate && !this.#hasRegion;
   }
 
   /** Whether a full-screen program uses the screen. */

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { terminalCredit } from '../../shared/rpc.ts';
 import { Screen } from './screen.ts';
 import { Terminal } from './terminal.ts';
@@ -78,6 +78,25 @@ it.each([
   expect(watching.bytes()).toBeLessThan(printed / 4);
 });
 
+it('draws little of a flood even if it could keep up, and all of its end', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { terminal: one, print, held } = terminal();
+  const watching = page(one);
+  const piece = `${'x'.repeat(120)}\r\n`.repeat(250);
+  const pieces = 400;
+  for (let sent = 0; sent < pieces; sent += 1) {
+    print(piece);
+    await vi.advanceTimersByTimeAsync(2);
+  }
+  print('end# ');
+  await vi.advanceTimersByTimeAsync(500);
+  expect(watching.tail()).toContain('end# ');
+  expect(one.lines(20_000).length).toBeGreaterThanOrEqual(5000);
+  expect(watching.bytes()).toBeLessThan((pieces * piece.length) / 3);
+  expect(held).toEqual([]);
+});
+
 it('sends the same output to two pages, in order', async () => {
   const { terminal: one, print } = terminal();
   const pages = [page(one), page(one)];
@@ -95,7 +114,7 @@ it('pauses the program while a page reads nothing, and resumes it when that page
   const { terminal: one, print, held } = terminal();
   const stalled = page(one, { acks: false });
   const other = page(one);
-  for (let round = 0; round < 20; round += 1) print(`\x1b[1m${'x'.repeat(100_000)}`);
+  for (let round = 0; round < 30; round += 1) print(`\x1b[1m${'x'.repeat(100_000)}`);
   print('the end');
   expect(held).toEqual([true]);
   await expect.poll(stalled.bytes, limit).toBe(terminalCredit.windowBytes);

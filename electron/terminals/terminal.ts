@@ -4,14 +4,16 @@ import type { Attached } from '../engines/engine.ts';
 import type { TerminalSink, TerminalSource } from '../rpc/door.ts';
 import { Backlog } from './backlog.ts';
 import { Feed } from './feed.ts';
+import { Pace } from './pace.ts';
 import { Screen, type ScreenSize } from './screen.ts';
 
 /**
  * The program is paused while more than `high` bytes wait for the screen, and resumed below `low`. The effect of Ctrl-C is only visible
  * after these bytes, plus those buffered in the engine if the program is paused (measured: 1.4 MB with Docker 20.10). The worst case are
  * lines of one letter, which xterm processes at 6 MB/s (Node 20). `high` is more of them than the scrollback holds, so most are dropped.
+ * Plain text that scrolls can wait up to `plain`, which is a whole scrollback of wide lines: only then can any of it be dropped.
  */
-const backlogLimits = { high: 1024 * 1024, low: 64 * 1024 } as const;
+const backlogLimits = { high: 1024 * 1024, plain: 2560 * 1024, low: 64 * 1024 } as const;
 
 /**
  * Bytes written to the screen at once. The rest waits until these are processed, since only then is it known how much of it can be dropped.
@@ -43,6 +45,7 @@ export class Terminal {
   readonly node: string;
   readonly #screen: Screen;
   readonly #backlog = new Backlog();
+  readonly #pace = new Pace(() => this.#passOn());
   readonly #feeds = new Set<Feed>();
   readonly #watchers = new Set<(info: TerminalInfo) => void>();
   readonly #onOutput: () => void;
@@ -171,6 +174,7 @@ export class Terminal {
   #print(bytes: Uint8Array): void {
     if (this.#state === 'closed') return;
     this.#backlog.push(bytes);
+    this.#pace.arrived();
     this.#passOn();
   }
 
@@ -181,7 +185,7 @@ export class Terminal {
     this.#isPassingOn = true;
     while (!this.#lags && (this.#screen.pendingBytes === 0 || this.#waitingBytes <= atOnceBytes)) {
       this.#backlog.dropOld(this.#screen.keptLines);
-      if (!this.#passOnPiece()) break;
+      if (this.#isFlooded || !this.#passOnPiece()) break;
     }
     this.#isPassingOn = false;
     this.#pauseIfNeeded();
@@ -191,6 +195,7 @@ export class Terminal {
   #passOnPiece(): boolean {
     const piece = this.#backlog.take();
     if (!piece) return false;
+    this.#pace.shown(piece.length);
     this.#screen.write(piece, () => {
       this.#passOn();
       this.#onOutput();
@@ -203,6 +208,15 @@ export class Terminal {
     return this.#backlog.bytes + this.#screen.pendingBytes;
   }
 
+  /** Whether the next piece should wait, because it may be dropped soon. */
+  get #isFlooded(): boolean {
+    return this.#pace.holds && !this.#isPaused && this.#canDrop;
+  }
+
+  get #canDrop(): boolean {
+    return this.#backlog.beginsPlain && this.#screen.scrolls;
+  }
+
   get #lags(): boolean {
     return [...this.#feeds].some((feed) => feed.lags);
   }
@@ -210,7 +224,8 @@ export class Terminal {
   /** Pauses the program while too much output waits. */
   #pauseIfNeeded(): void {
     if (!this.#shell) return;
-    const shouldPause = this.#backlog.bytes > (this.#isPaused ? backlogLimits.low : backlogLimits.high);
+    const high = this.#canDrop ? backlogLimits.plain : backlogLimits.high;
+    const shouldPause = this.#backlog.bytes > (this.#isPaused ? backlogLimits.low : high);
     if (shouldPause === this.#isPaused) return;
     this.#isPaused = shouldPause;
     if (shouldPause) this.#shell.pause();

@@ -32,21 +32,22 @@ export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[
     for (const [name, { file }] of Object.entries(floods)) {
       // Counts the printed bytes, because Quorate skips output that would scroll out of the history before it is shown.
       const { bytes } = await ask(theirs, `cat ${file}; ${mark}`, 'bench-end');
+      const sent: number[] = [];
       const rate = (shell: Shell) => async () => {
-        const { ms } = await ask(shell, `cat ${file}; ${mark}`, 'bench-end');
+        const { ms, bytes: received } = await ask(shell, `cat ${file}; ${mark}`, 'bench-end');
+        if (shell === ours) sent.push((100 * received) / bytes);
         return bytes / 1000 / ms;
       };
-      results.push(
-        await compare({
-          name: `terminal throughput, ${name}`,
-          unit: 'MB/s',
-          rounds: roundsOr(8),
-          bar: 0.8,
-          sense: 'least',
-          subject: rate(ours),
-          reference: rate(theirs),
-        }),
-      );
+      const result = await compare({
+        name: `terminal throughput, ${name}`,
+        unit: 'MB/s',
+        rounds: roundsOr(8),
+        bar: 0.8,
+        sense: 'least',
+        subject: rate(ours),
+        reference: rate(theirs),
+      });
+      results.push({ ...result, where: [`${format(spread(sent).median)} % of the output was sent to the page`] });
     }
     if (parts.has('terminal')) {
       results.push(
