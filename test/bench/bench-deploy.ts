@@ -8,11 +8,9 @@ import { openSubject, stepTimes, type Timed } from './subject.ts';
 const rounds = roundsOr(8);
 const docker = new Docker();
 const reference = { name: 'bench-raw', mgmt: '172.27.101', underlay: '172.27.102' };
-/** No workloads, because the reference has none either. */
-const plain = { settings: { demo: false } };
 
 /**
- * Time until a lab is healthy, compared with the fastest sequence of engine calls with the same image. Time of a destroy,
+ * Time until a lab is healthy and its workloads have pinged each other, compared with the fastest sequence of engine calls with the same image. Time of a destroy,
  * compared with a forced removal. Cleaning up is not measured.
  */
 export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]> {
@@ -30,7 +28,7 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
   };
   const deployed = (recipe: string) => async (round: number) => {
     try {
-      return keep(await subject.deploy({ recipe, name: lab, ...plain }), round);
+      return keep(await subject.deploy({ recipe, name: lab }), round);
     } finally {
       await subject.destroy(lab).catch(() => {});
     }
@@ -49,8 +47,6 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
     results.push({ ...result, where: stepTimes(runs) });
   };
   try {
-    // This builds the images, so that the build is not measured.
-    await deployed('microovn')(0);
     if (parts.has('deploy-ovn-raft'))
       await contest({ name: 'ovn-raft deploy', bar: 1.1, subject: deployed('ovn-raft'), reference: raw });
     if (parts.has('deploy-microovn'))
@@ -60,7 +56,7 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
         name: 'destroy',
         bar: 1.1,
         subject: async (round) => {
-          await subject.deploy({ recipe: 'ovn-raft', name: lab, ...plain });
+          await subject.deploy({ recipe: 'ovn-raft', name: lab });
           return keep(await subject.destroy(lab), round);
         },
         reference: async () => {

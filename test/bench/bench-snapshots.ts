@@ -1,5 +1,5 @@
 import { compare, limit, roundsOr, type Result } from './measure.ts';
-import { ended, openSubject, type Subject } from './subject.ts';
+import { ended, openSubject, stepTimes, type Subject, type Timed } from './subject.ts';
 
 const rounds = roundsOr(8);
 const lab = 'bench-snapshots';
@@ -28,20 +28,22 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
     }
     if (parts.has('restore')) {
       await take('saved');
+      const runs: Timed[] = [];
       const restored = async () => {
-        await ended(client, (await client.call('snapshot.restore', { lab, name: 'saved' })).runId);
+        const begun = performance.now();
+        const run = await ended(client, (await client.call('snapshot.restore', { lab, name: 'saved' })).runId);
+        runs.push({ run, ms: performance.now() - begun });
       };
       const restarted = async () => {
         await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: 'restart' })));
       };
       const contest = { name: 'restore until writable', unit: 'ms', rounds, bar: 1.1 };
-      results.push(
-        await compare({
-          ...contest,
-          subject: () => untilWritable(subject, restored),
-          reference: () => untilWritable(subject, restarted),
-        }),
-      );
+      const result = await compare({
+        ...contest,
+        subject: () => untilWritable(subject, restored),
+        reference: () => untilWritable(subject, restarted),
+      });
+      results.push({ ...result, where: stepTimes(runs.slice(1)) });
     }
   } finally {
     await subject.destroy(lab).catch(() => {});

@@ -19,8 +19,8 @@ const script = readFileSync(join(import.meta.dirname, '..', 'test', 'bench', 're
 /**
  * The fastest sequence of engine calls we know for a healthy OVN Raft cluster with three nodes. It creates two networks, then three containers, and
  * starts them, each in parallel. One script per node starts the daemons. The databases are queried directly over TCP.
- * @returns milliseconds from the first call until all six database servers are connected, each database has one leader and the
- * Southbound lists three chassis
+ * @returns milliseconds from the first call until all six database servers are connected, each database has one leader, the
+ * Southbound lists three chassis, and the workload port of the first node has pinged the two others
  */
 export async function deployReference(docker: Docker, image: string, lab: ReferenceLab): Promise<number> {
   const begun = performance.now();
@@ -30,7 +30,7 @@ export async function deployReference(docker: Docker, image: string, lab: Refere
   ]);
   const containers = await Promise.all(members.map((k) => createNode(docker, image, lab, k)));
   await Promise.all(containers.map((container) => container.start()));
-  await healthy(members.map((k) => `${lab.mgmt}.${10 + k}`));
+  await Promise.all([healthy(members.map((k) => `${lab.mgmt}.${10 + k}`)), pinged(docker, `${lab.name}-node-1`)]);
   return performance.now() - begun;
 }
 
@@ -83,6 +83,19 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
     .getNetwork(`${lab.name}-b-underlay`)
     .connect({ Container: container.id, EndpointConfig: { IPAMConfig: { IPv4Address: `${lab.underlay}.${10 + k}` } } });
   return container;
+}
+
+/** Resolves when the script of this node says that its pings were answered. */
+async function pinged(docker: Docker, container: string): Promise<void> {
+  const options = { follow: true, stdout: true, stderr: true, abortSignal: AbortSignal.timeout(90_000) } as const;
+  let output = '';
+  try {
+    for await (const piece of await docker.getContainer(container).logs(options))
+      if ((output += String(piece)).includes('PINGED')) return;
+  } catch (cause) {
+    throw new Error(`no answer to the pings within 90 s: ${output}`, { cause });
+  }
+  throw new Error(`${container} has ended: ${output}`);
 }
 
 /** Resolves when all database servers are connected, each database has a leader, and the Southbound has a chassis per node. */
