@@ -6,7 +6,7 @@ import { extract, pack } from 'tar-stream';
 import { LabError } from '../../shared/errors.ts';
 import { parentFolder, slimFiles, waitFor } from './bootstrap-parts.ts';
 
-/** Ubuntu's apt does not trust Debian's keys by itself. */
+/** Ubuntu's apt does not trust Debian's keys by itself. With this file, mmdebstrap need not search for them with gpg. */
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
 /** Devices, which only root can unpack; copies of this machine's files; documentation and translations. */
@@ -16,7 +16,7 @@ const leftOut = /^\.\/(dev\/.|etc\/(hostname|resolv\.conf)$|usr\/share\/(man|inf
 export const mmdebstrapArguments = (suite: string): readonly string[] => [
   ...['--variant=minbase', '--format=tar', '--dpkgopt=force-unsafe-io'],
   `--mode=${process.getuid?.() === 0 ? 'root' : 'unshare'}`,
-  ...(existsSync(keyring) ? [`--keyring=${keyring}`] : []),
+  ...(existsSync(keyring) ? [`--keyring=${keyring}`, '--skip=check/signed-by'] : []),
   suite,
 ];
 

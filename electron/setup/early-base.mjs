@@ -10,7 +10,7 @@ const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 export const mmdebstrapArguments = () => [
   ...['--variant=minbase', '--format=tar', '--dpkgopt=force-unsafe-io'],
   `--mode=${isRoot() ? 'root' : 'unshare'}`,
-  ...(existsSync(keyring) ? [`--keyring=${keyring}`] : []),
+  ...(existsSync(keyring) ? [`--keyring=${keyring}`, '--skip=check/signed-by'] : []),
   'trixie',
 ];
 

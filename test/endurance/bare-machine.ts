@@ -2,7 +2,7 @@ import { execFile, spawn, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFile, cp, mkdir, readFile, realpath, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { makeProcessFolder } from '../../electron/engines/process-folder.ts';
@@ -13,8 +13,8 @@ const run = promisify(execFile);
 /** What a machine needs to reach its package servers. */
 const passedOn = /^(https?_proxy|no_proxy|npm_config_registry)$/i;
 
-/** `ada` can use sudo without a password. */
-export type User = 'root' | 'ada';
+/** `sudoer` can use sudo without a password. `typist` needs one, which is the user's name. */
+export type User = 'root' | 'sudoer' | 'typist';
 
 /**
  * Debian 13 with its required packages, Node and npm, and a copy of the project's files. It has mounts, processes and a network of its own, so
@@ -22,7 +22,7 @@ export type User = 'root' | 'ada';
  */
 export interface BareMachine {
   /** Starts a shell command in the project's folder, as from a login that began before the set-up. stderr goes to stdout. */
-  start(command: string): ChildProcessByStdio<null, Readable, null>;
+  start(command: string): ChildProcessByStdio<Writable, Readable, null>;
   /** Ends all its processes, and removes its files. */
   close(): Promise<void>;
 }
@@ -43,19 +43,19 @@ export async function bareMachine(project: string, user: User, signal: AbortSign
       const own =
         as === 'root'
           ? ['HOME=/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin']
-          : ['HOME=/home/ada', 'PATH=/usr/local/bin:/usr/bin'];
+          : [`HOME=/home/${as}`, 'PATH=/usr/local/bin:/usr/bin'];
       const shell = ['sh', '-c', `exec 2>&1; cd /srv/quorate && ${command}`];
       return ['--target', booted.pid, '--mount', '--net', '--pid', '--uts', '--ipc', ...login, ...own, ...shell];
     };
-    if (user === 'ada') {
+    if (user !== 'root') {
       const sudo = 'apt-get update -qq && apt-get install -qq -y sudo && rm -rf /var/lib/apt/lists/*';
-      const ada =
-        "useradd --create-home ada && chown -R ada: . && echo 'ada ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/ada";
-      await run('nsenter', enter('root', `${sudo} && ${ada}`), { signal });
+      const add = `useradd --create-home ${user} && echo ${user}:${user} | chpasswd && chown -R ${user}: .`;
+      const allow = `echo '${user} ALL=(ALL) ${user === 'sudoer' ? 'NOPASSWD:' : ''} ALL' > /etc/sudoers.d/${user}`;
+      await run('nsenter', enter('root', `${sudo} && ${add} && ${allow}`), { signal });
     }
     return {
       close,
-      start: (command) => spawn('nsenter', enter(user, command), { stdio: ['ignore', 'pipe', 'inherit'] }),
+      start: (command) => spawn('nsenter', enter(user, command), { stdio: ['pipe', 'pipe', 'inherit'] }),
     };
   } catch (error) {
     await close();

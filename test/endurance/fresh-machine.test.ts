@@ -1,12 +1,13 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { stripVTControlCharacters } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { bareMachine, type BareMachine } from './bare-machine.ts';
 
 /**
  * Runs the commands of the README on a machine that has nothing but Node, so that a missing step of the set-up fails. The tests of a user
- * build on each other. The output has the seconds since each command began: `-t "root .*lab"` measures the time to the first lab.
+ * build on each other. The output has the seconds since each command began: `-t "root.* deploys"` measures the time to the first lab.
  */
 const project = join(import.meta.dirname, '..', '..');
 const { ensurePackages } = (await import(join(project, 'electron', 'setup', 'packages.mjs'))) as {
@@ -15,7 +16,14 @@ const { ensurePackages } = (await import(join(project, 'electron', 'setup', 'pac
 const timeout = 900_000;
 const canRun = process.platform === 'linux' && process.getuid?.() === 0;
 
-describe.runIf(canRun).each(['root', 'ada'] as const)('as %s on a bare Debian', { timeout }, (user) => {
+const firstCommands = {
+  root: 'npm start --yes deploy microovn',
+  sudoer: 'npm start -- deploy microovn --yes',
+  // In a terminal.
+  typist: `script -qec 'npm start deploy microovn' /dev/null`,
+};
+
+describe.runIf(canRun).each(['root', 'sudoer', 'typist'] as const)('as %s on a bare Debian', { timeout }, (user) => {
   let machine: BareMachine;
   beforeAll(async () => {
     await ensurePackages(['mmdebstrap', 'debian-archive-keyring', 'slirp4netns']);
@@ -23,25 +31,30 @@ describe.runIf(canRun).each(['root', 'ada'] as const)('as %s on a bare Debian', 
     return () => machine.close();
   }, timeout);
 
-  /** Runs a command to its end, or until it prints a line that matches. */
+  /** Runs a command to its end, or until it prints a line that matches. Agrees to questions, and types the password. */
   async function run(command: string, until?: RegExp): Promise<{ code: unknown; output: string }> {
     const startedAt = performance.now();
     const child = machine.start(command);
     const closed = once(child, 'close');
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      if (text.includes('[Y/n]')) child.stdin.write('\n');
+      if (text.includes('[sudo] password')) child.stdin.write(`${user}\n`);
+    });
     let output = '';
     process.stdout.write(`${user}$ ${command}\n`);
-    for await (const line of createInterface({ input: child.stdout })) {
-      process.stdout.write(
-        `${((performance.now() - startedAt) / 1000).toFixed(1).padStart(7)} s  ${line.replace(/token=\S+/, 'token=…')}\n`,
-      );
+    for await (const raw of createInterface({ input: child.stdout })) {
+      const line = stripVTControlCharacters(raw);
+      // Progress that a terminal overwrites.
+      if (line.startsWith('… ')) continue;
+      const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
+      process.stdout.write(`${seconds.padStart(7)} s  ${line.replace(/token=\S+/, 'token=…')}\n`);
       output += `${line}\n`;
       if (until?.test(line) === true) return { code: null, output };
     }
     return { code: (await closed)[0], output };
   }
-  const quorate = (words: string) => run(`npm run -s quorate -- ${words}`);
 
-  test('without --yes, npm start changes nothing, and says what it needs', async () => {
+  test('without --yes and a terminal, npm start changes nothing, and says what it needs', async () => {
     const { code, output } = await run('npm start');
     expect(output).toMatch(/docker\.io.*nothing was changed.*--yes/s);
     expect(code).toBe(3);
@@ -49,9 +62,9 @@ describe.runIf(canRun).each(['root', 'ada'] as const)('as %s on a bare Debian', 
   });
 
   test('one command sets up everything, deploys a lab and prints its state', async () => {
-    const command = user === 'root' ? 'npm start --yes deploy microovn' : 'npm start -- deploy microovn --yes';
-    const { code, output } = await run(command);
+    const { code, output } = await run(firstCommands[user]);
     expect(code).toBe(0);
+    expect(output.split('[Y/n]').length - 1, 'questions').toBe(user === 'typist' ? 1 : 0);
     expect(output).toContain('base image … quorate/base:trixie');
     expect(output).toMatch(/^microovn-1 \(MicroOVN\), complete/m);
     expect(output.match(/^node-\d +running/gm)).toHaveLength(3);
@@ -60,23 +73,27 @@ describe.runIf(canRun).each(['root', 'ada'] as const)('as %s on a bare Debian', 
   test('the workloads ping each other, also after a kill and a start', async () => {
     const ping = 'exec microovn-1 node-1 -- ping -c 3 -w 90 -I vm1 10.0.0.2';
     for (const words of [ping, 'kill microovn-1 node-2', 'start microovn-1 node-2', ping, 'destroy microovn-1'])
-      expect((await quorate(words)).code, words).toBe(0);
+      expect((await run(`npm run -s quorate -- ${words} </dev/null`)).code, words).toBe(0);
   });
 
-  test.runIf(user === 'ada')('npm test installs what its suites need', async () => {
-    const { code, output } = await run('npm test -y unit');
-    expect(output).toMatch(/^[1-9]\d* passed, 0 failed/m);
-    expect(code).toBe(0);
-  });
+  if (user === 'sudoer')
+    test('npm test installs what its suites need', async () => {
+      const { code, output } = await run('npm test -y unit');
+      expect(output).toMatch(/^[1-9]\d* passed, 0 failed/m);
+      expect(code).toBe(0);
+    });
 
   // Last, since the app keeps running and builds images.
-  test('without a display, npm start serves the app', async () => {
+  const [variables, reason] =
+    user === 'typist'
+      ? ['DISPLAY=:0 ELECTRON_MIRROR=http://127.0.0.1:9/', 'Electron could not be downloaded']
+      : ['', 'there is no display'];
+  test(`npm start serves the app to a browser if ${reason}`, async () => {
     const address = /^http:\/\/127\.0\.0\.1:\d+\//m;
-    const { output } = await run('npm start -y', address);
-    expect(output).toContain('No window: there is no display.');
-    const page = await run(
-      `node -e 'fetch("${address.exec(output)?.[0]}").then((page) => page.text()).then(console.log)'`,
-    );
-    expect(page.output).toContain('<title>Quorate</title>');
+    const { output } = await run(`${variables} npm start -y`, address);
+    expect(output).toContain(`No window: ${reason}`);
+    const page = `fetch("${address.exec(output)?.[0]}").then((page) => page.text())`;
+    const title = await run(`node -e '${page}.then((text) => console.log(/<title>.*/.exec(text)[0]))'`);
+    expect(title.output).toBe('<title>Quorate</title>\n');
   });
 });

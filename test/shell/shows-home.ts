@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
  */
 const [program = '', ...words] = process.argv.slice(2);
 const timeout = 60_000;
-const app = spawn(program, [...words, '--remote-debugging-port=0'], { stdio: ['ignore', 'inherit', 'pipe'] });
+const app = spawn(program, [...words, '--remote-debugging-port=0'], { stdio: ['ignore', 'ignore', 'pipe'] });
 let timer: NodeJS.Timeout | undefined;
 try {
   const address = await new Promise<string>((resolve, reject) => {
