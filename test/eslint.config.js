@@ -9,6 +9,12 @@ const room = (files, ...patterns) => ({
 const noNode = [['node:*', 'electron', 'dockerode', 'ws'], 'This room runs in a page, too.'];
 const noBench = [['dockerode'], 'Only the benchmark has it: what ships does not.'];
 
+/** `if (…) return;` directly in the function of `it(…)`, `test(…)` or their `each` and `for`. */
+const earlyReturn = [
+  'CallExpression:matches([callee.name=/^(it|test)$/], [callee.callee.object.name=/^(it|test)$/])',
+  ':function > BlockStatement > IfStatement > ReturnStatement',
+].join(' > ');
+
 export default tseslint.config(
   { ignores: ['dist/', 'release/', '**/dist/', 'test/output/', 'test/fixtures/', 'node_modules/'] },
   ...tseslint.configs.recommended,
@@ -23,6 +29,15 @@ export default tseslint.config(
     },
   },
   { files: ['**/*.svelte', '**/*.svelte.ts'], languageOptions: { parserOptions: { parser: tseslint.parser } } },
+  {
+    files: ['**/*.{test,spec}.ts', 'test/**/*.ts'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        { selector: earlyReturn, message: 'The test would count as passed. Call `skip(condition, reason)` instead.' },
+      ],
+    },
+  },
   room(['shared/**/*.ts'], noNode),
   { ...room(['renderer/**/*.{ts,svelte}'], noNode), ignores: ['renderer/**/*.test.ts', 'renderer/vite.config.ts'] },
   room(['electron/**/*.ts'], noBench, [['electron'], 'Only the shell imports electron.']),

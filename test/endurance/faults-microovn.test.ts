@@ -5,7 +5,7 @@ const common = '/var/snap/microovn/common';
 
 faultSuite({
   recipe: 'microovn',
-  settings: { electionTimer: 1000, demo: false },
+  settings: { electionTimer: 1000 },
   database: 'nb',
   write: writes('microovn.ovn-nbctl'),
   faults: raftFaults({

@@ -55,7 +55,7 @@ const faults: readonly Fault[] = [
 
 faultSuite({
   recipe: 'ovn-pacemaker',
-  settings: { demo: false, token: 3000, address: 'haproxy' },
+  settings: { token: 3000, address: 'haproxy' },
   database: 'nb',
   // HAProxy sends each connection to the next server, so only several writes in a row show that all clients can write.
   write: async (lab, node, row, kept) => {

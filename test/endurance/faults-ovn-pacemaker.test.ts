@@ -4,7 +4,7 @@ import { addressFaults, nodeFaults, refusal, resourceFaults, write } from './pac
 faultSuite({
   recipe: 'ovn-pacemaker',
   // Monitors so rare that Pacemaker does not repair what is to be looked at.
-  settings: { demo: false, token: 3000, monitorAddress: 600 },
+  settings: { token: 3000, monitorAddress: 600 },
   database: 'nb',
   ...{ write, refusal },
   faults: [...nodeFaults, ...resourceFaults, ...addressFaults],

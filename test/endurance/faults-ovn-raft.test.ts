@@ -3,7 +3,7 @@ import { raftFaults, writes } from './ovn-faults.ts';
 
 faultSuite({
   recipe: 'ovn-raft',
-  settings: { electionTimer: 1000, demo: false },
+  settings: { electionTimer: 1000 },
   database: 'nb',
   write: writes('ovn-nbctl'),
   faults: raftFaults({

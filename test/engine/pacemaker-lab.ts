@@ -20,7 +20,7 @@ export interface PacemakerLab {
   nbctl(node: string, ...words: string[]): Promise<string>;
   /** Writes to the node's own server, which also works if the node is disconnected. @throws if the server refuses */
   write(node: string, name: string): Promise<void>;
-  /** Sorted names of the switches in the node's own copy, e.g. `after before`. */
+  /** Sorted names of the switches in the node's own copy, e.g. `after before`. Without `ls0`, which has the workloads. */
   copyOn(node: string): Promise<string>;
   /** Waits until the node's own copy has exactly these switches. */
   copyIs(node: string, names: string): Promise<void>;
@@ -49,7 +49,12 @@ export function pacemakerIn(open: OpenLab): PacemakerLab {
       node,
       ...`ovn-nbctl ${own} --timeout=5 --bare --columns=name list Logical_Switch`.split(' '),
     );
-    return stdout.trim().split(/\s+/).toSorted().join(' ');
+    return stdout
+      .trim()
+      .split(/\s+/)
+      .filter((name) => name !== 'ls0')
+      .toSorted()
+      .join(' ');
   };
   return {
     ...{ open, look, output, copyOn },

@@ -20,7 +20,7 @@ const three = ['node-1', 'node-2', 'node-3'];
 const tolerance = 250;
 const faults = ['kill', 'pause'] as const satisfies Fault[];
 /** Names of the rows after these drills. */
-const rowsAfter = (drills: readonly Fault[]) => [...drills.map((fault) => `before-${fault}`), 'ls0'].join(' ');
+const rowsAfter = (drills: readonly Fault[]) => drills.map((fault) => `before-${fault}`).join(' ');
 let lab: PacemakerLab;
 
 const healthy = () => lab.waitFor((view) => missingHealth(view, three));

@@ -51,7 +51,6 @@ it('deploys with certificates: backups and clients can only use the Northbound o
     monitorInterval: 2,
     monitorPromoted: 3,
     monitorAddress: 3,
-    demo: false,
   };
   await lab.open.done(lab.open.runs.deploy({ recipe: 'ovn-pacemaker', name, nodes: 2, settings }));
   const active = await lab.promoted();

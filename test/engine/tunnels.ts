@@ -16,7 +16,7 @@ const limit = 60_000;
 
 /** The workload port of each node reaches all others. The first packet to a peer may be lost while its address is asked for. */
 export async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
-  for (const from of nodes) {
+  const reachesOthers = async (from: string) => {
     for (const to of nodes.filter((name) => name !== from)) {
       const [port, address] = [from.replace('node-', 'vm'), to.replace('node-', '10.0.0.')];
       let last = '';
@@ -30,7 +30,8 @@ export async function pingAll(nodes: readonly string[], exec: Exec): Promise<voi
         limit,
       );
     }
-  }
+  };
+  await Promise.all(nodes.map(reachesOthers));
 }
 
 /** Pings between all nodes that run and are connected, if the lab was deployed with workloads on tunnels. */
@@ -64,5 +65,7 @@ export function noticingReturns<E extends Engine>(engine: E, onReturn: () => voi
     unpause: (id) => engine.unpause(id).then(onReturn),
     connect: (...asked) => engine.connect(...asked).then(onReturn),
   };
-  return { ...engine, ...noticing };
+  // A spread would read `traits`, which throws while no engine has been found yet.
+  const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(engine)) as E;
+  return Object.assign(copy, noticing);
 }
