@@ -10,6 +10,8 @@ import { join, sep } from 'node:path';
  */
 
 const podman = 'podman netavark aardvark-dns runc catatonit';
+/** The engines of `test/other-engines/` are unpacked from packages that are checked with it. */
+const keyring = 'debian-archive-keyring';
 const qemu = 'qemu-system-x86 qemu-utils';
 
 /**
@@ -25,7 +27,7 @@ export const everyCommit = {
     engine/recipe-postgres engine/postgres-safety engine/recipe-openattic engine/openattic-database
     e2e/first-lab e2e/first-run e2e/keyboard e2e/electron`,
   images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic',
-  packages: podman,
+  packages: `${podman} ${keyring}`,
 };
 
 /**
@@ -36,8 +38,8 @@ export const everyCommit = {
 export const parts = [
   {
     name: 'ovn',
-    files: `engine/recipe-ovn-raft-* engine/recipe-microovn-* engine/recipe-ovn-active-backup-* engine/ovn-* engine/microovn-*
-      engine/observe engine/drill endurance/microovn-*`,
+    files: `engine/recipe-ovn-raft-* engine/recipe-microovn-* engine/recipe-ovn-active-backup-* engine/active-backup-*
+      engine/ovn-* engine/microovn-* engine/observe engine/drill endurance/microovn-*`,
     images: 'ovn microovn ovn-active-backup',
   },
   { name: 'pacemaker', files: 'engine/recipe-ovn-pacemaker-* engine/recipe-ovn-balancer', images: 'pacemaker haproxy' },
@@ -58,7 +60,7 @@ export const parts = [
   },
   {
     name: 'faults-pacemaker',
-    files: 'endurance/faults-ovn-pacemaker endurance/faults-ovn-balancer',
+    files: 'endurance/faults-ovn-pacemaker* endurance/faults-ovn-balancer',
     images: 'pacemaker haproxy',
   },
   { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus', images: 'lxd incus' },
@@ -79,9 +81,9 @@ export const parts = [
   { name: 'on-machines', files: 'endurance/on-machines', packages: qemu },
   { name: 'on-hosts', files: 'engine/hosts engine/incus-contract endurance/on-hosts' },
   { name: 'on-host-machines', files: 'endurance/on-host-machines', images: 'ovn lxd', packages: qemu },
-  { name: 'on-new-docker', files: 'endurance/on-new-docker' },
-  { name: 'on-podman', files: 'endurance/on-podman', packages: podman },
-  { name: 'on-podman-rootless', files: 'endurance/on-podman-rootless', packages: podman },
+  { name: 'on-new-docker', files: 'endurance/on-new-docker', packages: keyring },
+  { name: 'on-podman', files: 'endurance/on-podman', packages: keyring },
+  { name: 'on-podman-rootless', files: 'endurance/on-podman-rootless', packages: keyring },
   // It has to build its own images.
   { name: 'fresh-machine', files: 'endurance/fresh-machine', images: '' },
   { name: 'walkthroughs', files: 'engine/walkthrough endurance/walkthroughs endurance/jumps' },

@@ -19,6 +19,15 @@ export const write: FaultSuite['write'] = async ({ exec }, node, row, kept) => {
 /** A failover of a cluster on a busy machine takes this long, in milliseconds. */
 export const refusal = 30_000;
 
+/** A lab with a virtual IP address. */
+export const withAddress: Omit<FaultSuite, 'faults'> = {
+  recipe: 'ovn-pacemaker',
+  // Monitors so rare that Pacemaker does not repair what is to be looked at.
+  settings: { token: 3000, monitorAddress: 600 },
+  database: 'nb',
+  ...{ write, refusal },
+};
+
 /** A fault that is one command of an operator. The nodes stay usable for clients. */
 const typed = (title: string, line: (lab: FaultLab) => string, more: Omit<Fault, 'title' | 'strike'>): Fault => ({
   ...{ title, ...more },
