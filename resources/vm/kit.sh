@@ -46,9 +46,15 @@ mkdir -p "$work/kit/quorate/bin" "$work/kit/quorate/lib"
 tools=$work/kit/quorate
 cp "$busybox" "$tools/bin/"
 for applet in $("$busybox" --list); do [ "$applet" = busybox ] || ln -s busybox "$tools/bin/$applet"; done
-# Quorate finds the commands that it started in a node by the name of their parent (electron/engines/node-sessions.ts).
-cp "$from/usr/sbin/dropbear" "$tools/bin/quorate-agent"
-cp "$from"/usr/lib/*/libtom*.so.? "$tools/lib/"
+# The agent has its own libraries and loader, since those of a node can be older than it needs.
+cp "$from/usr/sbin/dropbear" "$from"/usr/lib/*/libtom*.so.? "$tools/lib/"
+for library in $(LD_LIBRARY_PATH=$tools/lib ldd "$tools/lib/dropbear" | grep -v -F "$tools" | grep -o '/[^ ]*'); do
+	case $library in
+	# Quorate finds the commands that it started in a node by the name of their parent (electron/engines/node-sessions.ts).
+	*/ld-linux*) cp "$library" "$tools/bin/quorate-agent" ;;
+	*) cp "$library" "$tools/lib/" ;;
+	esac
+done
 cp "$here/init" "$here/exec" "$here/wake" "$here/clock" "$tools/"
 chmod 0755 "$work/kit" "$tools" "$tools/init" "$tools/exec" "$tools/wake"
 LD_LIBRARY_PATH=$tools/lib "$from/usr/bin/dropbearkey" -t ed25519 -f "$tools/hostkey" >/dev/null 2>&1

@@ -18,6 +18,8 @@ export interface Accelerator {
   readonly patience: number;
   /** Why machines are emulated; empty with KVM. */
   readonly why: string;
+  /** KVM is there, but there is no kernel yet to try it with. Machines may turn out to be emulated. */
+  readonly isUntried?: true;
 }
 
 const kvm: Accelerator = {
@@ -58,16 +60,15 @@ export function withWaitingClock(accelerator: Accelerator): Accelerator {
   };
 }
 
-const device = '/dev/kvm';
 /** Milliseconds that a kernel gets for its first line. With KVM it takes less than one second. */
 const probeTimeout = 5000;
 
 /**
  * Whether KVM works is tried: inside other virtual machines, the device can exist although guests crash. The answer is kept until the computer
  * starts again.
- * @param kit folder with the kernel to try; without it, KVM counts as working if this user can use the device
+ * @param kit folder with the kernel to try
  */
-export async function findAccelerator(kit: string): Promise<Accelerator> {
+export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise<Accelerator> {
   const problem = await access(device, constants.R_OK | constants.W_OK).then(
     () => null,
     (error: NodeJS.ErrnoException) =>
@@ -78,7 +79,7 @@ export async function findAccelerator(kit: string): Promise<Accelerator> {
     () => true,
     () => false,
   );
-  if (!hasKit) return kvm;
+  if (!hasKit) return { ...kvm, patience: emulated.patience, isUntried: true };
   const file = join(kit, 'kvm');
   const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
   const known = await readFile(file, 'utf8').catch(() => '');

@@ -29,6 +29,11 @@ export async function ensureImageDisk(
   const image = await containers.imageFiles?.(tag);
   if (image === undefined)
     throw new LabError('image/unavailable', `There is no container engine with the image ${tag}.`);
+  if (image.architecture !== 'amd64')
+    throw new LabError(
+      'image/unavailable',
+      `The image ${tag} is for ${image.architecture}, but virtual machines run amd64.`,
+    );
   const known = await readJson<{ readonly imageId: string }>(`${folder}/config.json`);
   // Also for a disk that exists: an update of Quorate can need another kit.
   const kit = await ensureKit(folders, signal);

@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process';
-import { mkdir, open, readFile, stat } from 'node:fs/promises';
+import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../package-root.ts';
 import { accepts } from '../accepts.ts';
 import { DockerApi } from '../docker-api.ts';
-import { socketName, type VmFolders } from './folders.ts';
+import { kitFolder, socketName, type VmFolders } from './folders.ts';
+import { isOutdated, ownerCommand, readVersion, type OwnerVersion } from './owner-program.ts';
 
 /** Milliseconds until the owner must accept connections. Reconnecting to running machines comes first. */
 const startTimeout = 30_000;
@@ -23,13 +24,18 @@ const program = join(packageRoot, 'dist', 'vm-owner.js');
  */
 export async function ensureOwner(folders: VmFolders): Promise<string> {
   const socketPath = join(folders.state, socketName);
-  // Not `mtimeMs`: npm gives the files of all packages the same one.
-  const { ctimeMs: builtAt } = await stat(program);
-  if ((await accepts(socketPath)) && !(await endOlder(socketPath, builtAt))) return socketPath;
+  const version = await readVersion(program, kitFolder(folders));
+  if ((await accepts(socketPath)) && !(await endOlder(socketPath, version))) return socketPath;
   await mkdir(folders.state, { recursive: true, mode: 0o700 });
   const at = (name: string) => join(folders.state, name);
   const log = await open(at('owner.log'), 'w', 0o600);
-  const command = [process.execPath, program, folders.state, folders.cache, String(builtAt)];
+  const command = [
+    ...ownerCommand(program, process.env),
+    folders.state,
+    folders.cache,
+    String(version.builtAt),
+    version.build,
+  ];
   const child = spawn('flock', ['--no-fork', '--timeout', String(lockSeconds), at('lock'), ...command], {
     ...{ detached: true, stdio: ['ignore', log.fd, log.fd] },
     // In the desktop app, this program is Electron's.
@@ -51,15 +57,15 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
 }
 
 /** After an update, the owner of an earlier version still runs. The machines keep running while it is replaced. @returns whether it has ended */
-async function endOlder(socketPath: string, builtAt: number): Promise<boolean> {
+async function endOlder(socketPath: string, own: OwnerVersion): Promise<boolean> {
   const api = new DockerApi({ socketPath });
   try {
-    const info = await api.json<{ readonly BuiltAt: number }>({
+    const info = await api.json<{ readonly BuiltAt: number; readonly Build?: string }>({
       method: 'GET',
       path: '/info',
       what: 'read its version',
     });
-    if (info.BuiltAt >= builtAt) return false;
+    if (!isOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, own)) return false;
     await api.json({ method: 'POST', path: '/quit', what: 'end the old process for virtual machines' });
     return true;
   } finally {

@@ -11,6 +11,8 @@ import { exists } from './owner/json-file.ts';
 
 /** What has to be installed. `flock` belongs to util-linux, which every distribution has. */
 const programs = ['qemu-system-x86_64', 'qemu-img', 'flock'];
+/** The first version with `-netdev stream`, which connects machines to their switches. */
+const oldest = '7.2';
 const install = {
   apt: 'sudo apt-get install --no-install-recommends qemu-system-x86 qemu-utils',
   dnf: 'sudo dnf install qemu-system-x86-core qemu-img',
@@ -39,6 +41,12 @@ export async function lookForQemu(
       accelerator: null,
     };
   }
+  const { stdout } = await promisify(execFile)('qemu-system-x86_64', ['--version'], { env: { ...host.env } });
+  const version = /version (\S+)/.exec(stdout)?.[1] ?? null;
+  if (version !== null && version.localeCompare(oldest, 'en', { numeric: true }) < 0) {
+    const message = `Virtual machines need QEMU ${oldest} or later, as in Debian 12 and Ubuntu 24.04. This is ${version}.`;
+    return { health: { ...unknown, state: 'missing', version, message, fix: '' }, accelerator: null };
+  }
   const kit = kitFolder(vmFolders(host));
   if (!(await exists(kit)) && !(await hasProgram(host, 'apt-get'))) {
     const archive = `quorate-${basename(kit)}.tar.gz`;
@@ -47,19 +55,22 @@ export async function lookForQemu(
     return { health: { ...unknown, state: 'missing', message, fix }, accelerator: null };
   }
   const accelerator = await findAccelerator(kit);
-  const { stdout } = await promisify(execFile)('qemu-system-x86_64', ['--version']);
-  const version = /version (\S+)/.exec(stdout)?.[1] ?? null;
   const health: EngineHealth = {
     ...unknown,
     state: 'ready',
     version,
     cores: cpus().length,
     memoryMiB: Math.round(totalmem() / (1024 * 1024)),
-    message: `QEMU ${version} is ready${accelerator.kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor'}.`,
+    message: `QEMU ${version} is ready${speedOf(accelerator)}.`,
     fix: '',
     ...(accelerator.kind === 'kvm' ? {} : { notes: [slowNote(accelerator)] }),
   };
   return { health, accelerator };
+}
+
+function speedOf({ kind, isUntried }: Accelerator): string {
+  if (isUntried) return '. The first lab tries whether KVM works';
+  return kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor';
 }
 
 function slowNote({ why }: Accelerator) {

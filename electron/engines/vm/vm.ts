@@ -10,9 +10,10 @@ import type { Engine, FoundImage } from '../engine.ts';
 import type { Host } from '../host.ts';
 import { hostsWithoutDns } from '../node-names.ts';
 import { savedImage } from '../snapshot-names.ts';
-import type { Accelerator } from './accelerator.ts';
+import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { imageFolder, socketName, vmFolders, type VmFolders } from './folders.ts';
 import { ensureImageDisk } from './image-disk.ts';
+import { ensureKit } from './kit.ts';
 import { ensureOwner } from './owner-process.ts';
 import { lookForQemu } from './vm-health.ts';
 
@@ -27,18 +28,30 @@ export interface VmEngineOptions {
  * The engine whose nodes are virtual machines. A process of its own holds them (`owner/main.ts`) and serves the Docker API, so everything about nodes,
  * networks and volumes is the same as with Docker. Images stay in the container engine. The disks of nodes are made from them.
  */
-export async function openVmEngine({ host, accelerator, containers }: VmEngineOptions): Promise<Engine> {
+export async function openVmEngine({ host, containers, ...found }: VmEngineOptions): Promise<Engine> {
+  let { accelerator } = found;
   const folders = vmFolders(host);
   const socketPath = await ensureOwner(folders);
-  const { patience } = accelerator;
-  const service = { revive: () => ensureOwner(folders), patience };
+  const service = {
+    revive: () => ensureOwner(folders),
+    get patience() {
+      return accelerator.patience;
+    },
+  };
   const machines = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
   const api = new DockerApi({ socketPath }, service);
   const cli = await writeCommand(folders);
   const disks = new SharedWork<void>();
+  /** Makes the kit if necessary, since KVM is tried with its kernel. The result decides the time limits, and what users are told. */
+  const tryKvm = async (signal: AbortSignal) => {
+    if (accelerator.isUntried) accelerator = await findAccelerator(await ensureKit(folders, signal));
+  };
   return {
     ...machines,
-    traits: { kind: 'vm', cli, patience, ...(accelerator.kind === 'emulated' ? { note: 'emulated: slow' } : {}) },
+    get traits() {
+      const { kind, patience } = accelerator;
+      return { kind: 'vm' as const, cli, patience, ...(kind === 'emulated' ? { note: 'emulated: slow' } : {}) };
+    },
     health: async () => {
       const { health } = await lookForQemu(host);
       if (health.state === 'ready') await ensureOwner(folders);
@@ -58,6 +71,11 @@ export async function openVmEngine({ host, accelerator, containers }: VmEngineOp
       await rm(imageFolder(folders, tag), { recursive: true, force: true });
     },
 
+    // The first part of every lab, so that its nodes start with the right traits.
+    createNetwork: async (spec, signal) => {
+      await tryKvm(signal);
+      return machines.createNetwork(spec, signal);
+    },
     setLink: async ({ name }, link) => {
       const path = `/networks/${encodeURIComponent(name)}/links`;
       await api.json({ method: 'POST', path, body: link, what: `change a link of the network ${name}` });
@@ -72,15 +90,16 @@ export async function openVmEngine({ host, accelerator, containers }: VmEngineOp
         );
       const make = (_onLine: unknown, abort: AbortSignal) => ensureImageDisk(containers, folders, spec.image, abort);
       await disks.join(spec.image, make, () => undefined, signal);
+      await tryKvm(signal);
       return machines.createNode(spec, signal);
     },
     list: async (lab) => {
       const found = await machines.list(lab);
-      return { ...found, nodes: found.nodes.map((node) => ({ ...node, patience })) };
+      return { ...found, nodes: found.nodes.map((node) => ({ ...node, patience: service.patience })) };
     },
     look: async (id) => {
       const node = await machines.look(id);
-      return node === null ? null : { ...node, patience };
+      return node === null ? null : { ...node, patience: service.patience };
     },
     saveNode: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal),
     close: () => {

@@ -15,11 +15,11 @@ import { StoppedFiles } from './stopped-files.ts';
 import { Volumes } from './volumes.ts';
 
 /**
- * Entry of the owner process of all virtual machines: `vm-owner.js STATE CACHE BUILT-AT`. It serves the Docker API on a socket in the folder STATE, and
+ * Entry of the owner process of all virtual machines: `vm-owner.js STATE CACHE BUILT-AT BUILD`. It serves the Docker API on a socket in the folder STATE, and
  * holds the switches and the connections to the machines. It ends when no machine runs and no client is connected. If it is killed, the machines
  * keep running, and the next client starts it again.
  */
-const [, , state = '', cache = '', builtAt = ''] = process.argv;
+const [, , state = '', cache = '', builtAt = '', build = ''] = process.argv;
 /** Milliseconds between two checks whether it is still needed. */
 const interval = 5000;
 
@@ -52,7 +52,7 @@ const commands = new Commands();
 const files = new Files(new StoppedFiles());
 const routes = routesOf({
   ...{ commands, events, files, networks, nodes, saved, volumes },
-  ...{ imageTags: () => imagesWithDisks(folders), builtAt: Number(builtAt), quit },
+  ...{ imageTags: () => imagesWithDisks(folders), version: { build, builtAt: Number(builtAt) }, quit },
 });
 const server = serveApi(routes, (id, socket, accept) => commands.start(id, socket, accept));
 await rm(socketName, { force: true });

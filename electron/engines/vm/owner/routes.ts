@@ -1,4 +1,5 @@
 import { cpus, totalmem } from 'node:os';
+import type { OwnerVersion } from '../owner-program.ts';
 import type { Commands, CommandBody } from './commands.ts';
 import type { Events } from './events.ts';
 import type { Files } from './files.ts';
@@ -24,8 +25,7 @@ export interface Parts {
   readonly volumes: Volumes;
   /** Tags of the container images that have a disk. */
   readonly imageTags: () => Promise<readonly string[]>;
-  /** When this program was built, in milliseconds. */
-  readonly builtAt: number;
+  readonly version: OwnerVersion;
   /** Ends this process. The machines keep running. */
   readonly quit: () => void;
 }
@@ -43,7 +43,7 @@ export function routesOf({
   saved,
   volumes,
   imageTags,
-  builtAt,
+  version,
   quit,
 }: Parts): Routes {
   const node = ({ id = '' }: Call['parameters']) => nodes.need(id);
@@ -51,7 +51,7 @@ export function routesOf({
     // The `docker` command asks for the version of the API first.
     'GET /_ping': ({ response }) => void response.setHeader('api-version', apiVersion),
     'GET /events': ({ response }) => events.follow(response),
-    'GET /info': () => ({ NCPU: cpus().length, MemTotal: totalmem(), BuiltAt: builtAt }),
+    'GET /info': () => ({ NCPU: cpus().length, MemTotal: totalmem(), BuiltAt: version.builtAt, Build: version.build }),
     'POST /quit': ({ response }) => void response.on('finish', quit),
 
     'GET /containers/json': ({ query }) =>
