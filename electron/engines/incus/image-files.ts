@@ -5,6 +5,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../package-root.ts';
 import type { Engine, ImageFiles } from '../engine.ts';
 import { packTar } from '../tar.ts';
+import { incusArchitecture } from './architecture.ts';
 
 /** The part of an OCI image configuration that says how to start its program. */
 interface ImageConfig {
@@ -73,11 +74,13 @@ export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): 
     target.write((await initFiles(files.config)).subarray(0, -endOfTar));
     await files.writeTo(target, signal);
   };
-  return packUpload({ tag, config: files.config, field: 'rootfs', write });
+  return packUpload({ tag, architecture: files.architecture, config: files.config, field: 'rootfs', write });
 }
 
 interface UploadedImage {
   readonly tag: string;
+  /** See `ImageFiles.architecture`. */
+  readonly architecture: string;
   readonly config: ImageConfig;
   /** `rootfs`: a tar for containers. `rootfs.img`: a disk for virtual machines. */
   readonly field: 'rootfs' | 'rootfs.img';
@@ -88,10 +91,11 @@ interface UploadedImage {
 }
 
 /** A tar of metadata, then the files (doc/reference/image_format.md, "Split tarballs"). */
-export async function packUpload({ tag, config, field, write, properties, template }: UploadedImage): Promise<Upload> {
+export async function packUpload(image: UploadedImage): Promise<Upload> {
+  const { tag, architecture, config, field, write, properties, template } = image;
   // JSON is also YAML.
   const metadata = JSON.stringify({
-    architecture: process.arch === 'arm64' ? 'aarch64' : 'x86_64',
+    architecture: incusArchitecture(architecture),
     creation_date: Math.floor(Date.now() / 1000),
     properties: {
       description: `Node image ${tag}`,

@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../images/shared-work.ts';
 import type { Engine, FoundImage, ImageSource } from '../engine.ts';
+import { refuseForeign } from './architecture.ts';
 import type { IncusApi } from './incus-api.ts';
 import { filesOf, packImage, type ImageProperties, type Upload } from './image-files.ts';
 import { diskVersion, withMachineImage } from './machine-image.ts';
@@ -60,8 +61,10 @@ export class ClusterImages {
   async build(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const { tag } = source;
     if (!(await this.containers.hasImage(tag))) await this.containers.buildImage(source, onLine, signal);
+    const files = await filesOf(this.containers, tag);
+    await refuseForeign(this.api, tag, files.architecture);
     onLine(`Copy ${tag} to the cluster`);
-    await this.#upload(aliasOf(tag), await packImage(tag, await filesOf(this.containers, tag), signal), signal);
+    await this.#upload(aliasOf(tag), await packImage(tag, files, signal), signal);
   }
 
   /** Makes an image for virtual machines of one that the container engine has, unless the cluster has it. */
@@ -69,6 +72,7 @@ export class ClusterImages {
     const alias = aliasOf(tag, true);
     const make = async (say: (line: string) => void, abort: AbortSignal) => {
       if ((await this.#ask(alias))?.disk === (await diskVersion())) return;
+      await refuseForeign(this.api, tag, (await filesOf(this.containers, tag)).architecture);
       await this.#remove(alias);
       const upload = (image: Upload) => {
         say(`Copy the disk of ${tag} to the cluster`);

@@ -28,7 +28,7 @@ export async function withMachineImage<T>(
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<T> {
-  const { config } = await filesOf(containers, tag);
+  const { architecture, config } = await filesOf(containers, tag);
   const context = await sources();
   const files = [...context.files, { path: 'init-files.tar', content: await initFiles(config), mode: 0o644 }];
   // With such a name, `doctor` finds it as an old image if this process is killed.
@@ -39,7 +39,7 @@ export async function withMachineImage<T>(
     const disk = await filesOf(containers, built);
     return await upload(
       await packUpload({
-        ...{ tag, config, field: 'rootfs.img', write: (target) => writeDisk(disk, target, signal) },
+        ...{ tag, architecture, config, field: 'rootfs.img', write: (target) => writeDisk(disk, target, signal) },
         properties: { 'quorate.disk': await diskVersion() },
         // Incus passes no variables to a machine, but it puts filled templates on the drive of its agent.
         template: { path: '/usr/lib/quorate/node', name: 'node.tpl', text: '{{ config_get("user.node", "") }}' },
