@@ -33,6 +33,7 @@ it.each([
   ],
   ['rootless Podman 4.3 on cgroup v1', { Rootless: true, MemoryLimit: true }, podman('v1', []), withoutCgroups],
   ['Podman with runc 1.1', {}, podman('v1', all, 'runc version 1.1.5+ds1\nspec: 1.0.2-dev'), []],
+  ['Podman with runc 1.3', {}, podman('v1', all, 'runc version 1.3.6+ds1\nspec: 1.2.1'), ['net-settings']],
   ['Podman with runc 1.4', {}, podman('v1', all, 'runc version 1.4.0\nspec: 1.3.0'), ['net-settings']],
 ])('knows what is beyond %s, and says so in its health', async (_name, info, own, abilities) => {
   const { lacks, health } = await read(info, own);
