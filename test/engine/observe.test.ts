@@ -5,6 +5,7 @@ import type { Attached } from '../../electron/engines/engine.ts';
 import { joinEngines } from '../../electron/engines/joined-engine.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
+import { detachedAddresses, labelledAddresses } from '../../electron/observe/addresses.ts';
 import { packageRoot } from '../../electron/package-root.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { Runs } from '../../electron/runs/runs.ts';
@@ -55,7 +56,10 @@ afterAll(async () => {
 
 // A failed test must not make the next one fail.
 afterEach(async () => {
-  for (const { id, state } of (await engine.list(lab)).nodes) {
+  for (const found of (await engine.list(lab)).nodes) {
+    const { id, state } = found;
+    for (const [network, address] of labelledAddresses(found))
+      if (detachedAddresses(found).includes(address)) await engine.connect(id, network, address);
     if (state === 'paused') await engine.unpause(id);
     if (state === 'stopped') await engine.start(id);
   }
@@ -190,21 +194,22 @@ test('a database server that hangs is unknown, while its node still responds', a
   await isHealthy();
 });
 
-test('a node that is cut off is still observed', async () => {
+test.each(['leader', 'follower'])('a %s that is cut off is still observed', async (role) => {
   await isHealthy();
-  const { id, addresses } = node('node-2');
+  const name = database(view(), 'nb').replicas.find((one) => one.role === role)?.node ?? expect.fail(`no ${role}`);
+  const { id, addresses } = node(name);
   for (const { network } of addresses) await engine.disconnect(id, network);
   await seen((now) => {
     const nb = database(now, 'nb');
-    const cut = nb.replicas.find((one) => one.node === 'node-2');
+    const cut = nb.replicas.find((one) => one.node === name);
     // This must be true from the first view that shows the cut, before the servers notice it.
     if (now.nodes.some((one) => one.cut && one.addresses.every(({ connected }) => !connected)))
       expect(quorumOf(nb)).toMatchObject({ answering: 2, canLose: 0 });
-    return cut?.answers === true && cut.connected === false ? null : 'node-2 still thinks it is connected';
+    return cut?.answers === true && cut.connected === false ? null : `${name} still thinks it is connected`;
   });
-  expect(node('node-2')).toMatchObject({ cut: true, state: 'running', answers: { answers: true } });
+  expect(node(name)).toMatchObject({ cut: true, state: 'running', answers: { answers: true } });
   expect(view().tunnels.filter(({ state }) => state === 'down')).toHaveLength(2);
-  expect(quorumOf(database(view(), 'nb')).leader).not.toBe('node-2');
+  expect(quorumOf(database(view(), 'nb')).leader).not.toBe(name);
   for (const { network, address } of addresses) await engine.connect(id, network, address);
   await isHealthy();
   expect(events.map(({ action }) => action)).toEqual(expect.arrayContaining(['cut', 'restore']));

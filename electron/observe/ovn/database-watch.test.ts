@@ -59,6 +59,18 @@ test.each([
   }
 });
 
+test('a leader that is cut off hears nobody, which is no fault of the others', async () => {
+  const raft = new FakeRaft(5);
+  const watched = watch(raft);
+  await vi.advanceTimersByTimeAsync(10_000);
+  for (const follower of [2, 3]) raft.cut(follower);
+  watched.nodes(nodes.map((node) => (node.name === 'node-1' ? { ...node, detached: ['172.28.31.11'] } : node)));
+  await vi.advanceTimersByTimeAsync(3000);
+  expect(watched.view().replicas.map(({ cut, impaired }) => ({ cut, impaired }))).toEqual([{ cut: true }, {}, {}]);
+  expect(quorumOf(watched.view())).toMatchObject({ state: 'no-leader', answering: 2 });
+  watched.close();
+});
+
 test('a healthy database gets few questions, and none of them twice', async () => {
   const raft = new FakeRaft(5);
   const watched = watch(raft);

@@ -1,6 +1,7 @@
 import type { DatabaseView } from '../../../shared/database.ts';
 import type { Millis, Warning } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
+import { hostOf } from '../addresses.ts';
 import { Leaderless } from '../leaderless.ts';
 import type { NodeSockets } from '../node-sockets.ts';
 import { NodeSources, type WatchedNode } from '../node-sources.ts';
@@ -28,7 +29,7 @@ export class DatabaseWatch {
   readonly #sources: NodeSources<DatabaseSource>;
   readonly #leaderless = new Leaderless();
   readonly #leaderView = new LeaderView();
-  /** The server that describes itself as the leader and can write. */
+  /** The server that describes itself as the leader, can write and is not cut off. */
   #leader: DatabaseSource | null = null;
   #electingSince: Millis | null = null;
   #stopPatience: () => void = () => {};
@@ -115,7 +116,8 @@ export class DatabaseWatch {
     const claims = this.sources.filter(
       ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
     );
-    const able = claims.filter(({ status }) => status?.status !== 'failed');
+    // A leader that is cut off hears nobody until it steps down, which says nothing about the others.
+    const able = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
     const leader = able.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
     if (leader?.status == null || leader.statusAt === null) this.#leaderView.forget();
     else this.#leaderView.see(leader.status, leader.statusAt);
@@ -129,6 +131,11 @@ export class DatabaseWatch {
       if (this.#isMissing(source)) void source.ask();
       if (source.status?.status === 'failed' || this.#problemOf(source) !== null) source.files.look();
     }
+  }
+
+  #isCut({ node, status }: DatabaseSource): boolean {
+    const detached = this.#sources.nodes.find(({ name }) => name === node)?.detached ?? [];
+    return status?.address != null && detached.includes(hostOf(status.address));
   }
 
   #problemOf({ serverId }: DatabaseSource): FollowerProblem | null {
