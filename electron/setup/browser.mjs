@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { say, untilClosed } from './say.mjs';
+import { ownGroup, say, untilClosed } from './say.mjs';
 
 const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'xdg-open';
 
@@ -15,6 +15,7 @@ const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'x
  */
 export async function runInBrowser(root, args, opens) {
   const server = spawn(process.execPath, [join(root, 'dist', 'serve.js'), ...args], {
+    ...ownGroup,
     stdio: ['inherit', 'pipe', 'inherit'],
   });
   const folder = opens ? privateFolder(root) : null;

@@ -68,6 +68,12 @@ export function runQuietly(command, args, options = {}) {
   });
 }
 
+/**
+ * Options for a program that cleans up at its first signal and ends at its second. In a process group of its own, it gets a Ctrl+C only from
+ * {@link untilClosed}. On Windows, this would open another console.
+ */
+export const ownGroup = { detached: process.platform !== 'win32' };
+
 /** Runs a program in this terminal. Resolves to its exit code, 143 if it was ended by a signal. */
 export function runInTerminal(command, args, options = {}) {
   return untilClosed(spawn(command, args, { stdio: 'inherit', ...options }));
@@ -79,7 +85,7 @@ export function runInTerminal(command, args, options = {}) {
  * @returns {Promise<{ code: number; stdout: string }>}
  */
 export async function runForOutput(command, args, { cwd, input } = {}) {
-  const child = spawn(command, args, { cwd, stdio: [input ? 'pipe' : 'inherit', 'pipe', 'inherit'] });
+  const child = spawn(command, args, { ...ownGroup, cwd, stdio: [input ? 'pipe' : 'inherit', 'pipe', 'inherit'] });
   // If it ends before it has read everything, its exit code says so.
   child.stdin?.on('error', () => undefined).end(input);
   let stdout = '';
@@ -88,16 +94,25 @@ export async function runForOutput(command, args, { cwd, input } = {}) {
 }
 
 /**
- * Passes SIGINT and SIGTERM on to a program until it has ended. Resolves to its exit code, 143 if it was ended by a signal.
+ * Passes SIGINT, SIGTERM and SIGHUP on to a program until it has ended. Resolves to its exit code, 143 if it was ended by a signal.
  * @param {import('node:child_process').ChildProcess} child
  * @returns {Promise<number>}
  */
 export function untilClosed(child) {
-  const forward = (signal) => child.kill(signal);
-  process.on('SIGINT', forward).on('SIGTERM', forward);
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  let forwardedAt = -Infinity;
+  const forward = (signal) => {
+    // One Ctrl+C arrives twice: from the terminal and from npm.
+    if (performance.now() - forwardedAt < 1000) return;
+    forwardedAt = performance.now();
+    child.kill(signal);
+  };
+  for (const signal of signals) process.on(signal, forward);
   return new Promise((resolve, reject) => {
     child.on('error', reject).on('close', (code) => resolve(code ?? 143));
-  }).finally(() => process.off('SIGINT', forward).off('SIGTERM', forward));
+  }).finally(() => {
+    for (const signal of signals) process.off(signal, forward);
+  });
 }
 
 /** Whether a program is on the PATH. */
