@@ -32,6 +32,8 @@ async function project(broken: number) {
     const dist = { tarball: `${address}thing.tgz`, integrity };
     const versions = { '1.0.0': { name: 'thing', version: '1.0.0', dist } };
     if (url === '/thing') return response.end(JSON.stringify({ name: 'thing', versions }));
+    // npm also asks for its own newest version.
+    if (url !== '/thing.tgz') return response.writeHead(404).end();
     response.writeHead(200, { 'content-length': thing.length });
     if (++asked > broken) response.end(thing);
     else response.write(thing.subarray(0, 20), () => response.destroy());
@@ -65,11 +67,11 @@ it('gives up after three interrupted downloads, with the error of npm', async ()
 });
 
 it.skipIf(process.getuid?.() !== 0)('tells another user in one sentence who can install and build', () => {
-  const scripts = ['say', 'lock', 'modules'].map((name) => `${name}.mjs`);
-  for (const name of scripts) cpSync(join(import.meta.dirname, name), join(folder, name));
+  const scripts = ['setup/say', 'setup/lock', 'setup/modules', 'state/process-lock'].map((name) => `${name}.mjs`);
+  for (const name of scripts) cpSync(join(import.meta.dirname, '..', name), join(folder, name));
   writeFileSync(join(folder, 'package-lock.json'), '{}');
   chmodSync(folder, 0o755);
-  const program = `const { ensureModules } = await import('./modules.mjs'); await ensureModules('${folder}');`;
+  const program = `const { ensureModules } = await import('./setup/modules.mjs'); await ensureModules('${folder}');`;
   const node = [process.execPath, '--input-type=module', '--eval', program];
   const { stderr } = spawnSync('setpriv', ['--reuid=65534', '--clear-groups', ...node], {
     cwd: folder,

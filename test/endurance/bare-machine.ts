@@ -88,6 +88,7 @@ async function furnish(tree: string, project: string): Promise<readonly string[]
 
   // The address at which slirp4netns passes queries on to the name server of this machine.
   await write('etc/resolv.conf', 'nameserver 10.0.2.3\n');
+  await write('etc/hostname', 'fresh\n');
   await appendFile(join(tree, 'etc/hosts'), '127.0.0.1 localhost fresh\n');
   // Pulls go to a port of the machine itself where nothing listens.
   await write('etc/docker/daemon.json', JSON.stringify({ proxies: { 'https-proxy': 'http://127.0.0.1:9' } }));
