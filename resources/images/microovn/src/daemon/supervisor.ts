@@ -1,6 +1,9 @@
-import { closeSync, constants, existsSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, constants, existsSync, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from './command.ts';
+import { log } from './log.ts';
+import { wordsOf } from './refusal.ts';
+import { restartDelay } from './restart-delay.ts';
 import { until } from './until.ts';
 
 /**
@@ -28,9 +31,21 @@ export async function start(...names: readonly Unit[]): Promise<void> {
   await tell('up', names);
 }
 
-/** Restarts the units that are running. */
-export async function restart(...names: readonly Unit[]): Promise<void> {
-  await tell('term', names);
+const dueRestarts = new Set<Unit>();
+
+/**
+ * Restarts a unit if it is running. One that has just started keeps running for the rest of its first second, since it would otherwise be down for a
+ * whole one. This does not wait for that.
+ */
+export async function restart(name: Unit): Promise<void> {
+  if (dueRestarts.has(name)) return;
+  const delay = restartDelay(readFileSync(join(SERVICES, name, 'supervise', 'status')), Date.now());
+  if (delay === 0) return tell('term', [name]);
+  dueRestarts.add(name);
+  setTimeout(() => {
+    dueRestarts.delete(name);
+    restart(name).catch((error: unknown) => log(`restart of ${name}: ${wordsOf(error)}`));
+  }, delay);
 }
 
 /** Does not restart a running unit after it has ended. */
