@@ -12,8 +12,8 @@ const other = process.env['QUORATE_BENCH_OTHER'];
 const commands = [
   { words: ['--version'], bar: 3 },
   { words: ['exec', lab, 'node-1', 'true'], bar: 6 },
-  { words: ['list'], bar: 8 },
-  { words: ['inspect', lab], bar: 8 },
+  { words: ['list'], bar: 7 },
+  { words: ['inspect', lab], bar: 7 },
 ] as const;
 
 /** Time from the start of a command to its end, with one lab of `ovn-raft`, compared with `node -e 0`. */
