@@ -38,7 +38,7 @@ export const everyCommit = {
 export const parts = [
   {
     name: 'ovn',
-    files: `engine/recipe-ovn-raft-* engine/recipe-microovn-* engine/recipe-ovn-active-backup-* engine/active-backup-*
+    files: `engine/recipe-ovn-raft-* engine/recipe-microovn-* engine/recipe-ovn-active-backup-*
       engine/ovn-* engine/microovn-* engine/observe engine/drill endurance/microovn-*`,
     images: 'ovn microovn ovn-active-backup',
   },

@@ -6,6 +6,7 @@ import { recipes } from '../recipes/index.ts';
 
 interface Part {
   readonly name: string;
+  readonly files: string;
   readonly images?: string;
 }
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
@@ -43,6 +44,11 @@ it.each([
 it.each([...recipes])('`npm test` has a lab of %s, and builds its image', (kind, { image }) => {
   expect(filesOf(everyCommit, root)).toContain(`test/engine/recipe-${kind}.test.ts`);
   expect(wordsOf(everyCommit.images)).toContain(image);
+});
+
+it('has a file for each name in `npm test`, so that none leaves it by being renamed', () => {
+  const found = filesOf(everyCommit, root).map((path) => path.replace(/^test\/|\.(test|spec)\.ts$/g, ''));
+  expect(found.toSorted()).toEqual(wordsOf(everyCommit.files).toSorted());
 });
 
 it('names only images that exist', () => {
