@@ -49,7 +49,8 @@ export function runsInstances(): void {
     onTestFinished(async () => void (await quorate('destroy', 'nested', '--yes')));
     await run('deploy', 'lxd', '--name', 'nested', '--nodes', '1', '--set', 'instances=true');
     await inNode('nested', 'node-1', 'lxc image import -q /usr/local/share/quorate/tiny.tar.gz --alias tiny');
-    await inNode('nested', 'node-1', 'lxc launch -q tiny c1');
-    expect(await inNode('nested', 'node-1', 'lxc exec c1 -- hostname')).toBe('c1');
+    // It would read a configuration from its input.
+    await inNode('nested', 'node-1', 'lxc launch -q tiny c1 </dev/null');
+    expect(await inNode('nested', 'node-1', 'lxc exec c1 -- hostname </dev/null')).toBe('c1');
   });
 }
