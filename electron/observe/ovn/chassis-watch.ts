@@ -84,11 +84,7 @@ export class ChassisWatch {
     const pairs = tunnelPairs(ends, (address) => nodes.at(address));
     const probed = pairs.map((pair) => this.#probed(pair, byName));
     if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
-    const tunnels = pairs.map((pair, index) => {
-      const tunnel = probed[index] ?? null;
-      const isServed = tunnel?.ends.every(({ node }) => this.#chassis.of(node)?.bridge.state !== 'absent');
-      return tunnelView(pair, tunnel === null ? null : isServed === true && this.#probe.crosses(tunnel.key));
-    });
+    const tunnels = pairs.map((pair, index) => tunnelView(pair, this.#crosses(probed[index] ?? null)));
     const chassis = nodes.all.flatMap((found) => {
       const { node, state, since, patience = 1 } = found;
       const registered = registry.registered.has(node);
@@ -108,6 +104,13 @@ export class ChassisWatch {
     this.#warnings.close();
     this.#chassis.close();
     this.switches.close();
+  }
+
+  #crosses(tunnel: ProbedTunnel | null): boolean | null {
+    if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
+    // Without its bridge an end cannot be asked, but it certainly passes no packets.
+    const isAbsent = tunnel.ends.some(({ node }) => this.#chassis.of(node)?.bridge.state === 'absent');
+    return isAbsent ? false : this.#probe.crosses(tunnel.key);
   }
 
   /** Null if the tunnel's state is known without packets, or they cannot be sent. */

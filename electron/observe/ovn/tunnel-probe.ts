@@ -34,6 +34,7 @@ interface Test {
   /** The counters of its ends before the last test, if that one was lost. Its packets may only have been slow. */
   counters: Counters | null;
   busy: boolean;
+  tried: boolean;
 }
 
 /**
@@ -68,7 +69,7 @@ export class TunnelProbe {
   /** Sets the tunnels to test. The results of all others are forgotten. */
   set(tunnels: readonly ProbedTunnel[]): void {
     const before = this.#tests;
-    const fresh = { crosses: null, dueAt: null, lost: 0, lostSince: 0, counters: null, busy: false };
+    const fresh = { crosses: null, dueAt: null, lost: 0, lostSince: 0, counters: null, busy: false, tried: false };
     this.#tests = new Map(tunnels.map((tunnel) => [tunnel.key, before.get(tunnel.key) ?? { ...fresh, tunnel }]));
     if (tunnels.length !== before.size || tunnels.some(({ key }) => !before.has(key))) this.#schedule();
   }
@@ -76,6 +77,11 @@ export class TunnelProbe {
   /** Whether packets cross in both directions; null while unknown. */
   crosses(key: string): boolean | null {
     return this.#tests.get(key)?.crosses ?? null;
+  }
+
+  /** Whether a test has ended, with or without a result. */
+  tried(key: string): boolean {
+    return this.#tests.get(key)?.tried === true;
   }
 
   /** A result is about to come: the first one of a tunnel, or that it is down. */
@@ -122,6 +128,7 @@ export class TunnelProbe {
     test.counters = crossed === false ? (counts?.before ?? null) : null;
     const now = this.now();
     test.busy = false;
+    test.tried = true;
     test.lost = crossed === false ? lost + 1 : 0;
     if (test.lost === 1) test.lostSince = startedAt;
     const isDown =
