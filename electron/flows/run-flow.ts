@@ -25,9 +25,13 @@ export async function runFlow(
     readonly found?: Found;
   },
 ): Promise<void> {
-  const flow = await openFlow(record, deps, options);
+  const cancellable = await openFlow(record, deps, options);
+  let flow = cancellable;
   const open = record.steps.filter(({ state }) => state !== 'done' && state !== 'skipped');
   for (let next = open.shift(); next !== undefined; next = open.shift()) {
+    if (next.step.kind === 'wait') flow = cancellable;
+    else if (next.step.kind === 'commands' && next.step.noWayBack?.mustFinish === true && !flow.signal.aborted)
+      flow = { ...cancellable, signal: new AbortController().signal };
     const [after] = open;
     if (next.step.kind === 'nodes' && after?.step.kind === 'commands' && after.step.asNodesStart === true) {
       open.shift();

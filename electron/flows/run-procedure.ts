@@ -4,13 +4,13 @@ import { commandLine } from './command-line.ts';
 import { addOutput, begin, end, freshCommand, type StepRecord } from './flow-record.ts';
 import { idOf, type Flow } from './flow.ts';
 import { ended } from './here-document.ts';
-import { known, type NodeCommand, type Operator, type Printed, type StepOf } from './step.ts';
+import { known, type NodeCommand, type Printed, type StepOf } from './step.ts';
 
 /** Runs the function of a step, and records each of its commands when it starts. @throws LabError */
 export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord, flow: Flow): Promise<void> {
   const { captured } = flow.record;
 
-  async function execute(nodeCommand: NodeCommand, how: keyof Operator): Promise<Printed> {
+  async function execute(nodeCommand: NodeCommand, how: 'run' | 'read' | 'attempt'): Promise<Printed> {
     flow.signal.throwIfAborted();
     const { node, words, stdin } = nodeCommand;
     const command = freshCommand({ on: node, line: commandLine(nodeCommand, captured) }, false);
@@ -47,5 +47,9 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
     run: async (command) => (await execute(command, 'run')).stdout.trim(),
     read: async (command) => (await execute(command, 'read')).stdout,
     attempt: (command) => execute(command, 'attempt'),
+    file: async (node, path) => {
+      const content = await flow.engine.copyFrom(idOf(flow, node), path);
+      return content === null ? null : new TextDecoder().decode(content);
+    },
   });
 }

@@ -58,6 +58,8 @@ export interface Operator {
   read(command: NodeCommand): Promise<string>;
   /** For a command whose failure is an answer, too. @throws LabError 'command/timeout' */
   attempt(command: NodeCommand): Promise<Printed>;
+  /** The text of a file, also of a node that is not running. Null if there is no such file. @throws LabError 'engine/*' */
+  file(node: string, path: string): Promise<string | null>;
 }
 
 interface StepBase {
@@ -106,7 +108,11 @@ export type Step =
        * Earlier steps must not be undone once this one has had its effect: starting the old primary after a promotion would split the cluster. If this
        * step has failed, they are undone only if the command `hadNoEffect` succeeds, after the step's own `undo`. Without that command they never are.
        */
-      readonly noWayBack?: { readonly hadNoEffect?: NodeCommand };
+      readonly noWayBack?: {
+        readonly hadNoEffect?: NodeCommand;
+        /** The lab would be left half changed, so a cancel only takes effect at the next `wait` step. */
+        readonly mustFinish?: true;
+      };
       /** Runs in parallel with the previous step, of kind `nodes`: each chain starts as soon as its node runs. */
       readonly asNodesStart?: true;
       /** Runs in parallel with the previous step. The next step waits for both. */

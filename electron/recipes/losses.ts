@@ -2,7 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
 import type { Parameter } from '../../shared/request.ts';
 import { listed, plural } from '../../shared/sentences.ts';
-import type { Step } from '../flows/step.ts';
+import type { Operator, Step } from '../flows/step.ts';
 import { procedureStep } from './commands.ts';
 import type { FlowRequest } from './recipe.ts';
 
@@ -80,9 +80,19 @@ export function giveUpStored(
     consent,
     instead,
   );
-  return lost === null ? [] : [lossStep('stored', node, lost)];
+  return lost === null ? [] : [procedureStep('stored', `Check what only ${node} has`, () => Promise.resolve(lost))];
 }
 
-/** Puts a loss that is known when the plan is made into the run, where the user reads it. */
-export const lossStep = (id: string, node: string, lost: string): Step =>
-  procedureStep(id, `Check what only ${node} has`, () => Promise.resolve(lost));
+/** The text of a file in a node. Null if there is none, and undefined if the engine cannot read it: that proves nothing, and must not defeat `force`. */
+export async function fileIfReadable(
+  operator: Operator,
+  node: string,
+  path: string,
+): Promise<string | null | undefined> {
+  try {
+    return await operator.file(node, path);
+  } catch (error) {
+    if (error instanceof LabError) return undefined;
+    throw error;
+  }
+}

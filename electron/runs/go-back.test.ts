@@ -1,4 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
+import { deferred } from '../deferred.ts';
 import { stepStates, ToyRuns } from './toy-runs-for-tests.ts';
 
 let toy: ToyRuns;
@@ -49,4 +50,23 @@ it('says so if going back fails', async () => {
   expect((await switchOver('compare', 'start')).error?.message).toBe(
     '`compare` on node-1 ended with exit code 1. Going back failed, too: start: no start',
   );
+});
+
+it.each([
+  ['before the decisive step goes back', 'compare', ['stop', 'compare', 'start']],
+  ['during it finishes the change', 'promote', ['stop', 'compare', 'promote', 'follow']],
+])('a cancel %s', async (_what, during, typed) => {
+  const [reached, cancelled] = [deferred(), deferred()];
+  toy.answer = async (words) => {
+    if (words !== during) return {};
+    reached.resolve();
+    await cancelled.promise;
+    return {};
+  };
+  const { runId } = await toy.runs.flow('a', { flow: 'switch' });
+  await reached.promise;
+  const ended = toy.runs.cancel(runId);
+  cancelled.resolve();
+  await ended;
+  expect(toy.typed).toEqual(typed);
 });

@@ -51,7 +51,9 @@ const switchFlow: RecipeFlow = {
       nothingToUndo: () => false,
     }),
     procedureStep('compare', 'Compare', (operator) => operator.run(say('compare'))),
-    commandsStep('promote', 'Promote', [[say('promote')]], { noWayBack: { hadNoEffect: say('is-standby') } }),
+    commandsStep('promote', 'Promote', [[say('promote')]], {
+      noWayBack: { hadNoEffect: say('is-standby'), mustFinish: true },
+    }),
     commands('follow', ['follow']),
   ],
 };

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { failureOf } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
 /** Standbys as operators set them up and break them. Each advice is tested by following it. */
@@ -100,6 +101,26 @@ it('tells two standbys apart that were promoted to the same timeline', async () 
   const { message, fix } = await lab.refused('rejoin', 'node-3');
   expect(message).toContain('node-3 has 1 committed transaction that node-1 lacks');
   expect(fix).toContain('--set how=copy --set force=true');
+});
+
+it('also after one of them is stopped, and the other has handed over', async () => {
+  await lab.service('node-3', 'stop');
+  // Positions alone would now say that node-1 has everything.
+  await lab.sql('node-1', 'SELECT pg_switch_wal()');
+  await lab.flow('rejoin', 'node-2', { how: 'copy' });
+  await lab.flow('promote', 'node-2');
+  expect((await lab.refused('rejoin', 'node-3', { how: 'copy' })).message).toContain('node-3 has 1 committed');
   await lab.flow('rejoin', 'node-3', { how: 'copy', force: true });
   await has('node-3', 'e');
+});
+
+it('removes a dead standby, but not a dead primary that was promoted meanwhile', async () => {
+  await lab.open.done(lab.open.runs.destroy(name));
+  await lab.open.done(lab.open.runs.deploy({ recipe: 'postgres', name }));
+  await lab.act('node-3', 'kill');
+  await lab.open.done(lab.open.runs.removeMember(name, 'node-3', false));
+  await lab.flow('promote', 'node-2', { others: false });
+  await lab.act('node-2', 'kill');
+  const { message } = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-2', false));
+  expect(message).toContain('node-2 is not running, so it is unknown');
 });

@@ -30,9 +30,21 @@ it.each(['move', 'standby', 'stop-cluster'])('refuses %s', async (flow) => {
   expect(await lab.promoted()).toBe(active);
 });
 
+it('refuses to remove the promoted node', async () => {
+  const { message } = await failureOf(lab.open, lab.open.runs.removeMember(name, active, false));
+  expect(message).toContain('1 row: Address_Set precious.');
+});
+
 it('moves the role when the backup has all rows again', async () => {
   await exclude('');
   await lab.waitFor((view) => missingHealth(view, ['node-1', 'node-2']));
   await lab.flow('move', backup);
   expect(await lab.nbctl(backup, 'list', 'Address_Set')).toContain('precious');
+});
+
+it('keeps what was written while no backup replicated, when that is repaired', async () => {
+  await lab.flow('silent-notify');
+  await lab.nbctl(await lab.promoted(), 'create', 'Address_Set', 'name=meanwhile');
+  await lab.flow('mend-notify');
+  expect(await lab.nbctl(await lab.promoted(), 'list', 'Address_Set')).toContain('meanwhile');
 });

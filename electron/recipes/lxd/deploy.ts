@@ -8,13 +8,14 @@ import { commandsStep, on } from '../commands.ts';
 import { retryBootstrap, joinTimeout, retryJoin, retryToken } from './retry.ts';
 import { addMember, client, resetNode, cleanUpJoin, preseed, setConfig, waitReady } from './commands.ts';
 import type { Dialect } from './dialect.ts';
-import { explainer, wouldErase } from './explain.ts';
+import { explainer } from './explain.ts';
 import { fillBootstrap, certificate, fillJoin, password } from './fill-preseed.ts';
 import { healthStep, onlineStep } from './health.ts';
 import { byNode, serving } from './members.ts';
 import { apiAddress, lxdNode, type LxdPlace } from './nodes.ts';
 import { uses } from './preseed.ts';
 import { defaultThreshold, readSettings, type LxdSettings } from './settings.ts';
+import { refuseWithStored } from './stored.ts';
 
 /**
  * Forms the cluster in the order of LXD's documentation: a preseed bootstraps the first node, then each other node joins with its own preseed. They
@@ -158,18 +159,12 @@ export function resetStep(dialect: Dialect, places: readonly LxdPlace[], peer: s
     names.length === 1 ? `empty:${names[0]}` : 'empty',
     `Reset ${names.join(', ')}, which did not finish joining`,
     places.map((place) => [
-      refuseWithInstances(dialect, place.node),
+      refuseWithStored(dialect, place.node),
       ...resetNode(dialect, place.node),
       ...(peer === null ? [] : cleanUpJoin(dialect, peer, place)),
     ]),
     { explain: explainer(dialect) },
   );
-}
-
-/** A join creates no instances or volumes. A node that has some was a member before, or was used on its own. */
-function refuseWithInstances({ folder }: Dialect, node: string): NodeCommand {
-  const list = `ls -d ${folder}/containers/* ${folder}/virtual-machines/* ${folder}/storage-pools/*/custom/* 2>/dev/null`;
-  return on(node, 'sh', '-c', `if ${list} | grep .; then echo '${wouldErase}'; exit 1; fi`);
 }
 
 /**

@@ -30,6 +30,3 @@ export function withBlocked(database: DatabaseView): DatabaseView {
   });
   return { ...database, replicas };
 }
-
-/** The kinds of entities that exist only on their member. */
-export const storedKinds = ['instance', 'custom volume'] as const;

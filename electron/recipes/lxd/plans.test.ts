@@ -83,7 +83,7 @@ describe('a lab of three', () => {
     ]);
     expect(
       ids(lxd.removeMember({ request, subnets, ...presentOf(none), node: 'node-3', force: false, image: '' })),
-    ).toEqual(['remove:node-3']);
+    ).toEqual(['stored', 'remove:node-3']);
   });
 
   it('has the same plan with Incus, with other names', () => {

@@ -202,7 +202,7 @@ describe('adding and removing members', () => {
         force: true,
         image: '',
       });
-      expect(ids(steps)).toEqual(['leave:node-3', 'ready', 'raft:node-3', 'remove:node-3', 'without:node-3']);
+      expect(ids(steps)).toEqual(['stored', 'leave:node-3', 'ready', 'raft:node-3', 'remove:node-3', 'without:node-3']);
       const lines = typed(steps);
       expect(lines[0]).toMatch(/^node-1: tee \/var\/lib\/lxd\/database\/patch\.global\.sql <</);
       expect(lines[0]).toContain("DELETE FROM nodes WHERE name = 'node-3';");

@@ -4,7 +4,6 @@ import { label } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { refuseQuorumLoss, missingVoteRemoval } from '../database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';
-import { consentToRemove, giveUpStored } from '../losses.ts';
 import type { Lab, LabNow } from '../recipe.ts';
 import { commandsStep } from '../commands.ts';
 import { retryOnLeaderLoss } from './retry.ts';
@@ -14,10 +13,11 @@ import type { Dialect } from './dialect.ts';
 import { explainer } from './explain.ts';
 import { templateForAdded } from './fill-preseed.ts';
 import { joinedStep, onlineStep } from './health.ts';
-import { byNode, memberOn, serving, storedKinds, withBlocked } from './members.ts';
+import { byNode, memberOn, serving, withBlocked } from './members.ts';
 import { lxdNode } from './nodes.ts';
 import { waitingMembers, removeLastOutdated } from './remove-last-outdated.ts';
 import { readSettings } from './settings.ts';
+import { keepStored } from './stored.ts';
 
 /** Creates a node, which joins with a token. If there is no cluster, it does not join. */
 export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string }): readonly Step[] {
@@ -72,25 +72,18 @@ export function removeSteps(
     unmet: (now) => missingRemoval(now, node),
     script: [client(dialect, peer, 'cluster', 'list')],
   });
-  // A member that is not running is removed with LXD's own `--force`, which drops its instances without a word.
-  const stored = () =>
-    giveUpStored(
-      lab,
-      storedKinds,
-      consentToRemove(request.name, node, force),
-      'Move them to another member, or delete them.',
-    );
   const waiting = waitingMembers(view, node);
   const [first] = waiting;
   if (first !== undefined)
     return [
-      ...stored(),
+      ...keepStored(dialect, lab, 'unavailable'),
       ...removeLastOutdated(dialect, view, { place: placeOf(node, subnets), waiting, force }),
       remove,
       without(first),
     ];
   const members = membersOf(lab);
-  if (!readSettings(dialect, request).form && members.size === 0) return [remove];
+  if (!readSettings(dialect, request).form && members.size === 0)
+    return [...keepStored(dialect, lab, 'not a member'), remove];
   const isMember = members.has(node);
   if (isMember || view.nodes.length <= 1)
     refuseQuorumLoss({ ...view, databases: view.databases.map(withBlocked) }, node, ['dqlite']);
@@ -100,7 +93,7 @@ export function removeSteps(
     ? [removeMember(dialect, peer, memberOn(view, node), force || !runs)]
     : [removePendingRow(dialect, peer, node), ...leftoverOf(view, node).map((one) => removeServer(dialect, peer, one))];
   return [
-    ...stored(),
+    ...keepStored(dialect, lab, isMember ? 'known' : 'not a member'),
     commandsStep(
       `leave:${node}`,
       isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`,

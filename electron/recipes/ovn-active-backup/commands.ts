@@ -62,9 +62,16 @@ export function northdOptions(nb: Place, sb: Place): readonly string[] {
   ];
 }
 
+/** Debian's units read the options of `ovn-ctl` from it. */
+export const optionsFile = '/etc/default/ovn-central';
+
+/** Keeps the file of a stopped server, which gives up its rows if it starts as a backup. */
+export const keepFile = (node: string, { id }: OvnDatabase) =>
+  on(node, 'cp', '--backup=numbered', `/var/lib/ovn/ovn${id}_db.db`, `/var/lib/ovn/ovn${id}_db.backup`);
+
 /** Saves options for the next start of the node in the file that Debian's units read. */
 export function saveOptions(node: string, options: readonly string[]): NodeCommand {
-  return { ...on(node, 'tee', '/etc/default/ovn-central'), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
+  return { ...on(node, 'tee', optionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
 }
 
 export const startServers = (node: string, sources: Sources) =>

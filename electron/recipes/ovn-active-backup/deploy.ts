@@ -6,6 +6,7 @@ import type { Lab, LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';
 import {
   databases,
+  keepFile,
   saveOptions,
   logicalPorts,
   networks,
@@ -69,8 +70,7 @@ export function formChain(place: Place, active: Active): readonly NodeCommand[] 
 function saveStopped(place: Place, active: Active, { view }: LabNow): readonly NodeCommand[] {
   return databases
     .filter((database) => active[database.id] !== place && replicaOn(view, database, place.node)?.kind === 'stopped')
-    .map(({ id }) => `/var/lib/ovn/ovn${id}_db`)
-    .map((file) => on(place.node, 'cp', '--backup=numbered', `${file}.db`, `${file}.backup`));
+    .map((database) => keepFile(place.node, database));
 }
 
 /** Both servers of the node are active. */

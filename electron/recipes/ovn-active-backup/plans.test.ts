@@ -114,15 +114,10 @@ describe('resize', () => {
   });
 
   it('removes a backup, or an old active node after another was promoted, but never the only active node', () => {
-    const remove =
-      (present: Lab, node: string, force = true) =>
-      () =>
-        ovnActiveBackup.removeMember({ request, subnets, ...present, node, force, image: '' });
+    const remove = (present: Lab, node: string) => () =>
+      ovnActiveBackup.removeMember({ request, subnets, ...present, node, force: true, image: '' });
     expect(remove(of(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual(['remove-nodes']);
-    const promoted = of(['dead', 'active', 'backup'], 2);
-    expect(refusal(remove(promoted, 'node-1', false)).message).toContain('node-1 may have writes');
-    expect(remove(promoted, 'node-1')().at(-1)?.kind).toBe('remove-nodes');
-    expect(remove(of(['active', 'silent', 'backup']), 'node-2', false)()).toHaveLength(1);
+    expect(remove(of(['dead', 'active', 'backup'], 2), 'node-1')().at(-1)?.kind).toBe('remove-nodes');
     expect(refusal(remove(of(['active', 'backup']), 'node-1'))).toMatchObject({
       field: 'node',
       message: 'node-1 is active for OVN NB and OVN SB.',
@@ -150,6 +145,18 @@ describe('promote', () => {
     expect(lines[0]).toContain('node-1: ' + ctl);
     expect(lines[0]).toContain('stop_northd');
     expect(lines).toContain(`node-1: ${ctl} --db-nb-sync-from-addr=172.28.31.13 demote_ovnnb`);
+  });
+
+  it('also demotes a server whose node has lost the other one', () => {
+    const half = lab(activeBackup(['active', 'backup', 'backup']), activeBackup(['stopped', 'backup', 'backup']));
+    const demoted = typed(plan('promote', half, 'node-2')).filter((line) => line.includes('demote_'));
+    expect(demoted).toEqual([`node-1: ${ctl} --db-nb-sync-from-addr=172.28.31.12 demote_ovnnb`]);
+  });
+
+  it('is refused for a backup that is disconnected', () => {
+    const base = activeBackup(['active', 'backup', 'backup']);
+    const replicas = base.replicas.map((one) => (one.node === 'node-2' ? { ...one, cut: true as const } : one));
+    expect(refusal(() => plan('promote', lab({ ...base, replicas }), 'node-2')).message).toContain('is disconnected');
   });
 
   it('can promote a single database', () => {

@@ -4,9 +4,9 @@ import { listed } from '../../../shared/sentences.ts';
 import type { Step } from '../../flows/step.ts';
 import { nodesStep } from '../lab-objects.ts';
 import type { Lab, Subnets } from '../recipe.ts';
-import { commandsStep } from '../commands.ts';
-import { acceptLosses, consentToRemove, lossStep } from '../losses.ts';
-import { databases } from './commands.ts';
+import { commandsStep, procedureStep } from '../commands.ts';
+import { acceptLosses, consentToRemove, fileIfReadable } from '../losses.ts';
+import { databases, optionsFile } from './commands.ts';
 import { formChain, nodeKind, type Active } from './deploy.ts';
 import { compareStep } from './flows/keep-rows.ts';
 import { healthStep } from './health.ts';
@@ -58,7 +58,7 @@ export function removeSteps(lab: Removal): readonly Step[] {
   ];
 }
 
-/** Makes sure that another node has every write of this one. @throws LabError 'input/invalid' if that cannot be checked, without `force` */
+/** Makes sure that another node has every write of this one. */
 function keepWrites({ node, force, found }: Removal, view: LabView): readonly Step[] {
   if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
   const consent = consentToRemove(view.name, node, force);
@@ -69,17 +69,20 @@ function keepWrites({ node, force, found }: Removal, view: LabView): readonly St
     const [active] = activeNodes(view, database).filter((name) => name !== node);
     const keeper = active ?? view.nodes.find(({ name }) => name !== node && responds(name))?.name;
     if (own?.kind === 'none') return [];
-    // A node that does not respond can only have writes of its own if there was a promotion, which moves the role away from the first node.
-    const isBackup = responds(node)
-      ? own?.leads === false
-      : own?.leads === false || (own?.leads !== true && active === view.nodes[0]?.name);
-    if (active !== undefined && isBackup) return [];
+    if (active !== undefined && responds(node) && own?.leads === false) return [];
     const id = `compare:${database.id}`;
     if (keeper !== undefined && responds(node)) return [compareStep(id, view, [{ node, database }], keeper, consent)];
-    const silent = responds(node) ? 'responds on no other node' : `on ${node} does not respond`;
-    const unknown = `${database.short} ${silent}, so ${node} may have writes that no other node has`;
-    const lost = acceptLosses([unknown], consent, 'Start the servers, so that Quorate can compare them.');
-    return [lossStep(id, node, lost ?? '')];
+    return procedureStep(id, `Check what only ${node} has in ${database.short}`, async (operator) => {
+      const options = await fileIfReadable(operator, node, optionsFile);
+      const wasBackup = own?.leads !== true && options?.includes(`--db-${database.id}-sync-from-addr=`) === true;
+      if (active !== undefined && wasBackup) return `${node} was a backup.`;
+      const silent = responds(node) ? 'responds on no other node' : `on ${node} does not respond`;
+      const unknown = `${database.short} ${silent}, so ${node} may have writes that no other node has`;
+      const hasData = (await fileIfReadable(operator, node, `/var/lib/ovn/ovn${database.id}_db.db`)) !== null;
+      return (
+        acceptLosses([hasData ? unknown : null], consent, 'Start the servers, so that Quorate can compare them.') ?? ''
+      );
+    });
   });
 }
 

@@ -4,6 +4,7 @@ import type { Step } from '../../flows/step.ts';
 import { membership } from '../../observe/pacemaker/membership.ts';
 import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';
+import { consentToRemove } from '../losses.ts';
 import type { LabNow } from '../recipe.ts';
 import type { OvnLab } from '../ovn-info.ts';
 import { joinedPacketStep } from '../ovn-packet.ts';
@@ -13,6 +14,7 @@ import { forgetMember, masterIp, pcs } from './commands.ts';
 import { authSteps, joinStep, shareSteps, startStep, withoutFile } from './cluster.ts';
 import { clientsStep, configuredOf } from './deploy.ts';
 import { healthStep, missingCopies, missingPromotion } from './health.ts';
+import { compareSteps } from './keep-rows.ts';
 import { pacemakerNode } from './nodes.ts';
 import { settingsOf } from './settings.ts';
 import { refuseUnresponsive } from './unresponsive.ts';
@@ -81,6 +83,7 @@ export function removeSteps(lab: OvnLab & { readonly node: string; readonly forc
   refuseAuthority(settings, node);
   const others = [...configured].filter((name) => name !== node);
   return [
+    ...compareSteps(view, { from: node }, consentToRemove(request.name, node, force)),
     ...(configured.has(node)
       ? [
           commandsStep(

@@ -1,15 +1,16 @@
 import { inSync } from '../../../shared/activity.ts';
-import type { DatabaseView } from '../../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../../shared/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Operator, Step } from '../../flows/step.ts';
 import { procedureStep } from '../commands.ts';
 import { nodesStep } from '../lab-objects.ts';
-import { acceptLosses, consentToRemove, lossStep } from '../losses.ts';
+import { acceptLosses, consentToRemove, fileIfReadable } from '../losses.ts';
 import type { Lab } from '../recipe.ts';
+import { dataFolder } from './commands.ts';
 import { lossOf, readCopy } from './copies/compare.ts';
 import { askServer } from './copies/read-copy.ts';
-import { copyStep, forms, nodeKind, passwordStep } from './deploy.ts';
+import { copyStep, nodeKind, passwordStep } from './deploy.ts';
 import { healthStep } from './health.ts';
 import { databaseOf, placeAt, primaryOf, replicaOn, responds } from './present.ts';
 
@@ -50,36 +51,54 @@ export function removeSteps(lab: Removal): readonly Step[] {
   ];
 }
 
-/** Makes sure that another node has every commit of this one. @throws LabError 'input/invalid' if that cannot be checked, without `force` */
+/** Makes sure that another node has every commit of this one. */
 function keepWrites(lab: Removal, database: DatabaseView): readonly Step[] {
   const { node, request, found, force } = lab;
-  const own = replicaOn(database, node);
   const state = found.nodes.find((one) => one.node === node)?.state;
-  if (!forms(request) && !database.replicas.some(({ leads }) => leads !== null)) return [];
-  if (state === 'created' || own?.kind === 'none' || inSync(database).some((one) => one.node === node)) return [];
-  const consent = consentToRemove(request.name, node, force);
-  const [keeper] = database.replicas
+  const isEmpty = state === 'created' || replicaOn(database, node)?.kind === 'none';
+  if (isEmpty || inSync(database).some((one) => one.node === node)) return [];
+  const keepers = database.replicas
     .filter((one) => one.node !== node && responds(database, one.node))
     .toSorted((a, b) => Number(b.leads) - Number(a.leads));
-  if (keeper !== undefined && state === 'running')
-    return [
-      procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-        const copy = await readCopy(operator, database, node);
-        const loss = await lossOf(operator, node, copy, await askServer(operator, keeper.node));
-        const lost = acceptLosses([loss], consent, `Save them first, e.g. with \`pg_dump\` on ${node}.`);
-        return lost ?? `${keeper.node} has every commit of ${node}.`;
-      }),
-    ];
-  // Without a promotion, every other node only has what this primary has sent.
-  if (keeper?.leads === true && keeper.term === 1) return [];
-  const unknown =
-    keeper === undefined
-      ? `No other server responds, so ${node} may have the only copy of the database`
-      : `${node} is not running, so it is unknown whether it has transactions that ${keeper.node} lacks`;
-  const lost = acceptLosses(
-    [unknown],
-    consent,
-    `Start ${keeper === undefined ? 'another server' : node}, so that Quorate can compare them.`,
-  );
-  return [lossStep('compare', node, lost ?? '')];
+  const isCompared = state === 'running' && keepers.length > 0;
+  return [
+    procedureStep('compare', `Check what only ${node} has`, async (operator) => {
+      const loss = await (isCompared
+        ? lossByComparing(operator, database, node, keepers)
+        : lossByFiles(operator, node, keepers[0]));
+      const instead = isCompared
+        ? `Save them first, e.g. with \`pg_dump\` on ${node}.`
+        : `Start ${keepers.length === 0 ? 'another server' : node}, so that Quorate can compare them.`;
+      return (
+        acceptLosses([loss], consentToRemove(request.name, node, force), instead) ?? `${node} has no commit of its own.`
+      );
+    }),
+  ];
+}
+
+/** Null if one of the keepers has everything. */
+async function lossByComparing(
+  operator: Operator,
+  database: DatabaseView,
+  node: string,
+  keepers: readonly Replica[],
+): Promise<string | null> {
+  const copy = await readCopy(operator, database, node);
+  const losses: string[] = [];
+  for (const keeper of keepers) {
+    const loss = await lossOf(operator, node, copy, await askServer(operator, keeper.node));
+    if (loss === null) return null;
+    losses.push(loss);
+  }
+  return losses[0] ?? null;
+}
+
+/** For a node that is not running, or has nothing to be compared with. */
+async function lossByFiles(operator: Operator, node: string, keeper: Replica | undefined): Promise<string | null> {
+  const has = (name: string) => fileIfReadable(operator, node, `${dataFolder}/${name}`);
+  if ((await has('PG_VERSION')) === null) return null;
+  if (keeper === undefined) return `No other server responds, so ${node} may have the only copy of the database`;
+  // A standby only has what a primary has sent, and on timeline 1 that is still the same one.
+  if (keeper.leads === true && keeper.term === 1 && typeof (await has('standby.signal')) === 'string') return null;
+  return `${node} is not running, so it is unknown whether it has transactions that ${keeper.node} lacks`;
 }

@@ -6,7 +6,8 @@ import { commandsStep } from '../../commands.ts';
 import { consentTo, forceParameter, giveUpStored } from '../../losses.ts';
 import { client, locked, sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
-import { memberOn, storedKinds } from '../members.ts';
+import { memberOn } from '../members.ts';
+import { storedKinds } from '../stored.ts';
 import { answered, databaseOf, knownQuorum, leaderOf, nodeOf, peerOf, undoneBy } from './facts.ts';
 import { killDaemon, startAgain } from './daemon.ts';
 

@@ -11,7 +11,7 @@ import { statusOf, missingBackup } from '../health.ts';
 import { activeNodes, replicaOn } from '../present.ts';
 import { answering, chosen, databaseParameter, nodeOf, placeFor } from './asked.ts';
 import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow } from './change.ts';
-import { compareStep, holdWritesStep, stopNorthdStep } from './keep-rows.ts';
+import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep-rows.ts';
 
 /** Makes a backup active by hand. Nothing does it automatically. */
 export const promoteFlow: RecipeFlow = {
@@ -45,16 +45,25 @@ function plan(asked: FlowRequest): readonly Step[] {
   const [first] = which;
   if (first === undefined) {
     const titles = listed(wanted.map(({ short }) => short));
-    throw new LabError('input/invalid', `${node} is already active for ${titles}.`, { field: 'node' });
+    throw new LabError('input/invalid', `${node} is already active for ${titles}.`, {
+      field: 'node',
+      fix: 'If a backup does not follow it, change its source (`repoint`). If northd does not run, use `start-northd`.',
+    });
   }
   const place = placeFor(asked, node);
-  const others = asked.settings['others'] === true ? followers(view, node, which) : [];
+  const replaced = asked.settings['others'] === true ? followers(view, node, which) : [];
+  const others = [...new Set(replaced.map((one) => one.node))];
+  const isCut = (one: Server) => replicaOn(view, one.database, one.node)?.cut === true;
+  if (isCut({ node, database: first }) && !replaced.every(isCut))
+    throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
+      field: 'node',
+      fix: `Reconnect ${node} first.`,
+    });
   const active = activeAfter(asked, view, which, place);
   const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
   const now = sourcesNow(asked, view, node);
   const own = { ...now, ...Object.fromEntries(which.map(({ id }) => [id, null])) };
   const runsHere = active !== null && active.nb.node === node;
-  const replaced = others.flatMap((other) => which.map((database) => ({ node: other, database })));
   const held = replaced.filter((one) => replicaOn(view, one.database, one.node)?.leads === true);
   const consent = consentTo('promote', asked, ...(wanted.length === 1 ? [`database=${first.id}`] : []));
   return [
@@ -65,17 +74,19 @@ function plan(asked: FlowRequest): readonly Step[] {
       'promote',
       `Make ${node} active`,
       [[...which.map((database) => promote(node, database)), saveRoles(node, own, runsHere ? active : null)]],
-      { noWayBack: { hadNoEffect: isBackup(node, first) } },
+      { noWayBack: { hadNoEffect: isBackup(node, first), mustFinish: true } },
     ),
     commandsStep(
       'follow',
       `Let ${listed(others)} replicate from ${node}`,
       others.map((other) => {
         const sources = sourcesNow(asked, view, other);
-        const after = { ...sources, ...Object.fromEntries(which.map(({ id }) => [id, place])) };
+        // A stopped server keeps its saved role, and with it its rows: it was not compared.
+        const own = replaced.filter((one) => one.node === other);
+        const after = { ...sources, ...Object.fromEntries(own.map(({ database }) => [database.id, place])) };
         const stays = active !== null && active.nb.node === other;
         return [
-          ...which.flatMap((database) => follow(view, other, database, place)),
+          ...replaced.flatMap((one) => (one.node === other ? follow(view, other, one.database, place) : [])),
           saveRoles(other, after, stays ? active : null),
         ];
       }),
@@ -86,33 +97,30 @@ function plan(asked: FlowRequest): readonly Step[] {
       id: 'settled',
       title: `Wait until ${node} is active and the others have all its rows`,
       timeout: 30_000,
-      unmet: (seen: LabView) => unmet(seen, node, which, others),
+      unmet: (seen: LabView) => unmet(seen, node, which, replaced),
       tells: (seen: LabView) => tell(seen, node, which),
       script: [...statusOf(node), ...others.flatMap(statusOf)],
     } as const,
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 }
 
-/** The other nodes whose servers respond. Commands reach them even if their network is disconnected. */
-function followers(view: LabView, node: string, which: readonly OvnDatabase[]): readonly string[] {
+/** The servers of other nodes that respond. Commands reach them even if their network is disconnected. */
+function followers(view: LabView, node: string, which: readonly OvnDatabase[]): readonly Server[] {
   return view.nodes
-    .map(({ name }) => name)
-    .filter((name) => name !== node)
-    .filter((name) =>
-      which.every((database) => {
-        const replica = replicaOn(view, database, name);
-        return replica?.answers === true && replica.leads !== null;
-      }),
-    );
+    .flatMap(({ name }) => (name === node ? [] : which.map((database) => ({ node: name, database }))))
+    .filter((one) => {
+      const replica = replicaOn(view, one.database, one.node);
+      return replica?.answers === true && replica.leads !== null;
+    });
 }
 
-function unmet(view: LabView, node: string, which: readonly OvnDatabase[], others: readonly string[]): string | null {
+function unmet(view: LabView, node: string, which: readonly OvnDatabase[], others: readonly Server[]): string | null {
   for (const { id, short } of which) {
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return `${short} is not observed yet`;
     const active = quorumOf(database).leaders;
     if (!active.includes(node)) return `${short} on ${node} is not active yet`;
-    for (const other of others) {
+    for (const { node: other } of others.filter((one) => one.database.id === id)) {
       const replica = database.replicas.find((one) => one.node === other);
       if (replica?.cut === true) continue;
       const missing = missingBackup(database, other);

@@ -104,7 +104,7 @@ function change(asked: FlowRequest, demotes: boolean): readonly Step[] {
           saveRoles(node, sources, stays ? active : null),
         ],
       ],
-      { noWayBack: {} },
+      { noWayBack: { mustFinish: true } },
     ),
     ...(northd === null ? [] : [commandsStep('start-northd', `Start northd on ${active?.nb.node}`, [northd.start])]),
     {

@@ -3,9 +3,9 @@ import { listed } from '../../../../shared/sentences.ts';
 import type { Step } from '../../../flows/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
-import { appctl, databases, startWithSavedOptions, startNorthd } from '../commands.ts';
+import { appctl, databases, keepFile, startWithSavedOptions, startNorthd } from '../commands.ts';
 import { activePlaces } from '../resize.ts';
-import { replicaOn, viewOf } from '../present.ts';
+import { activeNodes, replicaOn, viewOf } from '../present.ts';
 import { answering, nodeOf } from './asked.ts';
 
 /** Nothing restarts a killed server automatically. */
@@ -13,7 +13,7 @@ export const startServersFlow: RecipeFlow = {
   info: {
     id: 'start-servers',
     title: 'Start the servers',
-    help: 'Starts the database servers on this node that do not run, in the roles saved in /etc/default/ovn-central. A server that was active comes back active.',
+    help: 'Starts the database servers on this node that do not run, in the roles saved in /etc/default/ovn-central. A server that was promoted comes back active. One that starts as a backup gives up its rows, so its file is copied first.',
     group: 'Servers',
     on: 'node',
     parameters: [],
@@ -31,8 +31,14 @@ export const startServersFlow: RecipeFlow = {
     if (missing.length === 0) {
       throw new LabError('input/invalid', `The servers of ${node} are running.`, { field: 'node' });
     }
+    // It can have been restarted as a second active server, which does not change its saved role.
+    const kept = missing.filter(
+      (one) => replicaOn(view, one, node)?.kind === 'stopped' && activeNodes(view, one).length > 0,
+    );
     return [
-      commandsStep('start', `Start the servers of ${node}`, [[startWithSavedOptions(node)]]),
+      commandsStep('start', `Start the servers of ${node}`, [
+        [...kept.map((database) => keepFile(node, database)), startWithSavedOptions(node)],
+      ]),
       {
         kind: 'wait',
         id: 'answers',

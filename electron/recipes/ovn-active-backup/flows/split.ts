@@ -135,7 +135,7 @@ function mend(asked: FlowRequest): readonly Step[] {
           ];
         }),
       ],
-      { noWayBack: {} },
+      { noWayBack: { mustFinish: true } },
     ),
     ...(active === null || northd === null
       ? []

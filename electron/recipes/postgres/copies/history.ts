@@ -47,6 +47,8 @@ export interface Fork {
   /** Of the timeline, in the history of both. */
   readonly index: number;
   readonly position: bigint;
+  /** Each has its own timeline with this number and this beginning. */
+  readonly isTwin?: true;
 }
 
 /** Up to where `other` has everything that `copy` has. Null if they are not copies of the same database. */
@@ -61,7 +63,7 @@ export function forkOf(copy: Copy, other: Copy & { readonly end: bigint }): Fork
   const [left, otherLeft] = [copy.history[index + 1]?.begin, other.history[index + 1]?.begin];
   // Two standbys that are promoted at the same position get the same timeline, and then write different things to it.
   if (left === undefined && otherLeft === undefined && copy.isPrimary && other.isPrimary)
-    return { index, position: common.begin };
+    return { index, position: common.begin, isTwin: true };
   const reach = otherLeft ?? other.end;
   return { index, position: left !== undefined && left < reach ? left : reach };
 }

@@ -3,7 +3,8 @@ import { plural } from '../../../../shared/sentences.ts';
 import type { Operator } from '../../../flows/step.ts';
 import { positionText } from '../../../observe/postgres/wal-position.ts';
 import { asPostgres, programs, walFolder } from '../commands.ts';
-import { endsBefore, forkOf, type Copy } from './history.ts';
+import { findFork } from './find-fork.ts';
+import { endsBefore, type Copy } from './history.ts';
 import { segmentsOf, type ServedCopy } from './read-copy.ts';
 
 /**
@@ -12,7 +13,7 @@ import { segmentsOf, type ServedCopy } from './read-copy.ts';
  * @throws LabError 'command/*'
  */
 export async function onlyOn(operator: Operator, copy: Copy, other: ServedCopy): Promise<string | null> {
-  const fork = forkOf(copy, other);
+  const fork = await findFork(operator, copy, other);
   if (fork === null) return `${copy.node} has another database than ${other.node}, with nothing in common`;
   if (endsBefore(copy, fork)) return null;
   const segments = await segmentsOf(operator, copy);

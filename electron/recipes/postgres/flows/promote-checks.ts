@@ -37,9 +37,13 @@ export function compareStep(promotion: Promotion): Step {
     const [primary] = old;
     const own = await caughtUp(operator, node, primary === undefined ? null : (copies.get(primary) ?? null));
     const losses = new Map<string, string>();
+    const skipped: string[] = [];
     for (const [other, copy] of copies) {
       // What was left behind by an earlier promotion stays where it is.
-      if (silent.includes(other) && (copy === null || timelineOf(copy) < timelineOf(own))) continue;
+      if (silent.includes(other) && (copy === null || timelineOf(copy) < timelineOf(own))) {
+        skipped.push(other);
+        continue;
+      }
       const loss = await lossOf(operator, other, copy, own);
       if (loss !== null) losses.set(other, loss);
     }
@@ -47,7 +51,9 @@ export function compareStep(promotion: Promotion): Step {
     const lost = acceptLosses([...losses.values()], consentTo('promote', asked), instead(promotion, ahead));
     for (const other of old.filter((one) => following.includes(one)))
       await checkLogin(operator, other, node, hostOf(asked, node));
-    return lost ?? `${node} is at ${positionText(own.end)}, and lacks no commit of ${listed([...copies.keys()])}.`;
+    const compared = [...copies.keys()].filter((other) => !skipped.includes(other));
+    const has = `${node} is at ${positionText(own.end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
+    return `${lost ?? has}${skipped.length === 0 ? '' : ` Not compared, and not changed: ${listed(skipped)}.`}`;
   });
 }
 

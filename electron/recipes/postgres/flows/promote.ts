@@ -64,7 +64,7 @@ function plan(asked: FlowRequest): readonly Step[] {
       // The restart ends a promotion that is still under way. After it, the file says for certain what the server is.
       undo: [restartServer(node)],
       undoAtOnce: true,
-      noWayBack: { hadNoEffect: asPostgres(node, 'test', '-e', `${dataFolder}/standby.signal`) },
+      noWayBack: { hadNoEffect: asPostgres(node, 'test', '-e', `${dataFolder}/standby.signal`), mustFinish: true },
     }),
     ...steps(
       commandsStep('follow', `Let ${listed([...standbys, ...rewound].toSorted())} follow ${node}`, [
@@ -90,7 +90,11 @@ function promotionOf(asked: FlowRequest): Promotion {
   const node = nodeOf(asked);
   const database = respondingDatabase(asked, node);
   const own = replicaOn(database, node);
-  if (own?.leads === true) throw new LabError('input/invalid', `${node} is already a primary.`, { field: 'node' });
+  if (own?.leads === true)
+    throw new LabError('input/invalid', `${node} is already a primary.`, {
+      field: 'node',
+      fix: 'If another node does not follow it, make that a standby (`rejoin`).',
+    });
   refuseBlocked(own);
   const all = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
   const responding = all.filter((one) => responds(database, one.node));

@@ -1,7 +1,8 @@
 import type { Operator, Step } from '../../../flows/step.ts';
 import { commandsStep } from '../../commands.ts';
 import { asPostgres, copyFrom, dataFolder, programs, rewindTo, startServer } from '../commands.ts';
-import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
+import { findFork } from '../copies/find-fork.ts';
+import { endsBefore, timelineOf, type Copy } from '../copies/history.ts';
 import { segmentsOf, type ServedCopy } from '../copies/read-copy.ts';
 
 /** One way to give a node the data of the primary. */
@@ -65,7 +66,7 @@ export function byRewind(
       commandsStep('rejoin', `Rewind and start ${node}`, [[rewindTo(node, host), startServer(node)]], {
         timeout,
         explain,
-        noWayBack: {},
+        noWayBack: { mustFinish: true },
       }),
     ],
   };
@@ -74,11 +75,11 @@ export function byRewind(
 /** Why `pg_rewind` would fail, or would succeed and leave a standby that never replicates. Null if there is no known reason. */
 export async function whyNoRewind(operator: Operator, copy: Copy | null, primary: ServedCopy): Promise<string | null> {
   if (copy === null) return 'its data cannot be read';
-  const fork = forkOf(copy, primary);
+  const fork = await findFork(operator, copy, primary);
   if (fork === null) return `it is not a copy of ${primary.node}`;
   // pg_rewind only compares the numbers, and then says that there is nothing to do.
-  if (timelineOf(copy) === timelineOf(primary) && (copy.isPrimary || fork.index < copy.history.length - 1))
-    return `it has its own timeline ${timelineOf(copy)}, with the same number as that of ${primary.node}`;
+  if (fork.isTwin === true || (timelineOf(copy) === timelineOf(primary) && fork.index < copy.history.length - 1))
+    return `it has its own timeline ${timelineOf(copy)}, and ${primary.node} has another one with that number`;
   const needed = endsBefore(copy, fork) ? (copy.end ?? fork.position) : fork.position;
   const [oldest] = await segmentsOf(operator, primary);
   return oldest !== undefined && oldest.begin > needed
