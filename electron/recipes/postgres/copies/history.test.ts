@@ -52,6 +52,13 @@ it.each([
     16n,
     false,
   ],
+  [
+    'one that has gone further, and has ended',
+    copy(40n, 2, '1 0/10', primary),
+    copy(9999n, 3, '1 0/10\n2 0/1000', primary),
+    16n,
+    false,
+  ],
 ])('finds the fork of %s', (_what, one, other, position, hasNothingMore) => {
   const fork = forkOf(one, other) ?? expect.fail('no fork');
   expect([fork.position, endsBefore(one, fork)]).toEqual([position, hasNothingMore]);

@@ -51,6 +51,9 @@ export interface Fork {
   readonly isTwin?: true;
 }
 
+/** A stopped primary ends with a checkpoint after `Copy.end`. It has 114 bytes, and can include the header of a page. */
+const lastRecordBytes = 256n;
+
 /** Up to where `other` has everything that `copy` has. Null if they are not copies of the same database. */
 export function forkOf(copy: Copy, other: Copy & { readonly end: bigint }): Fork | null {
   if (copy.system !== other.system) return null;
@@ -61,8 +64,11 @@ export function forkOf(copy: Copy, other: Copy & { readonly end: bigint }): Fork
   const common = copy.history[index];
   if (common === undefined) return null;
   const [left, otherLeft] = [copy.history[index + 1]?.begin, other.history[index + 1]?.begin];
-  // Two standbys that are promoted at the same position get the same timeline, and then write different things to it.
-  if (left === undefined && otherLeft === undefined && copy.isPrimary && other.isPrimary)
+  // Two standbys that are promoted at the same position get the same timeline, and then write different things to it. A timeline has only one primary,
+  // and that one has all of it.
+  const isOwn = left === undefined && copy.isPrimary;
+  const goesFurther = otherLeft !== undefined && copy.end !== null && otherLeft > copy.end + lastRecordBytes;
+  if (isOwn && (goesFurther || (otherLeft === undefined && other.isPrimary)))
     return { index, position: common.begin, isTwin: true };
   const reach = otherLeft ?? other.end;
   return { index, position: left !== undefined && left < reach ? left : reach };
