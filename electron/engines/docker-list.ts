@@ -122,7 +122,7 @@ function readNode(answer: ContainerAnswer): FoundNode | null {
         // A stopped node has no current address. Docker still reports the static one. Podman does not, so it is read from the label.
         address: endpoint?.IPAMConfig?.IPv4Address || endpoint?.IPAddress || addresses[network] || '',
       }))
-      .sort((a, b) => a.network.localeCompare(b.network)),
+      .sort((a, b) => compareNames(a.network, b.network)),
   };
 }
 

@@ -3,6 +3,7 @@ import type { LinkState } from '../../shared/lab.ts';
 import type { FoundNetwork, NetworkSpec } from './engine.ts';
 import type { DockerApi } from './docker-api.ts';
 import { LabError } from '../../shared/errors.ts';
+import { compareNames } from '../../shared/name-order.ts';
 import { networkOptions } from './docker-network-options.ts';
 import { label } from './labels.ts';
 
@@ -151,7 +152,7 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
       labels: network.Labels ?? {},
       ...((network.Links ?? []).length === 0 ? {} : { links: network.Links ?? [] }),
     }))
-    .toSorted((a, b) => a.name.localeCompare(b.name) || a.id.localeCompare(b.id));
+    .toSorted((a, b) => compareNames(a.name, b.name) || compareNames(a.id, b.id));
 }
 
 /**

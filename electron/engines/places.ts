@@ -1,7 +1,6 @@
 import { containerPlace } from './detect.ts';
 import { readContexts } from './docker-contexts.ts';
 import { hasProgram, type Host } from './host.ts';
-import { incusPlaces } from './incus/incus-place.ts';
 import type { Place, PlaceSource } from './place.ts';
 import { vmPlace } from './vm/vm-place.ts';
 
@@ -17,6 +16,9 @@ const dockerContexts: PlaceSource = async (host) =>
   (await readContexts(host)).map(({ name }) => containerPlace(host, name));
 
 const machines: PlaceSource = (host) => Promise.resolve([vmPlace(host)]);
+
+/** Loaded only now, because it loads TLS, which most commands do not need. */
+const incusPlaces: PlaceSource = async (host) => (await import('./incus/incus-place.ts')).incusPlaces(host);
 
 /** A new kind of place needs one line here. */
 const sources: readonly PlaceSource[] = [containerEngines, machines, dockerContexts, incusPlaces];
