@@ -1,6 +1,7 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/lab.ts';
 import type { CommandView, StepState, StepView } from '../../shared/run.ts';
+import type { Lack } from '../engines/lacks.ts';
 import { ledger, type LedgerCommand } from './ledger.ts';
 import { Secrets } from './secrets.ts';
 import type { Step } from './step.ts';
@@ -48,6 +49,7 @@ export class FlowRecord {
     /** The engine's command, `docker` or `podman`, as shown to users. */
     readonly cli: string,
     readonly lab: string,
+    private readonly lacks: readonly Lack[] = [],
   ) {
     this.#steps = steps.map((step) => this.#fresh(step));
   }
@@ -99,7 +101,7 @@ export class FlowRecord {
   #fresh(step: Step): StepRecord {
     const printsSecret =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
-    const commands = ledger(step, this.cli, this.lab).map((command, index) =>
+    const commands = ledger(step, this.cli, this.lab, this.lacks).map((command, index) =>
       freshCommand(command, printsSecret[index] ?? false),
     );
     return {

@@ -1,6 +1,7 @@
 import type { NetworkSpec, NodeSpec } from '../engines/engine.ts';
 import { needsWords } from '../engines/docker-needs.ts';
 import { networkOptions } from '../engines/docker-network-options.ts';
+import type { Ability, Lack } from '../engines/lacks.ts';
 import { label } from '../engines/labels.ts';
 import { savedImage, savedVolume } from '../engines/snapshot-names.ts';
 import { assertNever } from '../../shared/errors.ts';
@@ -21,8 +22,9 @@ export interface LedgerCommand {
 /**
  * The commands that a step will run, in the order of its plan.
  * @param cli the engine's command, `docker`, `podman` or `incus`
+ * @param lacks of the engine. Limits that it cannot set are left out
  */
-export function ledger(step: Step, cli: string, lab: string): readonly LedgerCommand[] {
+export function ledger(step: Step, cli: string, lab: string, lacks: readonly Lack[] = []): readonly LedgerCommand[] {
   if (cli === 'incus') return incusLedger(step, lab);
   const engine = (...lines: string[]) => lines.map((line) => ({ on: 'engine', line }));
   switch (step.kind) {
@@ -32,7 +34,7 @@ export function ledger(step: Step, cli: string, lab: string): readonly LedgerCom
       return engine(...step.networks.map((network) => networkLine(cli, network)));
     case 'nodes':
       return engine(
-        ...step.nodes.map((node) => createLines(cli, node).join(' && ')),
+        ...step.nodes.map((node) => createLines(cli, node, lacks).join(' && ')),
         ...step.nodes.map((node) => engineLine(cli, ['start', node.name])),
       );
     case 'commands':
@@ -82,7 +84,8 @@ function networkLine(cli: string, network: NetworkSpec): string {
  * Creates a node without starting it, and connects it to all its networks. Docker before 25 accepts only one network at creation, so each
  * further network needs its own command.
  */
-export function createLines(cli: string, node: NodeSpec): readonly string[] {
+export function createLines(cli: string, node: NodeSpec, lacks: readonly Lack[] = []): readonly string[] {
+  const can = (wanted: Ability) => !lacks.some(({ abilities }) => abilities.includes(wanted));
   const [first, ...more] = node.networks;
   const volumes = node.volumes ?? [];
   const owner = labelWords({ [label.lab]: node.lab, [label.node]: node.node });
@@ -99,14 +102,10 @@ export function createLines(cli: string, node: NodeSpec): readonly string[] {
     ...volumes.flatMap(({ name, path }) => ['--mount', `type=volume,source=${name},target=${path}`]),
     '--tmpfs',
     '/run',
-    '--memory',
-    `${node.memoryMiB}m`,
-    '--memory-swap',
-    `${node.memoryMiB}m`,
+    ...(can('memory-limit') ? ['--memory', `${node.memoryMiB}m`, '--memory-swap', `${node.memoryMiB}m`] : []),
     '--ulimit',
     'nofile=4096',
-    '--pids-limit',
-    String(node.pids),
+    ...(can('process-limit') ? ['--pids-limit', String(node.pids)] : []),
     ...Object.entries(node.environment).flatMap(([key, value]) => ['--env', `${key}=${value}`]),
     ...labelWords(node.labels),
     node.snapshot === undefined ? node.image : savedImage({ lab: node.lab, name: node.snapshot }, node.node),

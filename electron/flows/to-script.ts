@@ -1,4 +1,5 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
+import type { Lack } from '../engines/lacks.ts';
 import { commandParts, variableName } from './command-line.ts';
 import { createLines, ledger } from './ledger.ts';
 import { engineLine, shellLine } from './shell-words.ts';
@@ -8,6 +9,8 @@ export interface ScriptOptions {
   readonly lab: string;
   /** `docker` or `podman`. */
   readonly cli: string;
+  /** What the engine cannot do. */
+  readonly lacks?: readonly Lack[] | undefined;
   /** What the script does, for the comment at its start. */
   readonly title: string;
 }
@@ -52,7 +55,7 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
       ];
     case 'nodes':
       return [
-        ...step.nodes.flatMap((node) => createLines(cli, node)),
+        ...step.nodes.flatMap((node) => createLines(cli, node, options.lacks)),
         engineLine(cli, ['start', ...step.nodes.map((node) => node.name)]),
       ];
     case 'commands':

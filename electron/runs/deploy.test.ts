@@ -90,6 +90,7 @@ describe('deploying ovn-raft', () => {
       'nodes',
       'form',
       'health',
+      'packet',
       'end',
     ]);
   });
@@ -113,7 +114,14 @@ describe('deploying ovn-raft', () => {
     const failed = await fake.deploy('ovn-raft', 2);
     expect(failed).toMatchObject({ state: 'failed', error: { message: 'The engine could not start.' } });
     const stepsOf = (run: RunView) => run.steps.map(({ id, state }) => `${id} ${state}`);
-    expect(stepsOf(failed)).toEqual(['image done', 'networks done', 'nodes failed', 'form cancelled', 'health todo']);
+    expect(stepsOf(failed)).toEqual([
+      'image done',
+      'networks done',
+      'nodes failed',
+      'form cancelled',
+      'health todo',
+      'packet todo',
+    ]);
     expect(fake.typed.some((line) => line.startsWith('node-2'))).toBe(false);
     const { runId } = await fake.runs.retry(failed.id);
     expect((await fake.runs.done(runId)).state).toBe('done');

@@ -27,7 +27,12 @@ export async function labScript(
   // A script needs an engine that makes networks. It deploys the same lab on this computer.
   const cli = engine.traits.kind === 'incus' ? 'docker' : engine.traits.cli;
   const { title } = recipeOf(recipes, request.recipe).info;
-  return toScript(steps, { lab: request.name, cli, title: `${title}: ${request.nodes} nodes` });
+  return toScript(steps, {
+    lab: request.name,
+    cli,
+    lacks: engine.traits.lacks,
+    title: `${title}: ${request.nodes} nodes`,
+  });
 }
 
 /**

@@ -35,7 +35,7 @@ export class LiveRun {
     private plan: RunPlan,
     private readonly deps: RunDeps,
   ) {
-    this.flow = new FlowRecord(plan.steps, deps.engine.traits.cli, plan.lab);
+    this.flow = new FlowRecord(plan.steps, deps.engine.traits.cli, plan.lab, deps.engine.traits.lacks);
     this.#steps = this.#stepsOf(plan);
   }
 

@@ -5,6 +5,7 @@ import { memberFlows } from '../../shared/member-flows.ts';
 import type { FollowUp, LabRequest, NextFlow } from '../../shared/request.ts';
 import { finishRestoreTitle } from '../../shared/snapshot.ts';
 import { planDrill } from '../drills/plan-drill.ts';
+import { refuseLacking } from '../engines/lacks.ts';
 import type { Step } from '../flows/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { destroySteps } from './destroy-steps.ts';
@@ -50,7 +51,11 @@ export class Plans {
         this.subnets.choose(lab, roles, avoid),
         imageTags(this.deps.images, recipe),
       ]);
-      return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
+      const steps = recipe.deploy({ ...emptyLab, request, subnets, ...tags });
+      // Otherwise the user would wait for the image first.
+      const needs = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes.flatMap((node) => node.needs) : []));
+      refuseLacking(this.deps.engine, ['networks', ...needs]);
+      return steps;
     };
     const replan = async (failed: LabError | null) => {
       const taken = this.subnets.of(lab);
