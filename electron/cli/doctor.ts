@@ -3,6 +3,9 @@ import { LabError } from '../../shared/errors.ts';
 import type { EngineHealth, PlaceInfo } from '../../shared/engine.ts';
 import type { OldImage } from '../../shared/recipe.ts';
 import type { Snapshot } from '../../shared/snapshot.ts';
+import { thisHost } from '../engines/host.ts';
+import { damagedFiles, damagedWords } from '../state/state-file.ts';
+import { stateFolder } from '../user-folders.ts';
 import { note, print, type Cli } from './cli.ts';
 
 /**
@@ -31,6 +34,7 @@ export async function doctor(cli: Cli, options: { readonly clean?: true }): Prom
     ...oldImages.map(oldImageLine),
     ...snapshotLines(snapshots),
   ]);
+  for (const file of await damagedFiles(stateFolder(thisHost()))) note(cli, damagedWords(file));
   if (!ready) throw notReady(health);
   const stuck = removed.filter(({ why }) => why !== '');
   if (stuck.length > 0) throw new LabError('engine/refused', stuck.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));

@@ -145,7 +145,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .description('remove a node from the cluster and delete it')
     .argument('<lab>')
     .argument('<node>')
-    .option('--force', 'remove the node even if it does not respond')
+    .option('--force', 'remove the node even if it does not respond, or has the only copy of something')
     .addOption(yes())
     .addOption(json())
     .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>

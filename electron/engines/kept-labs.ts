@@ -1,8 +1,8 @@
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
+import { StateFile } from '../state/state-file.ts';
 import type { Found, FoundNetwork, FoundNode } from './engine.ts';
-import { writePrivateFile } from './private-file.ts';
 
 const fields = { id: v.string(), name: v.string(), lab: v.string(), labels: v.record(v.string(), v.string()) };
 const fileSchema = v.object({
@@ -59,7 +59,7 @@ export class KeptLabs {
       else {
         const file = { version: 1, place, nodes: nodes.map(nodeOf), networks: networks.map(networkOf) };
         // Labels can contain secrets of a lab's settings.
-        await writePrivateFile(path, JSON.stringify(file));
+        await new StateFile(path).write(JSON.stringify(file));
       }
       this.#written.set(place, { ids, at: await changeTime(path) });
     };
@@ -72,7 +72,7 @@ export class KeptLabs {
     const write = async () => {
       const path = this.#pathOf(place);
       if ((await changeTime(path)) === 0)
-        await writePrivateFile(path, JSON.stringify({ version: 1, place, nodes: [], networks: [] }));
+        await new StateFile(path).write(JSON.stringify({ version: 1, place, nodes: [], networks: [] }));
     };
     this.#writing = this.#writing.then(write).catch(() => undefined);
     return this.#writing;

@@ -1,9 +1,9 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
+import { StateFile } from '../../state/state-file.ts';
 import { stateFolder } from '../../user-folders.ts';
 import type { Host } from '../host.ts';
-import { writePrivateFile } from '../private-file.ts';
 
 /** An Incus cluster that this user can run labs on. */
 export interface Remote {
@@ -46,7 +46,7 @@ export class Remotes {
   }
 
   async write(remote: Remote): Promise<void> {
-    await writePrivateFile(this.#path(remote.name), JSON.stringify({ version: 1, ...remote }));
+    await new StateFile(this.#path(remote.name)).write(JSON.stringify({ version: 1, ...remote }));
   }
 
   async remove(name: string): Promise<void> {
