@@ -4,7 +4,7 @@ import { fail, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 
 try {
-  await setUp({ packages: ['chromium-headless-shell', 'debootstrap'], engine: 'docker' });
+  await setUp({ packages: ['chromium-headless-shell'], engine: 'docker' });
   const { build } = await import('esbuild');
   await build({
     absWorkingDir: root,

@@ -1,6 +1,5 @@
 #!/bin/sh
-# pack-kit.sh FOLDER: packs the kit of virtual machines for systems that cannot make it themselves. Run it on Debian 12, since the agent in the kit
-# uses the C library of each node.
+# pack-kit.sh FOLDER: packs the kit of virtual machines for systems that cannot make it themselves.
 set -eu
 export LC_ALL=C
 sources=$(dirname "$0")/../../resources/vm

@@ -46,14 +46,12 @@ function suitesOf(part, backendName, browserName) {
   const specs = files.filter((file) => file.endsWith('.spec.ts'));
   const tests = files.filter((file) => !specs.includes(file));
   const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
-  // Builds the base image if it cannot be pulled from a registry.
-  const base = 'debootstrap';
   const backend = {
-    ...{ ...common, name: backendName, packages: [base, ...wordsOf(part.packages)] },
+    ...{ ...common, name: backendName, packages: wordsOf(part.packages) },
     run: vitest(['engine', 'endurance'], tests),
   };
   const pages = {
-    ...{ ...common, name: browserName, packages: [base, ...browser] },
+    ...{ ...common, name: browserName, packages: browser },
     run: playwright(['browser', 'electron'], specs),
   };
   return [...(tests.length > 0 ? [backend] : []), ...(specs.length > 0 ? [pages] : [])];
