@@ -21,6 +21,13 @@ it('keeps the progress of each walkthrough for the next start', async () => {
   expect(await new KeptProgress(file).all()).toEqual({ second: { ...progress, lab: null } });
 });
 
+it('reads what it is still writing', async () => {
+  const { kept } = await open();
+  const writing = kept.keep('first', progress);
+  expect(await kept.all()).toEqual({ first: progress });
+  await writing;
+});
+
 it('tells other instances of a change', async () => {
   const { file, kept } = await open();
   const notified = new Promise((resolve) => {

@@ -36,8 +36,9 @@ export class KeptProgress {
     this.#file = new StateFile(path);
   }
 
-  /** By the name of the walkthrough. */
+  /** By the name of the walkthrough, with all changes that this instance has asked for. */
   async all(): Promise<AllProgress> {
+    await this.#writing;
     // The next `keep` reports why the file cannot be read.
     return readFile(await this.#file.read().catch(() => null)).walkthroughs;
   }
