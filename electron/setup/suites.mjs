@@ -47,11 +47,15 @@ function suitesOf(part, backendName, browserName) {
   const tests = files.filter((file) => !specs.includes(file));
   const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
   const backend = {
-    ...{ ...common, name: backendName, packages: wordsOf(part.packages) },
+    ...common,
+    name: backendName,
+    packages: wordsOf(part.packages),
     run: vitest(['engine', 'endurance'], tests),
   };
   const pages = {
-    ...{ ...common, name: browserName, packages: browser },
+    ...common,
+    name: browserName,
+    packages: browser,
     run: playwright(['browser', 'electron'], specs),
   };
   return [...(tests.length > 0 ? [backend] : []), ...(specs.length > 0 ? [pages] : [])];

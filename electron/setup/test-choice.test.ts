@@ -20,8 +20,10 @@ it.each(['--yes', '-y'])('%s is not the name of a suite', (word) => {
 it('sets up only what the chosen suites need', () => {
   expect(needsOf([lint])).toEqual({ packages: [], images: [], allRecipes: false, makesLabs: false });
   expect(needsOf([lint, lxd])).toEqual({
-    ...{ packages: ['debootstrap'], images: ['lxd', 'incus'] },
-    ...{ allRecipes: false, makesLabs: true },
+    packages: ['debootstrap'],
+    images: ['lxd', 'incus'],
+    allRecipes: false,
+    makesLabs: true,
   });
   expect(needsOf(all)).toMatchObject({ packages: ['debootstrap', 'qemu-utils'], allRecipes: true });
 });

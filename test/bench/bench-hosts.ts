@@ -43,7 +43,10 @@ async function benchSpread(): Promise<Result[]> {
   };
   try {
     const result = await compare({
-      ...{ name: 'ovn-raft on three hosts', unit: 'ms', rounds: roundsOr(5), bar: 1.5 },
+      name: 'ovn-raft on three hosts',
+      unit: 'ms',
+      rounds: roundsOr(5),
+      bar: 1.5,
       ...{ subject: deployed({ on: place }), reference: deployed({}) },
     });
     return [{ ...result, where: stepTimes(runs) }];

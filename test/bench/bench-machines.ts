@@ -22,7 +22,10 @@ export async function benchMachines(): Promise<Result[]> {
   const runs: Timed[] = [];
   try {
     const deploy = await compare({
-      ...{ name: 'ovn-raft deploy on machines', unit: 'ms', rounds, bar: 1.2 },
+      name: 'ovn-raft deploy on machines',
+      unit: 'ms',
+      rounds,
+      bar: 1.2,
       subject: async (round) => {
         const timed = await destroyed(subject.deploy(input));
         if (round > 0) runs.push(timed);

@@ -18,7 +18,10 @@ export async function benchPacemaker(): Promise<Result[]> {
   const runs: Timed[] = [];
   try {
     const result = await compare({
-      ...{ name: 'ovn-pacemaker deploy', unit: 'ms', rounds: roundsOr(4), bar: 1.3 },
+      name: 'ovn-pacemaker deploy',
+      unit: 'ms',
+      rounds: roundsOr(4),
+      bar: 1.3,
       subject: async (round) => {
         try {
           // No workloads, because the reference has none either.

@@ -85,7 +85,10 @@ export async function benchParsers(): Promise<Result[]> {
     const [usual, long] = [text(1), text(10)];
     results.push(
       await compare({
-        ...{ name: `${name} of ${(long.length / 1024).toFixed(0)} KiB`, unit: 'ms', rounds: roundsOr(8), bar: 1.5 },
+        name: `${name} of ${(long.length / 1024).toFixed(0)} KiB`,
+        unit: 'ms',
+        rounds: roundsOr(8),
+        bar: 1.5,
         subject: () => time(long, repeats),
         reference: () => time(usual, 10 * repeats),
       }),

@@ -25,7 +25,8 @@ export const withAddress: Omit<FaultSuite, 'faults'> = {
   // Monitors so rare that Pacemaker does not repair what is to be looked at.
   settings: { token: 3000, monitorAddress: 600 },
   database: 'nb',
-  ...{ write, refusal },
+  write,
+  refusal,
 };
 
 /** A fault that is one command of an operator. The nodes stay usable for clients. */

@@ -126,7 +126,8 @@ it('a bootstrap or join that hangs is repeated after its time limit', { timeout:
     return { state, note, forms: forms.map((one) => one.state), lines: commands.map(({ line }) => line).join('\n') };
   };
   const again = (what: string) => ({
-    ...{ state: 'done', forms: ['failed', 'done'] },
+    state: 'done',
+    forms: ['failed', 'done'],
     note: expect.stringMatching(new RegExp(`^The ${what} hangs.* Retried once\\.$`)) as string,
   });
 

@@ -112,7 +112,9 @@ function moreOfThree(shared: RecipeLab): void {
     });
     const corosync = (await lab.look()).databases[0]?.replicas ?? [];
     expect(corosync.find((replica) => replica.node === node)).toMatchObject({
-      ...{ status: 'not quorate: Activity blocked', leads: true, cut: true },
+      status: 'not quorate: Activity blocked',
+      leads: true,
+      cut: true,
     });
     await lab.act(node, 'restore');
     await healthy();

@@ -18,13 +18,18 @@ const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 /** Removes the labs and snapshots of an earlier run. The node images stay. */
 export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Promise<void> {
   const containers = await api.json<readonly { readonly Id: string }[]>({
-    ...{ method: 'GET', path: '/containers/json', query: { all: true }, what: 'list containers' },
+    method: 'GET',
+    path: '/containers/json',
+    query: { all: true },
+    what: 'list containers',
   });
   for (const { Id: id } of containers) await removeNode(api, id);
   for (const { name } of await listNetworks(api)) await removeNetwork(api, name);
   for (const snapshot of await listSnapshots(api)) await removeSnapshot(api, kind, snapshot);
   const { Volumes: volumes } = await api.json<{ readonly Volumes: readonly { readonly Name: string }[] | null }>({
-    ...{ method: 'GET', path: '/volumes', what: 'list volumes' },
+    method: 'GET',
+    path: '/volumes',
+    what: 'list volumes',
   });
   for (const { Name: name } of volumes ?? []) await removeVolume(api, name);
 }

@@ -55,7 +55,10 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
   try {
     // Docker listens before it has loaded its containers.
     const { Version: version } = await api.json<{ readonly Version: string }>({
-      ...{ method: 'GET', path: '/version', what: 'read its version', timeout: 120_000 },
+      method: 'GET',
+      path: '/version',
+      what: 'read its version',
+      timeout: 120_000,
     });
     if (!(Number.parseInt(version) >= oldest))
       throw new Error(`${name} has version ${version}, not ${oldest} or later.`);

@@ -10,7 +10,9 @@ export const incusArchitecture = (architecture: string): string => kernelNames[a
 /** @throws LabError 'image/unavailable' if the cluster cannot run programs of this image */
 export async function refuseForeign(api: Pick<IncusApi, 'json'>, tag: string, architecture: string): Promise<void> {
   const { environment } = await api.json<{ readonly environment?: { readonly architectures?: readonly string[] } }>({
-    ...{ method: 'GET', path: '', what: 'read the architecture of the cluster' },
+    method: 'GET',
+    path: '',
+    what: 'read the architecture of the cluster',
   });
   const own = incusArchitecture(architecture);
   const able = environment?.architectures ?? [own];

@@ -39,7 +39,11 @@ export async function withMachineImage<T>(
     const disk = await filesOf(containers, built);
     return await upload(
       await packUpload({
-        ...{ tag, architecture, config, field: 'rootfs.img', write: (target) => writeDisk(disk, target, signal) },
+        tag,
+        architecture,
+        config,
+        field: 'rootfs.img',
+        write: (target) => writeDisk(disk, target, signal),
         properties: { 'quorate.disk': await diskVersion() },
         // Incus passes no variables to a machine, but it puts filled templates on the drive of its agent.
         template: { path: '/usr/lib/quorate/node', name: 'node.tpl', text: '{{ config_get("user.node", "") }}' },

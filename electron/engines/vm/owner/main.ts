@@ -52,7 +52,9 @@ const commands = new Commands();
 const files = new Files(new StoppedFiles());
 const routes = routesOf({
   ...{ commands, events, files, networks, nodes, saved, volumes },
-  ...{ imageTags: () => imagesWithDisks(folders), version: { build, builtAt: Number(builtAt) }, quit },
+  imageTags: () => imagesWithDisks(folders),
+  version: { build, builtAt: Number(builtAt) },
+  quit,
 });
 const server = serveApi(routes, (id, socket, accept) => commands.start(id, socket, accept));
 await rm(socketName, { force: true });
