@@ -9,7 +9,8 @@ import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from './request.ts';
 import type { RunView } from './run.ts';
 import type { Snapshot } from './snapshot.ts';
-import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile, WalkthroughView } from './walkthrough.ts';
+import type { WalkthroughView } from './walkthrough-view.ts';
+import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from './walkthrough.ts';
 
 /**
  * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes

@@ -1,5 +1,5 @@
 import type { LabView, Observed } from '../../shared/lab.ts';
-import type { CheckState } from '../../shared/walkthrough.ts';
+import type { CheckState } from '../../shared/walkthrough-view.ts';
 import type { Operator, ViewCondition } from './conditions.ts';
 import { findIn, type Value } from './find-in-view.ts';
 import { factsOf } from './view-facts.ts';

@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
-import type { Check, CheckView, CommandBlock } from '../../shared/walkthrough.ts';
+import type { CheckView } from '../../shared/walkthrough-view.ts';
+import type { Check, CommandBlock } from '../../shared/walkthrough.ts';
 import type { CommandResult, LabShell } from './lab-shell.ts';
 import { LiveChecks } from './live-checks.ts';
 import type { Task } from './tasks.ts';

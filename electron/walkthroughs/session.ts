@@ -1,16 +1,7 @@
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
-import type {
-  CheckView,
-  CommandBlock,
-  Problem,
-  QuestionBlock,
-  StepProgress,
-  Walkthrough,
-  WalkthroughStep,
-  WalkthroughView,
-  WalkthroughWork,
-} from '../../shared/walkthrough.ts';
+import type { CheckView, StepProgress, WalkthroughView, WalkthroughWork } from '../../shared/walkthrough-view.ts';
+import type { CommandBlock, Problem, QuestionBlock, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { Progress } from './kept-progress.ts';
 import { LabShell } from './lab-shell.ts';

@@ -2,13 +2,13 @@ import { LabError } from '../../shared/errors.ts';
 import type { RecipeInfo } from '../../shared/recipe.ts';
 import type { LabRequest } from '../../shared/request.ts';
 import type { CallInput, CallOutput } from '../../shared/rpc.ts';
+import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
 import {
   labsOf,
   whyUnfit,
   type Walkthrough,
   type WalkthroughCard,
   type WalkthroughFile,
-  type WalkthroughView,
 } from '../../shared/walkthrough.ts';
 import { jumpTo, solveStep } from './change-lab.ts';
 import type { Engine } from '../engines/engine.ts';

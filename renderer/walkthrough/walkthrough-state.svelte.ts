@@ -1,7 +1,8 @@
 import * as v from 'valibot';
 import { SvelteSet } from 'svelte/reactivity';
 import { quorumOf } from '../../shared/quorum.ts';
-import type { CommandBlock, LabAction, Target, WalkthroughView } from '../../shared/walkthrough.ts';
+import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
+import type { CommandBlock, LabAction, Target } from '../../shared/walkthrough.ts';
 import { isHarm } from '../lab/breaking/expect.ts';
 import { harmQuestion } from '../lab/breaking/question.ts';
 import type { LabState } from '../lab/lab-state.svelte.ts';

@@ -6,7 +6,7 @@ import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
 import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
 import { RpcClient } from '../../shared/rpc-client.ts';
-import type { WalkthroughView } from '../../shared/walkthrough.ts';
+import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
 
 /** Plays a walkthrough as the app does: with a terminal, saved outputs, and jumps by snapshots. */
 const text = `---

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
 import { recipes } from '../../../electron/recipes/index.ts';
-import type { Block, WalkthroughView } from '../../../shared/walkthrough.ts';
+import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
+import type { Block } from '../../../shared/walkthrough.ts';
 
 const text = readFileSync(new URL('../../../resources/walkthroughs/10-first-lab.md', import.meta.url), 'utf8');
 
