@@ -34,11 +34,12 @@ const commonSources = below('package-lock.json', 'electron/setup/build.mjs');
 /**
  * Builds all parts whose sources have changed. Returns a remark such as `built backend`.
  * @param {import('./say.mjs').Run} run runs the build if there is something to do
+ * @param {readonly string[]} later names of parts that are left out
  * @throws SetupError if this user may not write to the folder
  */
-export function ensureBuild(run = (_title, work) => work()) {
+export function ensureBuild(run = (_title, work) => work(), later = []) {
   return withLock(root, async () => {
-    const stale = staleParts();
+    const stale = staleParts().filter(({ name }) => !later.includes(name));
     if (stale.length === 0) return 'up to date';
     needWritable(root);
     return run('Building', async () => {

@@ -22,9 +22,10 @@ let earlyBase = null;
  * @param {readonly string[]} [options.packages] Debian packages, e.g. for the tests
  * @param {'docker' | 'any'} [options.engine]
  * @param {boolean} [options.getsBase] whether {@link setUpBaseImage} follows, so that its work can begin early
+ * @param {readonly string[]} [options.later] parts of the build that the caller builds itself
  * @throws SetupError with the fix
  */
-export async function setUp({ packages = [], engine = 'any', getsBase = false } = {}) {
+export async function setUp({ packages = [], engine = 'any', getsBase = false, later = [] } = {}) {
   checkNode();
   prepareEnvironment();
   say('Setting up');
@@ -37,7 +38,7 @@ export async function setUp({ packages = [], engine = 'any', getsBase = false } 
   try {
     await step('node modules', () => ensureModules(root));
     const { ensureBuild } = await import('./build.mjs');
-    await step('build', () => ensureBuild());
+    await step('build', () => ensureBuild(undefined, later));
   } catch (error) {
     // Ending now would interrupt dpkg.
     await installed;

@@ -3,6 +3,7 @@
  * in the background. `npm start deploy RECIPE` deploys a lab instead, and prints its state.
  */
 import { runInBrowser } from './browser.mjs';
+import { ensureBuild } from './build.mjs';
 import { deployAndInspect } from './first-lab.mjs';
 import { yesFlags } from './permission.mjs';
 import { fail, say, SetupError, step } from './say.mjs';
@@ -35,14 +36,23 @@ async function openApp(args) {
   return runInBrowser(root, args, hasDisplay());
 }
 
+/** @param {readonly string[]} words of `quorate deploy` */
+async function deploy(words) {
+  await setUpBaseImage();
+  // A deploy needs no page, and the build of its node image leaves a processor free.
+  const page = ensureBuild();
+  const [code] = await Promise.all([deployAndInspect(root, words), Promise.allSettled([page])]);
+  await page;
+  return code;
+}
+
 try {
   const words = process.argv.slice(2).filter((word) => !yesFlags.includes(word));
   const deploys = words[0] === 'deploy' && words.length > 1;
   if (!deploys && !/^(--port[ =]\d+)?$/.test(words.join(' ')))
     throw new SetupError(`Cannot start with "${words.join(' ')}". Nothing was changed.`, usage, 2);
-  await setUp({ getsBase: true });
-  if (deploys) await setUpBaseImage();
-  process.exitCode = await (deploys ? deployAndInspect(root, words.slice(1)) : openApp(words));
+  await setUp({ getsBase: true, later: deploys ? ['renderer'] : [] });
+  process.exitCode = await (deploys ? deploy(words.slice(1)) : openApp(words));
 } catch (error) {
   fail(error);
 }

@@ -1,0 +1,92 @@
+import { clippers, common, isLarger, isShown, nameOf, overflowOf, slack, visiblePart, type Box } from './boxes.ts';
+
+/** One line of a text node. */
+interface Line {
+  readonly element: Element;
+  readonly box: Box;
+  readonly around: readonly Element[];
+}
+
+/** The texts that leave their box, are cut off without an ellipsis and a tooltip, or are printed over each other. */
+export function textFaults(scope: Element): string[] {
+  const lines = linesIn(scope);
+  const overflows = lines.flatMap((line) => {
+    const fault = overflowFault(line, 'x') ?? overflowFault(line, 'y');
+    return fault === null ? [] : `${nameOf(line.element)} ${fault}`;
+  });
+  return [...overflows, ...overlaps(lines)];
+}
+
+function linesIn(scope: Element): Line[] {
+  const lines: Line[] = [];
+  const walker = document.createTreeWalker(scope, NodeFilter.SHOW_TEXT);
+  const range = document.createRange();
+  while (walker.nextNode() !== null) {
+    const { parentElement: element, textContent } = walker.currentNode;
+    if (element === null || !isShown(element)) continue;
+    const around = clippers(element);
+    // Spaces at the end of a line may hang over its box.
+    for (const { 0: word, index } of (textContent ?? '').matchAll(/\S+/g)) {
+      range.setStart(walker.currentNode, index);
+      range.setEnd(walker.currentNode, index + word.length);
+      for (const box of range.getClientRects()) lines.push({ element, box: inked(box), around });
+    }
+  }
+  return lines;
+}
+
+/** Without the room above and below the letters, which neighbouring lines share. */
+function inked({ left, top, right, bottom }: Box): Box {
+  const room = (bottom - top) / 5;
+  return { left, right, top: top + room, bottom: bottom - room };
+}
+
+function overflowFault({ element, box, around }: Line, axis: 'x' | 'y'): string | null {
+  const [start, end] = axis === 'x' ? (['left', 'right'] as const) : (['top', 'bottom'] as const);
+  let [from, to] = [box[start], box[end]];
+  const leaves = (outer: Box) => from < outer[start] - slack || to > outer[end] + slack;
+  let left: Element | null = null;
+  for (const one of around) {
+    const style = getComputedStyle(one);
+    const outer = one.getBoundingClientRect();
+    const overflow = overflowOf(one, axis);
+    if (style.display === 'inline' || one instanceof SVGElement) continue;
+    if (overflow === 'scrolls') return left === null ? null : `overflows ${nameOf(left)}`;
+    if (leaves(outer) && overflow === 'hides') {
+      const hasEllipsis = axis === 'x' ? style.textOverflow === 'ellipsis' : style.webkitLineClamp !== 'none';
+      if (!hasEllipsis) return `is cut off by ${nameOf(one)}`;
+      if (!hasTooltip(element)) return 'has an ellipsis, but no tooltip';
+      [from, to, left] = [outer[start], outer[end], null];
+    } else if (leaves(outer)) left ??= one;
+    // What is positioned by itself need not be within its parent.
+    if (style.position === 'absolute' && overflow === 'shows') break;
+  }
+  if (left !== null) return `overflows ${nameOf(left)}`;
+  const isOutside = axis === 'x' && (from < -slack || to > innerWidth + slack);
+  return isOutside && element.closest('.svelte-flow') === null ? 'is outside of the window' : null;
+}
+
+/** Whether pointing at the text shows all of it. */
+function hasTooltip(element: Element): boolean {
+  const plain = (text: string) => text.replace(/\s+/g, '');
+  element.dispatchEvent(new PointerEvent('pointerover', { bubbles: true }));
+  const tooltip = element.closest('[title]')?.getAttribute('title') ?? '';
+  element.dispatchEvent(new PointerEvent('pointerout', { bubbles: true }));
+  const own = [...element.childNodes].filter((node) => node instanceof Text);
+  return own.every(({ data }) => plain(tooltip).includes(plain(data)));
+}
+
+/** Text that scrolls under a heading, or lies under a toast, is hidden rather than printed over. */
+function overlaps(lines: readonly Line[]): string[] {
+  const layerOf = ({ around }: Line) =>
+    around.find((one) => ['sticky', 'fixed'].includes(getComputedStyle(one).position));
+  const shown = lines
+    .map((line) => ({ ...line, box: visiblePart(line.box, line.around) }))
+    .filter(({ box }) => isLarger(box, slack));
+  return shown.flatMap((one, index) =>
+    shown
+      .slice(index + 1)
+      .filter((other) => isLarger(common(one.box, other.box), slack) && layerOf(one) === layerOf(other))
+      .map((other) => `${nameOf(one.element)} and ${nameOf(other.element)} are printed over each other`),
+  );
+}
