@@ -4,7 +4,7 @@ import type { EngineHealth, PlaceInfo } from '../../shared/engine.ts';
 import type { OldImage } from '../../shared/recipe.ts';
 import type { Snapshot } from '../../shared/snapshot.ts';
 import { thisHost } from '../engines/host.ts';
-import { damagedFiles, damagedWords } from '../state/state-file.ts';
+import { damagedFiles, damagedWords } from '../state/damaged-files.ts';
 import { stateFolder } from '../user-folders.ts';
 import { note, print, type Cli } from './cli.ts';
 

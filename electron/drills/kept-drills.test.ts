@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/drill.ts';
-import { damagedFiles } from '../state/state-file.ts';
+import { damagedFiles } from '../state/damaged-files.ts';
 import { drillsFile, DrillHistory } from './kept-drills.ts';
 
 let folder = '';

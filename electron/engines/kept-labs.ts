@@ -1,4 +1,4 @@
-import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { StateFile } from '../state/state-file.ts';
@@ -55,7 +55,7 @@ export class KeptLabs {
       if (before?.ids === ids || (changedAt > askedAt && changedAt !== before?.at)) return;
       // Nothing is known of this place, and there is nothing to know.
       if (ids === '' && changedAt === 0) return;
-      if (ids === '' && !(await isNeeded())) await rm(path, { force: true });
+      if (ids === '' && !(await isNeeded())) await new StateFile(path).remove();
       else {
         const file = { version: 1, place, nodes: nodes.map(nodeOf), networks: networks.map(networkOf) };
         // Labels can contain secrets of a lab's settings.
@@ -71,8 +71,7 @@ export class KeptLabs {
   expectLab(place: string): Promise<void> {
     const write = async () => {
       const path = this.#pathOf(place);
-      if ((await changeTime(path)) === 0)
-        await new StateFile(path).write(JSON.stringify({ version: 1, place, nodes: [], networks: [] }));
+      await new StateFile(path).create(JSON.stringify({ version: 1, place, nodes: [], networks: [] }));
     };
     this.#writing = this.#writing.then(write).catch(() => undefined);
     return this.#writing;
@@ -80,7 +79,7 @@ export class KeptLabs {
 
   /** Forgets a place that the user has removed. */
   async forget(place: string): Promise<void> {
-    await rm(this.#pathOf(place), { force: true });
+    await new StateFile(this.#pathOf(place)).remove();
   }
 
   /** Resolves when everything is written. */
@@ -94,10 +93,7 @@ export class KeptLabs {
 
   async #readFile(name: string): Promise<readonly [string, Found] | null> {
     try {
-      const { place, nodes, networks } = v.parse(
-        fileSchema,
-        JSON.parse(await readFile(join(this.folder, name), 'utf8')),
-      );
+      const { place, nodes, networks } = v.parse(fileSchema, await new StateFile(join(this.folder, name)).readJson());
       const unseen = { state: 'unreachable', since: null, exitCode: null, attached: [] } as const;
       return [
         place,

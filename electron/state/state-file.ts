@@ -1,18 +1,30 @@
-import { randomUUID } from 'node:crypto';
 import { watch, type FSWatcher } from 'node:fs';
-import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { basename, dirname, resolve } from 'node:path';
+import { asideName, damagedWords } from './damaged-files.ts';
 import { withProcessLock } from './process-lock.mjs';
 
 /** Milliseconds to wait for another process, which only reads and writes one small file. */
 const lockLimit = 10_000;
 
-const damagedName = /\.damaged-\d{8}T\d{6}-\w+$/;
+export interface StateFileOptions {
+  /** Default: only this user can read and write it. */
+  readonly mode?: number;
+  /** Writing fails if its folder is missing. For a folder whose removal means that the thing it describes is gone. */
+  readonly needsFolder?: true;
+}
 
 /** A file in the user's state folder. All processes of the user share it, and any of them can be killed at any time. */
 export class StateFile {
-  /** @param path absolute; missing folders are created */
-  constructor(readonly path: string) {}
+  readonly path: string;
+
+  /** @param path missing folders are created */
+  constructor(
+    path: string,
+    private readonly options: StateFileOptions = {},
+  ) {
+    this.path = resolve(path);
+  }
 
   /** Its text, without a byte order mark. Null if it does not exist. @throws Error of the file system: a file that cannot be read is not empty */
   async read(): Promise<string | null> {
@@ -24,9 +36,41 @@ export class StateFile {
     }
   }
 
-  /** Replaces the file in one step, so that a crash leaves the old or the new one. Only this user can read it. */
+  /** The value of a JSON file. Undefined if there is none. A file that is not JSON is moved aside, and the user is told. @throws Error of the file system */
+  async readJson(): Promise<unknown> {
+    const text = await this.read();
+    if (text === null) return undefined;
+    const value = parsed(text);
+    if (value !== undefined) return value;
+    return this.#locked(async () => {
+      // Another process may have replaced it meanwhile.
+      const now = await this.read();
+      if (now === null || parsed(now) !== undefined) return now === null ? undefined : parsed(now);
+      await this.#keepAside();
+      await rm(this.path);
+      return undefined;
+    });
+  }
+
+  /** Replaces the file in one step, so that a crash leaves the old or the new one. */
   write(content: string | Uint8Array): Promise<void> {
     return this.#locked(() => this.#replace(content));
+  }
+
+  /** Like {@link write}, but only if the file does not exist. @returns whether it was written */
+  create(content: string | Uint8Array): Promise<boolean> {
+    return this.#locked(async () => {
+      if ((await this.read()) !== null) return false;
+      await this.#replace(content);
+      return true;
+    });
+  }
+
+  /** Removes the file, and what a killed writer has left of it. Succeeds if there is none. */
+  remove(): Promise<void> {
+    return this.#locked(async () => {
+      for (const path of [this.path, `${this.path}.next`]) await rm(path, { force: true });
+    });
   }
 
   /**
@@ -63,20 +107,20 @@ export class StateFile {
   }
 
   async #makeFolder(): Promise<void> {
-    await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
+    if (this.options.needsFolder !== true) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
   }
 
-  async #locked(work: () => Promise<void>): Promise<void> {
+  async #locked<T>(work: () => Promise<T>): Promise<T> {
     await this.#makeFolder();
     const tooLong = () => new Error(`Another process has been writing ${this.path} for ${lockLimit / 1000} s.`);
-    await withProcessLock(this.path, work, { limit: lockLimit, tooLong });
+    return withProcessLock(this.path, work, { limit: lockLimit, tooLong });
   }
 
   async #replace(content: string | Uint8Array, path = this.path): Promise<void> {
     // Always the same name, so that the next writer removes what a killed one has left.
     const next = `${this.path}.next`;
     await rm(next, { force: true });
-    const file = await open(next, 'wx', 0o600);
+    const file = await open(next, 'wx', this.options.mode ?? 0o600);
     try {
       await file.writeFile(content);
       await file.sync();
@@ -87,22 +131,11 @@ export class StateFile {
   }
 
   async #keepAside(): Promise<void> {
-    const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
-    const aside = `${this.path}.damaged-${time}-${randomUUID().slice(0, 4)}`;
+    const aside = asideName(this.path);
     await this.#replace(await readFile(this.path), aside);
     process.stderr.write(`${damagedWords(aside)}\n`);
   }
 }
-
-/** The damaged files that were kept in a folder. */
-export async function damagedFiles(folder: string): Promise<readonly string[]> {
-  const names = await readdir(folder).catch(() => []);
-  return names.filter((name) => damagedName.test(name)).map((name) => join(folder, name));
-}
-
-/** Tells the user about one of {@link damagedFiles}. */
-export const damagedWords = (aside: string): string =>
-  `${basename(aside).replace(damagedName, '')} was damaged. What could be read was kept, and the old file is now ${aside}`;
 
 /** The value of a JSON text. Undefined if it is not one. */
 export function parsed(text: string): unknown {

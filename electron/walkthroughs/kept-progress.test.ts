@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { damagedFiles } from '../state/state-file.ts';
+import { damagedFiles } from '../state/damaged-files.ts';
 import { KeptProgress } from './kept-progress.ts';
 
 const progress = { lab: 'a', step: 'one', at: 0, done: ['one'], answers: { question: [1] } };

@@ -1,4 +1,4 @@
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { StateFile } from '../../state/state-file.ts';
@@ -50,7 +50,7 @@ export class Remotes {
   }
 
   async remove(name: string): Promise<void> {
-    await rm(this.#path(name), { force: true });
+    await new StateFile(this.#path(name)).remove();
   }
 
   #path(name: string): string {
@@ -59,8 +59,8 @@ export class Remotes {
 
   async #read(file: string): Promise<Remote | null> {
     try {
-      const text = await readFile(join(this.#folder, file), 'utf8');
-      const { name, project, addresses, fingerprint, certificate, key } = v.parse(schema, JSON.parse(text));
+      const stored = await new StateFile(join(this.#folder, file)).readJson();
+      const { name, project, addresses, fingerprint, certificate, key } = v.parse(schema, stored);
       return { name, project, addresses, fingerprint, certificate, key };
     } catch {
       return null;

@@ -1,7 +1,8 @@
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../images/shared-work.ts';
+import { StateFile } from '../../state/state-file.ts';
 import { DockerApi } from '../docker-api.ts';
 import { listImages } from '../docker-images.ts';
 import { saveDisk } from '../docker-snapshots.ts';
@@ -117,7 +118,8 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
 async function writeCommand({ state }: VmFolders): Promise<string> {
   const path = join(state, 'docker');
   const script = `#!/bin/sh\nexec docker --host "unix://$(dirname "$0")/${socketName}" "$@"\n`;
-  if ((await readFile(path, 'utf8').catch(() => '')) !== script) await writeFile(path, script, { mode: 0o700 });
+  const file = new StateFile(path, { mode: 0o700 });
+  if ((await file.read()) !== script) await file.write(script);
   return path;
 }
 

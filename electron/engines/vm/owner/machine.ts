@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
-import { open, writeFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { writeJson } from './json-file.ts';
 import { setTimeout } from 'node:timers/promises';
 import { Agent } from './agent.ts';
 import { killMachine, machineProcess } from './machine-process.ts';
@@ -44,7 +45,7 @@ export class Machine {
   static async start(options: MachineOptions, words: readonly string[]): Promise<Machine> {
     const { folder } = options;
     const path = join(folder, 'qemu.log');
-    await writeFile(join(folder, 'words.json'), JSON.stringify(words, null, 2));
+    await writeJson(join(folder, 'words.json'), words);
     const log = await open(path, 'w');
     try {
       const child = spawn('qemu-system-x86_64', words, {

@@ -1,10 +1,10 @@
-import { readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { readFile, rm, stat } from 'node:fs/promises';
 import { macOf } from '../../../../shared/mac-address.ts';
 import { label } from '../../labels.ts';
 import { withWaitingClock, type Accelerator } from '../accelerator.ts';
 import { topLayer } from './disk.ts';
 import type { Events } from './events.ts';
-import { exists, writeJson } from './json-file.ts';
+import { exists, machineFile, writeJson } from './json-file.ts';
 import type { Keys } from './keys.ts';
 import { killMachine } from './machine-process.ts';
 import { machineSettings } from './machine-settings.ts';
@@ -201,7 +201,7 @@ export class Node {
     const { keys } = this.deps;
     const accelerator = withWaitingClock(await this.deps.accelerator());
     const settings = machineSettings(this.description, { key: keys.public, withCommand });
-    await writeFile(`${this.folder}/${machineFiles.settings}`, settings, { mode: 0o600 });
+    await machineFile(`${this.folder}/${machineFiles.settings}`).write(settings);
     await rm(`${this.folder}/${machineFiles.end}`, { force: true });
     const words = machineWords(this.description, this.folder, disks ?? (await this.#disks()), accelerator, resumes);
     return Machine.start(this.#machineOptions(), words).catch(async (error: unknown) => {

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { label } from '../../labels.ts';
 import { diskFrom, diskFromSaved, share, shareFiles } from './disk.ts';
-import { exists, readJson, writeJson } from './json-file.ts';
+import { exists, readJson, removeUnfinished, writeJson } from './json-file.ts';
 import { refuseTooLarge } from './memory-room.ts';
 import { machineFiles } from './machine-words.ts';
 import { newNode, type ImageConfig, type NodeBody } from './node-body.ts';
@@ -34,8 +34,7 @@ export class Nodes {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
       const stored = name.endsWith('.next') ? null : await readJson<StoredNode>(`${folder}/${name}/node.json`);
-      // This process was killed while it created or removed the node.
-      if (stored === null) await rm(`${folder}/${name}`, { recursive: true });
+      if (stored === null) await removeUnfinished(`${folder}/${name}`);
       else this.#all.set(stored.id, new Node(this.deps, stored));
     }
     await Promise.all([...this.#all.values()].map((node) => node.open()));

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { topLayerBytes } from './disk.ts';
-import { readJson, writeJson } from './json-file.ts';
+import { readJson, removeUnfinished, writeJson } from './json-file.ts';
 import type { Listed } from './listed.ts';
 import { Refusal } from './refusal.ts';
 import type { StoredNode } from './stored-node.ts';
@@ -34,8 +34,7 @@ export class SavedNodes {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
       const saved = await readJson<SavedNode>(`${folder}/${name}/saved.json`);
-      // Its process was killed while it saved a node.
-      if (saved === null || name.endsWith('.next')) await rm(`${folder}/${name}`, { recursive: true });
+      if (saved === null || name.endsWith('.next')) await removeUnfinished(`${folder}/${name}`);
       else this.#all.set(saved.tag, saved);
     }
   }
