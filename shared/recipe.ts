@@ -5,6 +5,10 @@ import type { Parameter, Setting } from './request.ts';
 export interface RecipeInfo {
   readonly kind: string;
   readonly title: string;
+  /** What the product is for, for somebody who has never heard of it. One short sentence. */
+  readonly purpose?: string;
+  /** Which program of the lab is Quorate's re-creation, and what is real. Missing if all of it is the product's own software. Can contain `code`. */
+  readonly recreated?: string;
   /** One sentence, which takes two lines on the card. */
   readonly summary: string;
   readonly defaultNodes: number;

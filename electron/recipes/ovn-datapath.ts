@@ -4,8 +4,8 @@ import { hasMachines, type LabRequest, type Parameter } from '../../shared/reque
 /** Where Open vSwitch forwards packets. */
 export const datapathParameter: Parameter = {
   key: 'datapath',
-  title: 'Datapath',
-  help: "Where Open vSwitch forwards packets. The kernel's datapath needs virtual machines.",
+  title: 'Where packets are forwarded',
+  help: 'The datapath of Open vSwitch. The one in the kernel needs virtual machines.',
   type: 'choice',
   default: 'userspace',
   choices: [

@@ -4,6 +4,9 @@ import type { OvnSources } from '../observe/ovn/observe-ovn.ts';
 import type { NodeKind, NodePlace } from './lab-objects.ts';
 import type { Lab, Subnets } from './recipe.ts';
 
+/** What OVN is for. */
+export const ovnPurpose = 'OVN builds virtual switches and routers across many hosts.';
+
 /** OVN's two replicated databases. */
 export const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-raft' } as const;
 export const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-raft' } as const;

@@ -15,6 +15,7 @@ export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'flows'> {
   return {
     kind,
     title,
+    purpose: purposes[kind],
     summary: summaries[kind],
     defaultNodes: 3,
     databases: [databaseOf(dialect)],
@@ -39,6 +40,11 @@ export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'flows'> {
   };
 }
 
+const purposes = {
+  lxd: 'LXD runs system containers and virtual machines on many hosts.',
+  incus: 'Incus runs system containers and virtual machines on many hosts.',
+} as const;
+
 const summaries = {
   lxd: 'A cluster set up with preseeds, as in the official documentation.',
   incus: 'The community fork of LXD, set up in the same way: bootstrap, tokens, joins.',
@@ -59,7 +65,7 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
       ? [
           {
             key: 'join',
-            title: 'Nodes join with',
+            title: 'How nodes join',
             help: 'A token works once and for one node. The trust password works for every node that also has the certificate of the cluster. Ignored if you write your own join preseed.',
             type: 'choice' as const,
             default: 'token',
@@ -79,14 +85,14 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
     },
     {
       key: 'separate',
-      title: 'Separate networks',
+      title: 'Separate networks for clients and members',
       help: 'Puts the REST API for clients (core.https_address) and the traffic between members (cluster.https_address) on separate networks. Use it to try such a setup.',
       type: 'boolean',
       default: false,
     },
     {
       key: 'offlineThreshold',
-      title: 'Offline threshold',
+      title: 'Time until a member is offline',
       help: `After this time without a heartbeat, ${title} calls a member Offline and gives its database role to another (cluster.offline_threshold). Lower it to see that sooner; the minimum is 11 s.`,
       type: 'integer',
       default: defaultThreshold,
@@ -97,7 +103,7 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
     },
     {
       key: 'bootstrapPreseed',
-      title: 'Bootstrap preseed',
+      title: 'Bootstrap preseed, for the first node',
       help: `Your own YAML for \`${init} --preseed\` on the first node. Leave it empty to use the one from Quorate. ${words.join(', ')} are replaced.`,
       type: 'text',
       default: '',
@@ -107,7 +113,7 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
     },
     {
       key: 'joinPreseed',
-      title: 'Join preseed',
+      title: 'Join preseed, for the other nodes',
       help: `Your own YAML for the other nodes. Leave it empty to use the one from Quorate. It must contain $ADDRESS, which differs for each node.`,
       type: 'text',
       default: '',

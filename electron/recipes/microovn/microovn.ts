@@ -15,6 +15,8 @@ const cluster = { id: 'cluster', title: 'MicroOVN cluster', short: 'Cluster', pr
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'microovn',
   title: 'MicroOVN',
+  purpose: 'Sets up OVN, the virtual network of clouds, with few commands.',
+  recreated: "The `microovn` command is Quorate's re-creation. OVN is real.",
   summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
   defaultNodes: 3,
   databases: [cluster, northbound, southbound],

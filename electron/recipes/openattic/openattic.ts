@@ -19,7 +19,9 @@ const database = { id: 'postgres', title: 'Shared database', short: 'Database', 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'openattic',
   title: 'openATTIC pattern',
-  summary: 'Storage hosts that share one PostgreSQL database. A re-creation by Quorate.',
+  purpose: 'openATTIC managed the disks of several storage hosts as one.',
+  recreated: "`oaconfig` and its agents are Quorate's re-creation. PostgreSQL is real.",
+  summary: 'Storage hosts that share one PostgreSQL database.',
   defaultNodes: 2,
   databases: [database],
   parameters: [

@@ -1,5 +1,6 @@
 import { observeOvn, type OvnSources } from '../../observe/ovn/observe-ovn.ts';
 import type { RecipeInfo } from '../../../shared/recipe.ts';
+import { ovnPurpose } from '../ovn-info.ts';
 import { defineRecipe } from '../recipe.ts';
 import { canary } from './canary.ts';
 import { networks, northdPid } from './commands.ts';
@@ -13,6 +14,7 @@ const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protoco
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-active-backup',
   title: 'OVN active-backup',
+  purpose: ovnPurpose,
   summary: 'One active server with backups. You promote a backup by hand.',
   defaultNodes: 3,
   tunnels: false,

@@ -38,8 +38,8 @@ const integer = (
 
 const protocol = (key: string, of: string): Parameter => ({
   key,
-  title: key,
-  help: `Protocol between the ${of} server and its clients and backups. With ssl, every node gets a certificate, issued by ovs-pki on node-1.`,
+  title: `${of} protocol`,
+  help: `Protocol between the ${of} server and its clients and backups (${key}). With ssl, every node gets a certificate, issued by ovs-pki on node-1.`,
   type: 'choice',
   default: 'tcp',
   choices: [
@@ -60,15 +60,15 @@ const all: readonly Parameter[] = [
   ),
   integer(
     'master_ip',
-    'master_ip',
-    'Last number of the address that clients and backups connect to, in the management network. It moves with the promoted server, or belongs to the load balancer.',
+    'Last number of the shared address',
+    'The address that clients and backups connect to, in the management network (master_ip). It moves with the promoted server, or belongs to the load balancer.',
     {
       ...{ default: 100, min: 20, max: 250, unit: '' },
     },
   ),
   {
     key: 'address',
-    title: 'Owner of master_ip',
+    title: 'Who has the shared address',
     help: 'The two setups in the documentation of OVN. HAProxy runs on its own node without privileges and checks which server is active. The agent then gets listen_on_master_ip_only=no.',
     type: 'choice',
     default: 'vip',
@@ -79,43 +79,53 @@ const all: readonly Parameter[] = [
   },
   {
     key: 'ovn_ctl',
-    title: 'ovn_ctl',
-    help: 'The script with which the agent starts and stops the servers. Older documentation has it in /usr/share/openvswitch, where it no longer exists.',
+    title: 'Path of ovn-ctl',
+    help: 'The script with which the agent starts and stops the servers (ovn_ctl).',
     type: 'text',
     default: '/usr/share/ovn/scripts/ovn-ctl',
     max: 200,
     required: true,
   },
-  integer('nb_master_port', 'nb_master_port', 'Port of the Northbound server.', {
-    default: 6641,
-    min: 1024,
-    max: 65_535,
-    unit: '',
-  }),
+  integer(
+    'nb_master_port',
+    'Northbound port',
+    'The port on which clients and backups reach the Northbound server (nb_master_port).',
+    {
+      default: 6641,
+      min: 1024,
+      max: 65_535,
+      unit: '',
+    },
+  ),
   protocol('nb_master_protocol', 'Northbound'),
-  integer('sb_master_port', 'sb_master_port', 'Port of the Southbound server.', {
-    default: 6642,
-    min: 1024,
-    max: 65_535,
-    unit: '',
-  }),
+  integer(
+    'sb_master_port',
+    'Southbound port',
+    'The port on which clients and backups reach the Southbound server (sb_master_port).',
+    {
+      default: 6642,
+      min: 1024,
+      max: 65_535,
+      unit: '',
+    },
+  ),
   protocol('sb_master_protocol', 'Southbound'),
   {
     key: 'manage_northd',
-    title: 'manage_northd',
-    help: 'The agent runs ovn-northd on the promoted node. Otherwise every node runs one, and all but one of them wait.',
+    title: 'Let Pacemaker run ovn-northd',
+    help: 'The agent runs ovn-northd on the promoted node (manage_northd). Otherwise every node runs one, and all but one of them wait.',
     type: 'boolean',
     default: false,
   },
   integer(
     'inactive_probe_interval',
-    'inactive_probe_interval',
-    'After this time without a message, the servers check whether a client still responds.',
+    'Probe interval for idle clients',
+    'After this time without a message, the servers check whether a client still responds (inactive_probe_interval).',
     {
       ...{ default: 5000, min: 1000, max: 600_000, unit: 'ms' },
     },
   ),
-  integer('monitorInterval', 'Monitor interval', 'How often Pacemaker checks the backup servers.', {
+  integer('monitorInterval', 'Monitor interval, backups', 'How often Pacemaker checks the backup servers.', {
     default: 10,
     min: 1,
     max: 600,
@@ -139,8 +149,8 @@ const all: readonly Parameter[] = [
   ),
   {
     key: 'noQuorumPolicy',
-    title: 'no-quorum-policy',
-    help: 'What nodes without a majority do. It has no effect with two nodes, because each of them has quorum alone (two_node).',
+    title: 'What nodes without quorum do',
+    help: 'The cluster property no-quorum-policy. It has no effect with two nodes, because each of them has quorum alone (two_node).',
     type: 'choice',
     default: 'stop',
     choices: [

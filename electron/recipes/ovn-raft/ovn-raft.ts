@@ -2,7 +2,15 @@ import { withUnfinished } from '../../observe/ovn/members-unfinished.ts';
 import { observeOvn } from '../../observe/ovn/observe-ovn.ts';
 import { nodeLimits } from '../../../shared/request.ts';
 import type { RecipeInfo } from '../../../shared/recipe.ts';
-import { demoParameter, northbound, ovnNetworks, ovnSources, southbound, switchPrivileges } from '../ovn-info.ts';
+import {
+  demoParameter,
+  northbound,
+  ovnNetworks,
+  ovnPurpose,
+  ovnSources,
+  southbound,
+  switchPrivileges,
+} from '../ovn-info.ts';
 import { placeOf } from '../lab-objects.ts';
 import { checkDatapath, datapathParameter } from '../ovn-datapath.ts';
 import { defineRecipe, type Canary } from '../recipe.ts';
@@ -13,6 +21,7 @@ import { hasServers } from './servers.ts';
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-raft',
   title: 'OVN on Raft',
+  purpose: ovnPurpose,
   summary: "Northbound and Southbound as Raft clusters, set up with OVN's own tools.",
   defaultNodes: 3,
   maxNodes: nodeLimits.max,
@@ -20,18 +29,18 @@ const info: Omit<RecipeInfo, 'flows'> = {
   parameters: [
     {
       key: 'transport',
-      title: 'Transport',
+      title: 'Protocol of the databases',
       help: 'Used by the servers and clients of the databases. For TLS, ovs-pki on node-1 issues the certificates.',
       type: 'choice',
       default: 'tcp',
       choices: [
-        { value: 'tcp', title: 'plain TCP' },
-        { value: 'ssl', title: 'TLS' },
+        { value: 'tcp', title: 'tcp: not encrypted' },
+        { value: 'ssl', title: 'ssl: TLS' },
       ],
     },
     {
       key: 'electionTimer',
-      title: 'Election timer',
+      title: 'Raft election timer',
       help: 'A follower that receives nothing from its leader for this long starts an election.',
       type: 'integer',
       default: 1000,

@@ -13,6 +13,7 @@ const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', pro
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'postgres',
   title: 'PostgreSQL',
+  purpose: 'An SQL database for applications.',
   summary: 'A primary with standbys by streaming replication. You promote a standby by hand.',
   defaultNodes: 3,
   databases: [database],
