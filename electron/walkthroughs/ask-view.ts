@@ -1,65 +1,60 @@
 import type { LabView, Observed } from '../../shared/lab.ts';
+import { plural } from '../../shared/sentences.ts';
 import type { CheckState } from '../../shared/walkthrough-view.ts';
+import { missingSentence, silentSentence } from './check-words/missing-words.ts';
+import { sentence } from './check-words/subjects.ts';
+import { valueWords } from './check-words/value-words.ts';
 import type { Operator, ViewCondition } from './conditions.ts';
-import { findIn, type Value } from './find-in-view.ts';
+import { equals, findIn, type Value } from './find-in-view.ts';
 import { factsOf } from './view-facts.ts';
 
-/** The answer to a check, with a sentence that says what was seen, and what is missing. */
+/** The answer to a check. */
 export interface Answer {
   readonly state: CheckState;
+  /** What was seen instead, or why nothing is known. Empty if the check is done. */
   readonly message: string;
 }
 
+const done: Answer = { state: 'done', message: '' };
+
 /** What a condition comes to in a view of the lab. `unknown` if what it is about does not respond. */
-export function askView({ path, compare, not }: ViewCondition, view: LabView): Answer {
+export function askView(condition: ViewCondition, view: LabView): Answer {
+  const { path, compare, not } = condition;
   const silence = view.observed ? silenceOf(path[0]?.name ?? '', view) : 'The lab is not being observed.';
   if (silence !== null) return { state: 'unknown', message: silence };
-  const found = findIn(factsOf(view), path);
-  if (found.kind === 'silent') return { state: 'unknown', message: found.message };
-  if (found.kind === 'missing') return { state: not ? 'done' : 'open', message: found.message };
-  const { values } = found;
-  if (compare === null) {
-    const [value] = values;
-    const isThere = value !== undefined && value.value !== null && value.value !== false;
-    return {
-      state: isThere === not ? 'open' : 'done',
-      message: `${value?.who ?? 'It'} ${isThere ? 'exists' : 'does not exist'}.`,
-    };
-  }
-  const open = values.filter(({ value }) => !holds(value, compare.operator, compare.value));
-  const [example] = open.length > 0 ? open : values;
-  if (example === undefined) return { state: 'open', message: 'There are none yet.' };
-  const wanted = open.length === 0 || example.words !== null ? '' : `, expected ${wantedWords(compare)}`;
-  const others = open.length > 1 ? ` (and ${open.length - 1} more)` : '';
-  return { state: open.length === 0 ? 'done' : 'open', message: `${sentenceOf(example)}${wanted}${others}.` };
+  const facts = factsOf(view);
+  const found = findIn(facts, path);
+  if (found.kind === 'silent') return { state: 'unknown', message: silentSentence(found) };
+  if (found.kind === 'missing') return not ? done : { state: 'open', message: missingSentence(found, facts) };
+  const [first, ...more] = found.values.filter((seen) =>
+    compare === null ? isThere(seen) === not : !holds(seen.value, compare.operator, compare.value),
+  );
+  if (first === undefined) return done;
+  const others = more.length === 0 ? '' : `, and ${more.length} more ${plural(more.length, 'is', 'are')} not done`;
+  return { state: 'open', message: sentence(`${valueWords(first, condition)}${others}`) };
 }
 
-function wantedWords({ operator, value }: NonNullable<ViewCondition['compare']>): string {
-  return operator === '!=' ? 'something else' : `${operatorWords[operator]}${value}`;
+/**
+ * What the command of a check comes to. Its author can explain a failure with the last line that it prints.
+ * @param output both streams, with secrets masked
+ */
+export function askCommand(node: string, exitCode: number | null, output: string): Answer {
+  if (exitCode === 0) return done;
+  const last = output.trim().split('\n').at(-1)?.trim() ?? '';
+  return { state: 'open', message: last === '' ? `Not yet, according to ${node}.` : last };
 }
 
-const operatorWords: Readonly<Record<Exclude<Operator, '!='>, string>> = {
-  '=': '',
-  '<': 'less than ',
-  '<=': 'at most ',
-  '>': 'more than ',
-  '>=': 'at least ',
-};
-
-function sentenceOf({ who, label, value, words }: Value): string {
-  if (words !== null && typeof value === 'boolean') return `${who} ${value ? words[0] : words[1]}`;
-  const shown = value === null || value === '' ? 'not known yet' : String(value);
-  return `${who}: ${label} is ${shown}`;
-}
+const isThere = ({ value, list }: Value): boolean =>
+  list === undefined ? value !== null && value !== false : list.kept.length > 0;
 
 /** A field without a value only equals `none`: while there is no leader, it is not true that another node leads. */
 function holds(value: unknown, operator: Operator, wanted: string): boolean {
   if (value === null) return operator === '=' && wanted === 'none';
   switch (operator) {
     case '=':
-      return String(value) === wanted;
+      return equals(value, wanted);
     case '!=':
-      return String(value) !== wanted;
+      return !equals(value, wanted);
     case '<':
       return Number(value) < Number(wanted);
     case '<=':

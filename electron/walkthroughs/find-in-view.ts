@@ -1,124 +1,93 @@
-import { allFields, type Field } from './check-fields.ts';
 import type { Segment } from './conditions.ts';
 import type { ViewFacts } from './view-facts.ts';
 
-/** A value in a view, with words for messages. */
-export interface Value {
-  /** What has it, e.g. `node-3 in OVN NB`. */
-  readonly who: string;
-  /** What it is called, e.g. `status`. */
-  readonly label: string;
+/** An item of a list in a view, e.g. a member. */
+export type Item = Readonly<Record<string, unknown>>;
+
+/** Where the path of a condition has led. */
+export interface Place {
+  /** The path without the names of items, e.g. `databases.replicas.leads`. */
+  readonly field: string;
+  /** The items on the way, e.g. a database and one of its replicas. */
+  readonly owners: readonly Item[];
+}
+
+/** What a path names. A list counts as its length, an item as `true`, and a field without a value as null. */
+export interface Value extends Place {
   readonly value: unknown;
-  /** How a yes-or-no value reads after `who`. */
-  readonly words: readonly [yes: string, no: string] | null;
+  /** For a list: its items before and after the filters of the path. */
+  readonly list?: { readonly all: readonly Item[]; readonly kept: readonly Item[]; readonly where: Segment['where'] };
+  /** For an item, whose existence is asked for. It is the last of the `owners`. */
+  readonly isItem?: true;
 }
 
-export type FoundInView =
-  | { readonly kind: 'values'; readonly values: readonly Value[] }
-  /** An item of a list does not exist. */
-  | { readonly kind: 'missing'; readonly message: string }
-  /** What knows the value does not respond, so that only an old one is known. */
-  | { readonly kind: 'silent'; readonly message: string };
-
-interface Position {
-  readonly view: ViewFacts;
-  readonly path: readonly Segment[];
-  readonly field: Field | undefined;
-  readonly who: string;
-  readonly label: string;
+/** An item that a list does not have. */
+export interface Missing extends Place {
+  readonly kind: 'missing';
+  readonly name: string;
+  /** The items that the list has, and the filters that the wanted one had to pass. */
+  readonly all: readonly Item[];
+  readonly where: Segment['where'];
 }
 
-type Item = Readonly<Record<string, unknown>>;
+/** What knows the value does not respond, so that only an old one is known. */
+export interface Silent extends Place {
+  readonly kind: 'silent';
+  /** Its first response is still awaited. */
+  readonly asking: boolean;
+}
+
+export type FoundInView = { readonly kind: 'values'; readonly values: readonly Value[] } | Missing | Silent;
 
 /** Follows the path of a condition. */
 export function findIn(view: ViewFacts, path: readonly Segment[]): FoundInView {
-  return follow(view, { view, path, field: { fields: allFields }, who: 'The lab', label: '' });
+  return follow(view as unknown as Item, path, { field: '', owners: [] });
 }
-
-function follow(value: unknown, at: Position): FoundInView {
-  const [segment, ...path] = at.path;
-  const { field, who, label, view } = at;
-  if (segment === undefined) return { kind: 'values', values: [valueOf(value, at)] };
-  if (Array.isArray(value)) return followItem(value as Item[], segment, { ...at, path });
-  if (typeof value !== 'object' || value === null)
-    return { kind: 'values', values: [{ who, label, value: null, words: null }] };
-  const item = value as Item;
-  // Facts of somebody silent are old, except whether it responds and what the engine knows.
-  if (item['answers'] === false && !['answers', 'kind', 'state', 'node', 'name'].includes(segment.name))
-    return {
-      kind: 'silent',
-      message: `${who} ${item['asking'] === true ? 'has not responded yet' : 'does not respond'}.`,
-    };
-  if (item['state'] === 'unknown' && 'voters' in item && segment.name !== 'state')
-    return { kind: 'silent', message: `${who} does not respond.` };
-  const fields = typeof field === 'object' && 'fields' in field ? field.fields : itemFields(field);
-  const next = item[segment.name];
-  const isList = Array.isArray(next);
-  const kept = isList && segment.where.length > 0 ? (next as Item[]).filter((one) => matches(one, segment)) : next;
-  const filters = segment.where.map((filter) => ` with ${filter.key} ${filter.value}`).join('');
-  return follow(kept ?? null, {
-    ...{ view, path, who },
-    field: fields?.[segment.name],
-    label: `${(isList ? listLabels : labels)[segment.name] ?? plain(segment.name)}${filters}`,
-  });
-}
-
-function valueOf(value: unknown, { field, who, label }: Position): Value {
-  if (Array.isArray(value)) return { who, label: `the number of ${label}`, value: value.length, words: null };
-  // An item itself, whose existence is asked for.
-  if (typeof value === 'object' && value !== null) return { who, label, value: true, words: null };
-  return { who, label, value, words: Array.isArray(field) ? (field as readonly [string, string]) : null };
-}
-
-function followItem(items: readonly Item[], segment: Segment, at: Position): FoundInView {
-  const named = segment.name === '*' ? items : items.filter((item) => names(item).includes(segment.name));
-  if (named.length === 0) return { kind: 'missing', message: missingWords(segment.name, items.length, at) };
-  const all = named.map((item) => {
-    const own = item['short'] ?? item['name'] ?? item['node'] ?? item['label'] ?? segment.name;
-    const who = at.who === 'The lab' ? String(own) : `${String(own)} in ${at.who}`;
-    return follow(item, { ...at, field: { fields: itemFields(at.field) ?? {} }, who });
-  });
-  const other = all.find(({ kind }) => kind !== 'values');
-  return other ?? { kind: 'values', values: all.flatMap((one) => (one.kind === 'values' ? one.values : [])) };
-}
-
-const itemFields = (field: Field | undefined) => (typeof field === 'object' && 'items' in field ? field.items : null);
 
 /** What an item of a list can be called. */
-const names = (item: Item): readonly unknown[] => ['id', 'name', 'node', 'label', 'code'].map((key) => item[key]);
+export const namesOf = (item: Item): readonly string[] =>
+  ['id', 'name', 'node', 'label', 'code'].map((key) => item[key]).filter((name) => typeof name === 'string');
 
-const matches = (item: Item, { where }: Segment) =>
-  where.every(({ key, value }) => String(item[key] ?? 'none') === value);
+/** Whether a field has the value that a condition names. Products differ in how they write `Online`, so case does not count. */
+export const equals = (value: unknown, wanted: string): boolean => String(value).toLowerCase() === wanted.toLowerCase();
 
-function missingWords(name: string, count: number, { label, who, view }: Position): string {
-  const total = view.nodes.filter(({ aside }) => aside === undefined).length;
-  if (label === 'members') return `${name} is not a member; ${count} of ${total} nodes are.`;
-  if (label === 'replicas') return `${name} has no copy of ${who}.`;
-  return name === '*' ? `There are no ${label}.` : `There is no ${singular[label] ?? 'item'} ${name}.`;
+/** Whether an item passes the filters of a path. */
+export const passes = (item: Item, where: Segment['where']): boolean =>
+  where.every(({ key, value }) => equals(item[key] ?? 'none', value));
+
+/** Fields that stay true while their item is silent: its identity, and what the engine knows. */
+const lasting: readonly string[] = ['answers', 'kind', 'state', 'node', 'name'];
+
+function follow(item: Item, [segment, ...path]: readonly Segment[], before: Place): FoundInView {
+  if (segment === undefined) return one({ ...before, value: true, isItem: true });
+  const { name, where } = segment;
+  if (item['answers'] === false && !lasting.includes(name))
+    return { ...before, kind: 'silent', asking: item['asking'] === true };
+  if (item['state'] === 'unknown' && 'voters' in item && name !== 'state')
+    return { ...before, kind: 'silent', asking: false };
+  const at = { ...before, field: before.field === '' ? name : `${before.field}.${name}` };
+  const next = Object.hasOwn(item, name) ? item[name] : undefined;
+  if (Array.isArray(next)) return followList(next as Item[], where, path, at);
+  if (typeof next === 'object' && next !== null)
+    return path.length === 0 ? one({ ...at, value: true }) : follow(next as Item, path, at);
+  // E.g. a primary has no `sync`, and so no `sync.lag`.
+  const field = [at.field, ...path.map((rest) => rest.name)].join('.');
+  return one({ ...at, field, value: path.length === 0 ? (next ?? null) : null });
 }
 
-/** Names of fields that need other words. */
-const labels: Readonly<Record<string, string>> = {
-  canLose: 'the number of nodes it can lose',
-  answering: 'the number of responding voters',
-  voters: 'the number of voters',
-};
+function followList(
+  all: readonly Item[],
+  where: Segment['where'],
+  [segment, ...path]: readonly Segment[],
+  at: Place,
+): FoundInView {
+  const kept = all.filter((item) => passes(item, where));
+  if (segment === undefined) return one({ ...at, value: kept.length, list: { all, kept, where } });
+  const named = segment.name === '*' ? kept : kept.filter((item) => namesOf(item).includes(segment.name));
+  if (named.length === 0) return { ...at, kind: 'missing', name: segment.name, all, where };
+  const found = named.map((item) => follow(item, path, { ...at, owners: [...at.owners, item] }));
+  const other = found.find(({ kind }) => kind !== 'values');
+  return other ?? { kind: 'values', values: found.flatMap((each) => (each.kind === 'values' ? each.values : [])) };
+}
 
-const listLabels: Readonly<Record<string, string>> = {
-  switches: 'logical switches',
-  routers: 'logical routers',
-  ports: 'logical ports',
-};
-
-const singular: Readonly<Record<string, string>> = {
-  nodes: 'node',
-  databases: 'database',
-  tunnels: 'tunnel',
-  chassis: 'chassis',
-  warnings: 'warning',
-  'logical switches': 'logical switch',
-  'logical routers': 'logical router',
-  'logical ports': 'logical port',
-};
-
-const plain = (key: string) => key.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+const one = (value: Value): FoundInView => ({ kind: 'values', values: [value] });

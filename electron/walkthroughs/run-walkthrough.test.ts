@@ -31,9 +31,7 @@ it('names a check that was done too early, and stops there', async () => {
   expect(await played(step('Leave', 'leave', 'not members.node-1'), step('Join', 'join', 'members.node-1'))).toEqual([
     {
       title: 'Leave',
-      faults: [
-        'This check was done before its command ran: not members.node-1. node-1 is not a member; 0 of 2 nodes are.',
-      ],
+      faults: ['This check was done before its command ran: not members.node-1.'],
     },
   ]);
 });
@@ -42,7 +40,7 @@ it('names a command that fails, with its output, and the check that stays open',
   const [report] = await played(step('Join', 'no', 'members.node-1'));
   expect(report?.faults).toEqual([
     '`no` failed: no',
-    'This check stayed open: members.node-1. node-1 is not a member; 0 of 2 nodes are.',
+    'This check stayed open: members.node-1. There is no cluster yet.',
   ]);
 });
 

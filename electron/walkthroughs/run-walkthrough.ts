@@ -95,7 +95,7 @@ function faultsOf({ failed, faults }: TaskResult): readonly RunFault[] {
       line: check.line,
       message:
         kind === 'too-early'
-          ? `This check was done before its command ran: ${check.condition}. ${view.message}`
+          ? `This check was done before its command ran: ${check.condition}.`
           : `This check stayed open: ${check.condition}. ${view.message}`,
     })),
   ];

@@ -19,7 +19,7 @@ export const factsOf = (view: LabView): ViewFacts => ({
 
 /**
  * The fields that conditions can use. Walkthroughs of users contain these names, so a released one must not change. `true` marks a plain value, and
- * an array the items of a list. A pair of texts says how a yes-or-no field reads after the name of what has it.
+ * `items` a list. A pair of texts marks a yes-or-no field, and says what the two values mean. `check-words/` has the sentences about them.
  */
 type FieldsOf<T> = {
   readonly [K in keyof T]?: NonNullable<T[K]> extends boolean
@@ -72,6 +72,14 @@ export const viewFields: FieldsOf<ViewFacts> = {
           votes: ['votes', 'does not vote'],
           term: true,
           leader: true,
+          sync: {
+            fields: {
+              node: true,
+              connected: ['is connected to its source', 'is not connected to its source'],
+              behind: true,
+              lag: { fields: { bytes: true } },
+            },
+          },
           answers: responds,
         },
       },
