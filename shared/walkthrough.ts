@@ -14,6 +14,10 @@ export interface Walkthrough {
   /** How long it takes, in minutes. */
   readonly minutes: number;
   readonly needs: LabNeeds;
+  /** Names for nodes that are only known in a running lab, each with the field that names it, e.g. `databases.nb.quorum.leader` for `$leader`. */
+  readonly find?: Readonly<Record<string, string>>;
+  /** What it has taught, for the summary at its end. Sentences that can contain `code`. */
+  readonly learned?: readonly string[];
   readonly steps: readonly WalkthroughStep[];
 }
 
@@ -138,6 +142,8 @@ export interface WalkthroughCard {
   readonly minutes: number;
   readonly needs: LabNeeds;
   readonly recipeTitle: string;
+  /** Title of its part of the course. Missing for a file of the user. */
+  readonly group?: string;
   /** Titles of the steps. */
   readonly steps: readonly string[];
   /** Whether it is part of Quorate. Others have to be confirmed before they start: see `WalkthroughFile`. */

@@ -8,12 +8,33 @@ import { didYouMean } from '../requests/did-you-mean.ts';
 /** Folder of the walkthroughs that are part of Quorate. */
 export const shippedFolder = join(packageRoot, 'resources', 'walkthroughs');
 
+/** The shipped walkthroughs as a course: its parts, each with its walkthroughs in the order in which they build on each other. */
+export const course: readonly { readonly title: string; readonly names: readonly string[] }[] = [
+  { title: 'Start here', names: ['first-lab'] },
+  {
+    title: 'MicroOVN: form, break and shrink a cluster',
+    names: ['microovn-by-hand', 'microovn-failed-joins', 'microovn-lose-nodes', 'microovn-shrink'],
+  },
+  {
+    title: 'OVN: keep its databases available',
+    names: ['ovn-leaders', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
+  },
+  { title: 'LXD: run a cluster, and recover it', names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum'] },
+  { title: 'PostgreSQL: replicate and fail over', names: ['shared-database'] },
+];
+
+const order = course.flatMap(({ names }) => names);
+
+/** The walkthrough that follows in the course. Null after the last one, and for a file of the user. */
+export const nextInCourse = (name: string): string | null =>
+  order.includes(name) ? (order[order.indexOf(name) + 1] ?? null) : null;
+
 /** Whether a name means a file of the user. Names of shipped walkthroughs have neither slashes nor dots. */
 export const isFile = (name: string): boolean => /[./\\]/.test(name);
 
-/** Names of the shipped walkthroughs, in the order in which they are shown: their files begin with a number, e.g. `10-first-lab.md`. */
+/** Names of the shipped walkthroughs, in the order of the course. */
 export async function shippedNames(folder = shippedFolder): Promise<readonly string[]> {
-  return [...(await shippedFiles(folder)).keys()];
+  return [...(await shippedFiles(folder)).keys()].sort((a, b) => order.indexOf(a) - order.indexOf(b));
 }
 
 async function shippedFiles(folder: string): Promise<ReadonlyMap<string, string>> {

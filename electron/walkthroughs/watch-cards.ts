@@ -1,7 +1,8 @@
 import type { LabSummary } from '../../shared/lab.ts';
 import type { WalkthroughCard } from '../../shared/walkthrough.ts';
 import type { AllProgress } from './kept-progress.ts';
-import { isFile } from './shipped.ts';
+import { currentProgress } from './shipped-progress.ts';
+import { course, isFile } from './shipped.ts';
 import type { WalkthroughsDeps } from './walkthroughs.ts';
 
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;
@@ -14,12 +15,13 @@ export function watchCards(
   let all: AllProgress = {};
   /** Null while the engine does not respond. */
   let labs: readonly LabSummary[] | null = null;
-  let read: readonly Omit<WalkthroughCard, 'progress'>[] | null = null;
+  let read: readonly { readonly card: Omit<WalkthroughCard, 'progress'>; readonly ids: readonly string[] }[] | null =
+    null;
   let last = '';
   let isOpen = true;
   const tell = () => {
     if (read === null || !isOpen) return;
-    const cards = read.map((card) => ({ ...card, progress: progressOf(card, all, labs) }));
+    const cards = read.map(({ card, ids }) => ({ ...card, progress: progressOf(card.name, ids, all, labs) }));
     const text = JSON.stringify(cards);
     if (text !== last) onCards(cards);
     last = text;
@@ -40,7 +42,18 @@ export function watchCards(
       if (walkthrough === null) return [];
       const { title, summary, minutes, needs, steps } = walkthrough;
       const recipeTitle = recipes.get(needs.recipe)?.info.title ?? needs.recipe;
-      return [{ name, title, summary, minutes, needs, recipeTitle, steps: steps.map((step) => step.title), shipped }];
+      const group = course.find((part) => part.names.includes(name))?.title;
+      const card = {
+        name,
+        title,
+        summary,
+        minutes,
+        needs,
+        recipeTitle,
+        steps: steps.map((step) => step.title),
+        shipped,
+      };
+      return [{ card: group === undefined ? card : { ...card, group }, ids: steps.map(({ id }) => id) }];
     });
     tell();
   };
@@ -48,7 +61,7 @@ export function watchCards(
   const unwatch = progress.watch((changed) => {
     all = changed;
     const isNew = Object.keys(changed).some(
-      (name) => isFile(name) && read?.some((card) => card.name === name) === false,
+      (name) => isFile(name) && read?.some(({ card }) => card.name === name) === false,
     );
     if (isNew) void load();
     else tell();
@@ -64,13 +77,20 @@ export function watchCards(
   };
 }
 
+/** @param ids of the steps as they are now. Stored progress can name others */
 function progressOf(
-  { name, steps }: Pick<WalkthroughCard, 'name' | 'steps'>,
+  name: string,
+  ids: readonly string[],
   all: AllProgress,
   labs: readonly LabSummary[] | null,
 ): WalkthroughCard['progress'] {
-  const progress = all[name];
-  if (progress === undefined) return null;
-  const exists = labs === null || labs.some((lab) => lab.name === progress.lab);
-  return { lab: exists ? progress.lab : null, done: Math.min(progress.done.length, steps.length), at: progress.at };
+  const stored = all[name];
+  if (stored === undefined) return null;
+  const { lab, step, at, done } = currentProgress(name, stored);
+  const exists = labs === null || labs.some((one) => one.name === lab);
+  return {
+    lab: exists ? lab : null,
+    done: ids.filter((id) => done.includes(id)).length,
+    at: ids.includes(step) ? ids.indexOf(step) : Math.min(at, ids.length - 1),
+  };
 }

@@ -5,6 +5,7 @@ export const walkthroughWords = {
   walkthrough: {
     section: 'Learn',
     sectionNote: 'On a real cluster, with checks that see what you did',
+    ownFiles: 'Your own files',
     minutes: (number: number) => count(number, 'minute'),
     needs: (nodes: number, recipe: string) => `${recipe}, ${count(nodes, 'node')}`,
     progress: (done: number, all: number) => `${String(done)} of ${String(all)} steps done`,
