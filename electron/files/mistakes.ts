@@ -18,11 +18,20 @@ export function mistake(at: Place, field: string, message: string, fix?: string)
 
 /** The mistakes with their lines, in the order of the file. */
 export function problemsOf(mistakes: readonly Mistake[]): readonly Problem[] {
-  return inOrder(mistakes).map(({ at, message, fix }) => ({
+  const all = inOrder(mistakes).map(({ at, message, fix }) => ({
     ...(at ?? { line: 1, column: 1 }),
     message,
     ...(fix === undefined ? {} : { fix }),
   }));
+  return firstProblems(all, 'mistake');
+}
+
+/** At most 50. If there are more, the last one says how many are left out. */
+export function firstProblems(all: readonly Problem[], kind: 'mistake' | 'warning'): readonly Problem[] {
+  const last = all[most - 1];
+  if (last === undefined || all.length === most) return all;
+  const message = `From here on, ${all.length - most + 1} more ${kind}s are not shown.`;
+  return [...all.slice(0, most - 1), { line: last.line, column: last.column, message }];
 }
 
 /**
@@ -30,14 +39,16 @@ export function problemsOf(mistakes: readonly Mistake[]): readonly Problem[] {
  * @param path the lab file, if there is one
  */
 export function errorOf(mistakes: readonly Mistake[], path: string | null): LabError {
-  const [first, ...others] = inOrder(mistakes).map(({ file, ...one }): WireError => {
-    if (one.at === undefined) return one;
-    const { line, column } = one.at;
-    const isInLabFile = file === undefined && path !== null;
-    const name = basename(file ?? path ?? one.field ?? '');
-    const field = [...(isInLabFile ? [`line ${line}`] : []), ...(one.field ? [one.field] : [])].join(': ');
-    return { ...one, message: `${name}:${line}:${column}: ${one.message}`, field };
-  });
+  const [first, ...others] = inOrder(mistakes)
+    .slice(0, most)
+    .map(({ file, ...one }): WireError => {
+      if (one.at === undefined) return one;
+      const { line, column } = one.at;
+      const isInLabFile = file === undefined && path !== null;
+      const name = basename(file ?? path ?? one.field ?? '');
+      const field = [...(isInLabFile ? [`line ${line}`] : []), ...(one.field ? [one.field] : [])].join(': ');
+      return { ...one, message: `${name}:${line}:${column}: ${one.message}`, field };
+    });
   if (first === undefined) throw new LabError('internal', 'The file was refused without a reason.');
   return new LabError(first.code, first.message, { ...first, ...(others.length === 0 ? {} : { others }) });
 }
@@ -48,5 +59,5 @@ function inOrder(mistakes: readonly Mistake[]): readonly Mistake[] {
   const files = [...new Set(mistakes.map(({ file }) => file))];
   const before = (a: Mistake, b: Mistake) =>
     files.indexOf(a.file) - files.indexOf(b.file) || place(a).line - place(b).line || place(a).column - place(b).column;
-  return mistakes.toSorted(before).slice(0, most);
+  return mistakes.toSorted(before);
 }

@@ -12,10 +12,13 @@ import {
   type YAMLMap,
 } from 'yaml';
 import type { Place } from '../../shared/errors.ts';
+import { explainYaml } from './explain-yaml.ts';
 import { nesting, tidyYaml } from './tidy-yaml.ts';
 
 /** Deepest nesting of lists and maps. Lab files have 4 levels, long preseeds 6. */
 const deepest = 40;
+/** Most errors of the parser that are explained. One line can have several. */
+const mostErrors = 500;
 
 /** Something that is wrong with the YAML itself. */
 export interface YamlFault {
@@ -98,7 +101,9 @@ export class YamlText {
   }
 
   #faultsOf(document: Document, aliases: boolean): readonly YamlFault[] {
-    const wrong = [...document.errors, ...document.warnings].map((error) => this.#faultOf(error));
+    const lines = this.#text.split('\n');
+    const errors = [...document.errors, ...document.warnings].slice(0, mostErrors);
+    const wrong = errors.map((error) => this.#faultOf(error, lines));
     if (wrong.length > 0) return wrong;
     const faults: YamlFault[] = [];
     const add = (node: unknown, message: string, fix: string) => faults.push({ at: this.placeOf(node), message, fix });
@@ -118,13 +123,11 @@ export class YamlText {
     return faults.toSorted((a, b) => a.at.line - b.at.line);
   }
 
-  #faultOf({ code, message, pos: [start] }: YAMLError): YamlFault {
-    const at = this.#place(start);
-    if (code === 'TAB_AS_INDENT')
-      return { at, message: 'This line is indented with a tab, which YAML does not allow.', fix: 'Use spaces.' };
-    if (code === 'MULTIPLE_DOCS')
-      return { at, message: 'There are several documents, separated by `---`.', fix: 'Keep only one of them.' };
-    return { at, message: `This is not valid YAML: ${message.replace(/[.:]$/, '')}.` };
+  #faultOf(error: YAMLError, lines: readonly string[]): YamlFault {
+    const stopped = this.#place(error.pos[0]);
+    const { line, message, fix } = explainYaml(error, lines, stopped.line - this.#firstLine);
+    const isThere = line + this.#firstLine === stopped.line;
+    return { at: isThere ? stopped : { line: line + this.#firstLine, column: 1 }, message, fix };
   }
 
   #tooDeep(): YamlFault {

@@ -61,7 +61,7 @@ const settingMistakes: readonly Mistake[] = [
   [
     'a preseed that is not YAML',
     ['lxd', '--set', 'bootstrapPreseed={{{'],
-    'bootstrapPreseed:1:4: This is not valid YAML',
+    'bootstrapPreseed:1:4: This `{` is not closed',
   ],
   ['a preseed without a cluster', ['lxd', '--set', 'bootstrapPreseed=config: {}'], 'for a single machine'],
   ['an empty preseed', ['lxd', '--set-file', 'bootstrapPreseed=/dev/null'], 'it is empty'],

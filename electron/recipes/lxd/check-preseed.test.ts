@@ -82,7 +82,9 @@ describe('a preseed for the first node', () => {
       'ipv4.address: auto',
     ],
     ['a mistyped key', `${config}\n${cluster}\nstorage_pool: []`, 3, 'no `storage_pool`', '`storage_pools`'],
-    ['no YAML', 'config: {{ config }}', 1, 'not valid YAML', ''],
+    ['no YAML', 'config: {{ config }}', 1, 'A key must be a word', 'put it in quotes'],
+    ['a path', './boot.yaml', 1, 'a path is not read here', '--set-file bootstrapPreseed=FILE'],
+    ['nothing', '# later', 1, 'is empty', ''],
   ])('with %s is refused', (_what, text, line, message, fix) => {
     const all = mistakesIn('bootstrapPreseed', text);
     expect(all).toEqual([

@@ -27,8 +27,14 @@ export function checkPreseed(key: PreseedKey, text: string, setting: PreseedSett
   const { yaml } = preseed;
   if (yaml.map === null) {
     for (const { at, message, fix } of yaml.faults) preseed.refuse(at, message, fix);
-    if (yaml.faults.length === 0)
-      preseed.refuse(undefined, yaml.isEmpty ? 'The preseed is empty.' : 'A preseed consists of `key: value` lines.');
+    const fix = `Write its lines below \`${key}: |\`, or pass a file with \`quorate deploy … --set-file ${key}=FILE\`.`;
+    if (yaml.isEmpty) preseed.refuse(undefined, 'The preseed is empty.');
+    else if (yaml.faults.length === 0)
+      preseed.refuse(
+        undefined,
+        'A preseed consists of `key: value` lines. This is not one, and a path is not read here.',
+        fix,
+      );
     return preseed.mistakes;
   }
   checkKeys(preseed, setting.dialect);

@@ -57,6 +57,6 @@ export class PreseedText {
   /** The part at this path, or the nearest one around it. */
   #nearest(path: readonly (string | number)[]): unknown {
     const part = path.length === 0 ? this.yaml.map : this.yaml.find(path);
-    return part ?? this.#nearest(path.slice(0, -1));
+    return part ?? (path.length === 0 ? null : this.#nearest(path.slice(0, -1)));
   }
 }
