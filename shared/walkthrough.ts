@@ -22,7 +22,9 @@ export interface Walkthrough {
 }
 
 /** The lab that a walkthrough needs. The keys are those of lab files; settings that are not named can have any value. */
-export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then'> & { readonly nodes: number };
+export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then' | 'on'> & {
+  readonly nodes: number;
+};
 
 export interface WalkthroughStep {
   /** Unique in the walkthrough. Made from the title as GitHub makes anchors, e.g. `join-node-2`. */
@@ -37,7 +39,7 @@ export interface WalkthroughStep {
 export type Inline =
   | { readonly type: 'text'; readonly text: string }
   | { readonly type: 'code'; readonly text: string }
-  | { readonly type: 'strong' | 'emphasis'; readonly content: readonly Inline[] }
+  | { readonly type: 'strong' | 'emphasis' | 'deleted'; readonly content: readonly Inline[] }
   /** A web page (`https:` or `http:`). */
   | { readonly type: 'link'; readonly url: string; readonly content: readonly Inline[] }
   /** Words that stand for something on the screen, which is highlighted while they are hovered or focused. */
@@ -51,7 +53,12 @@ export type Target =
 
 export type Block =
   | { readonly type: 'paragraph' | 'heading'; readonly content: readonly Inline[] }
-  | { readonly type: 'list'; readonly ordered: boolean; readonly items: readonly (readonly Block[])[] }
+  | {
+      readonly type: 'list';
+      readonly ordered: boolean;
+      /** The first number, if it is not 1. */ readonly start?: number;
+      readonly items: readonly (readonly Block[])[];
+    }
   | { readonly type: 'quote'; readonly blocks: readonly Block[] }
   | {
       readonly type: 'table';
@@ -63,8 +70,8 @@ export type Block =
   | CommandBlock
   | { readonly type: 'checks'; readonly checks: readonly Check[] }
   | QuestionBlock
-  /** Folded until the learner opens it. */
-  | { readonly type: 'hint' | 'solution'; readonly blocks: readonly Block[] };
+  /** Folded until the learner opens it. It has a title if its summary is more than `Hint` or `Solution`. */
+  | { readonly type: 'hint' | 'solution'; readonly title?: string; readonly blocks: readonly Block[] };
 
 export interface CommandBlock {
   readonly type: 'command';
@@ -166,6 +173,8 @@ export interface WalkthroughFile {
   /** Null if it has mistakes. */
   readonly walkthrough: Walkthrough | null;
   readonly problems: readonly Problem[];
+  /** What may not be meant as it is read. It can be started all the same. */
+  readonly warnings?: readonly Problem[];
   readonly shipped: boolean;
   /** Every command that it offers, plus those that its checks run by themselves, in order. */
   readonly commands: readonly { readonly on: string; readonly text: string; readonly byItself: boolean }[];

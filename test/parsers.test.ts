@@ -144,7 +144,8 @@ describe('files of users', () => {
   it('keep the commands and texts of a walkthrough', () => {
     const line = fc
       .string({ unit: 'grapheme-ascii', minLength: 1, maxLength: 40 })
-      .filter((text) => text.trim() !== '' && !text.includes('`'));
+      .filter((text) => !/[`<]/.test(text))
+      .map((text) => `echo ${text}`);
     const word = fc.stringMatching(/^[a-z]{1,9}$/);
     const check = (commands: readonly string[], sentence: readonly string[]) => {
       const text = [

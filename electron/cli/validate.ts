@@ -1,24 +1,34 @@
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { CheckedFile } from '../../shared/checked-file.ts';
+import { plural } from '../../shared/sentences.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { recipes } from '../recipes/index.ts';
 import { checkFile } from '../requests/check-file.ts';
-import { problemLine } from '../walkthroughs/problems.ts';
+import { problemLines } from '../walkthroughs/problems.ts';
+import { pathOf } from '../walkthroughs/shipped.ts';
 import { note, print, type Cli } from './cli.ts';
 
-/** Checks a lab file, a preseed or a walkthrough, and prints every mistake with its line. Returns 2 if there is one. */
-export async function validate(cli: Cli, path: string): Promise<number> {
+/**
+ * Checks a lab file, a preseed or a walkthrough, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
+ * @param name a file, or a walkthrough that is part of Quorate
+ */
+export async function validate(cli: Cli, name: string): Promise<number> {
+  const path = existsSync(name) ? name : await pathOf(name);
   const checked = checkFile(await readTextFile(path, 'the file'), path, recipes);
-  const { kind, problems, notes } = checked;
+  const { kind, problems, warnings = [], notes } = checked;
   const file = basename(path);
   if (!cli.json) for (const one of notes) note(cli, `${file}: ${one}`);
-  print(cli, { file: path, kind, problems, notes }, () =>
-    problems.length > 0 ? problems.map((problem) => problemLine(file, problem)) : [`${file}: ${summaryOf(checked)}`],
-  );
+  print(cli, { file: path, kind, problems, warnings, notes }, () => [
+    ...problemLines(file, problems, warnings),
+    ...(problems.length > 0 ? [] : [`${file}: ${summaryOf(checked)}`]),
+  ]);
   return problems.length > 0 ? 2 : 0;
 }
 
-function summaryOf({ kind, lab }: CheckedFile): string {
+function summaryOf({ kind, lab, size, warnings = [] }: CheckedFile): string {
   const what = lab === null ? '' : ` for ${recipes.get(lab.recipe)?.info.title ?? lab.recipe}`;
-  return `${kind}${what}. No mistakes.`;
+  const all = `${kind}${what}${size === undefined ? '' : ` with ${size}`}.`;
+  if (warnings.length === 0) return `${all} No mistakes.`;
+  return `${all} It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
 }

@@ -17,4 +17,4 @@ export { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './
 export { validate } from './validate.ts';
 export { recordWalkthrough } from './walkthrough-record.ts';
 export { listWalkthroughs, startWalkthrough } from './walkthrough-start.ts';
-export { runWalkthroughFile, validateWalkthrough } from './walkthrough.ts';
+export { runWalkthroughFile } from './walkthrough.ts';

@@ -36,7 +36,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .argument('<file>')
     .addOption(json())
     .action((file: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.validateWalkthrough(cli, file)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.validate(cli, file)),
     );
   walkthrough
     .command('run')

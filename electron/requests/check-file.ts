@@ -2,7 +2,8 @@ import type { CheckedFile } from '../../shared/checked-file.ts';
 import type { RequestInput } from '../../shared/request.ts';
 import type { PlainText } from '../files/decode-text.ts';
 import { problemsOf } from '../files/mistakes.ts';
-import { readWalkthrough } from '../walkthroughs/read-walkthrough.ts';
+import { notesOn, readWalkthrough } from '../walkthroughs/read-walkthrough.ts';
+import { sizeOf } from '../walkthroughs/tasks.ts';
 import { AllErrors } from './all-errors.ts';
 import { checkLabFile, readLabFile } from './lab-file.ts';
 import { readRequest, type RequestContext } from './request.ts';
@@ -12,8 +13,16 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
   const notes = note === null ? [] : [note];
   const context = { recipes, taken: [] };
   if (isWalkthrough(text, name)) {
-    const { problems } = readWalkthrough(text, recipes);
-    return { kind: 'walkthrough', problems, notes, lab: null };
+    const { walkthrough, problems, warnings } = readWalkthrough(text, recipes);
+    const all = [...notes, ...(walkthrough === null ? [] : notesOn(walkthrough))];
+    return {
+      kind: 'walkthrough',
+      problems,
+      warnings,
+      notes: all,
+      lab: null,
+      ...(walkthrough && { size: sizeOf(walkthrough) }),
+    };
   }
   const preseed = preseedIn(text, recipes);
   if (preseed !== null) {
@@ -37,7 +46,7 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
 
 /** They are Markdown, and begin with lines `key: value` between `---`. */
 const isWalkthrough = (text: string, name: string) =>
-  /\.(?:md|markdown)$/i.test(name) || /^title:/m.test(/^---\n([^]*?)\n---\n/.exec(text)?.[1] ?? '');
+  /\.(?:md|markdown)$/i.test(name) || /^title:/m.test(/^\s*---[ \t]*\n([^]*?)\n---[ \t]*\n/.exec(text)?.[1] ?? '');
 
 function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInput | null {
   for (const [recipe, { settingsFrom }] of recipes) {

@@ -75,8 +75,12 @@ function wrongType(issue: v.BaseIssue<unknown>): LabError {
 }
 
 /** Also finds it in capitals, and as Asian keyboards type it. */
-function findRecipe(name: string, { recipes }: RequestContext): RecipeRules {
-  const recipe = recipes.get(name.normalize('NFKC').toLowerCase());
+export const recipeNamed = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
+  recipes.get(name.normalize('NFKC').toLowerCase());
+
+/** @throws LabError 'input/unknown' with the most similar name */
+export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'recipes'>): RecipeRules {
+  const recipe = recipeNamed(name, recipes);
   if (recipe !== undefined) return recipe;
   const near = didYouMean(name, [...recipes.keys()]);
   const all = `Available recipes: ${[...recipes.keys()].join(', ')}.`;

@@ -1,5 +1,6 @@
 import { didYouMean } from '../requests/did-you-mean.ts';
-import type { ViewCondition } from './conditions.ts';
+import { readCondition, type ViewCondition } from './conditions.ts';
+import { isAside } from './node-names.ts';
 import type { Reading } from './reading.ts';
 import { viewFields } from './view-facts.ts';
 
@@ -21,12 +22,13 @@ export function whyNoField(
   for (const { name, where } of path) {
     if (list !== null) {
       const known = namesIn(list, reading);
-      if (name !== '*' && known !== null && !known.includes(name)) return unknown(name, known, `"${list}" has no`);
+      const isKnown = name === '*' || known === null || known.includes(name) || isAside(name, reading);
+      if (!isKnown) return unknown(name, known, `"${list}" has no`);
       list = null;
       continue;
     }
     if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
-    field = fields[name];
+    field = Object.hasOwn(fields, name) ? fields[name] : undefined;
     if (field === undefined) return unknown(name, Object.keys(fields), 'There is no field');
     if (field === 'any') return null;
     const inside: Fields | null = typeof field === 'object' && 'items' in field ? field.items : null;
@@ -41,10 +43,20 @@ export function whyNoField(
   return null;
 }
 
+/** Whether a piece of code is meant as a condition, even if it has a mistake. A file such as `config.yaml` is not. */
+export function looksLikeCondition(text: string): boolean {
+  if (/^(?:node-?\d+|\$\w+)\$ /.test(text)) return true;
+  const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
+  const lists = Object.keys(allFields).filter((name) => !['config', 'state', 'request'].includes(name));
+  if (root === 'config' || root === 'request') return /\s[!=<>]/.test(rest) && typeof readCondition(text) !== 'string';
+  return didYouMean(root, lists) !== null && !/^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest);
+}
+
 /** What the items of a list can be called, if that is known before there is a lab. */
 function namesIn(list: string, { nodes, recipe }: Pick<Reading, 'nodes' | 'recipe'>): readonly string[] | null {
+  if (recipe === null) return null;
   if (list === 'nodes' || list === 'replicas') return nodes;
-  return list === 'databases' ? (recipe?.databases.map(({ id }) => id) ?? null) : null;
+  return list === 'databases' ? recipe.databases.map(({ id }) => id) : null;
 }
 
 function unknown(name: string, known: readonly string[], what: string): readonly [string, string] {

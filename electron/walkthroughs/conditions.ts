@@ -28,29 +28,41 @@ export type Operator = (typeof operators)[number];
  * Returns what is wrong with it as text.
  */
 export function readCondition(text: string): Condition | string {
-  const typed = /^([a-z][a-z0-9-]*)\$\s+(\S[\s\S]*)$/.exec(text.trim());
+  const typed = /^([a-z][a-z0-9-]*|\$\w+)\$\s*(\S[\s\S]*)$/.exec(text.trim());
   if (typed !== null) return { kind: 'command', node: typed[1] ?? '', command: typed[2] ?? '' };
   const not = /^not\s+/.exec(text.trim());
   const rest = text.trim().slice(not?.[0].length ?? 0);
   const { path, end } = readPath(rest);
   if (path.length === 0) return 'A condition begins with a field of `quorate inspect --json`, e.g. `members.node-2`.';
   const left = rest.slice(end).trim();
+  if (left.startsWith('[')) return 'A filter is written as `[key=value]`, and knows no other operator.';
+  if (/^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1)
+    return 'A command is checked like this: `node-1$ COMMAND`. A field of a node: `nodes.node-1.state = stopped`.';
   if (left === '') return { kind: 'view', path, compare: null, not: not !== null };
-  const operator = operators.find((one) => left.startsWith(one));
-  if (operator === undefined) return `"${left}" was not understood. Available: ${operators.join(' ')}`;
+  const written = /^[!=<>~≠≤≥]+/.exec(left)?.[0] ?? '';
+  const operator = operators.find((one) => one === (written === '==' ? '=' : written));
+  if (joined.test(` ${left}`) && written === '') return oneEach;
+  if (operator === undefined) return `"${written || left}" is not an operator. Available: ${operators.join(' ')}`;
   if (not !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
-  const value = left
-    .slice(operator.length)
-    .trim()
-    .replace(/^"(.*)"$/, '$1');
-  if (value === '') return `A value is missing after \`${operator}\`.`;
+  const given = left.slice(written.length).trim();
+  const value = unquoted(given);
+  if (given === '') return `A value is missing after \`${operator}\`.`;
+  if (value === given && joined.test(given)) return oneEach;
+  if (value === given && /^["'“”‘’]|[=<>]/.test(given) && !/^[\w.-]+=\S+$/.test(given))
+    return `"${given}" is not one value. Put a value with quotes or operators in straight quotes.`;
   if (/^[<>]/.test(operator) && Number.isNaN(Number(value))) return `\`${operator}\` needs a number, not "${value}".`;
   return { kind: 'view', path, compare: { operator, value }, not: false };
 }
 
+/** A second condition or value after the first. A text such as `up and running` is one value. */
+const joined = /\s(?:and|or)\s+(?:not\s+)?(?:\S+[.[]\S|\S+\s*[!=<>]|node-\d|\d)|&&|\|\||[,;]\s*[a-z]+[.[]\S/i;
+const oneEach = 'A check has one condition, without `and` or `or`. Write a check for each, or use `*` for all items.';
+
+const unquoted = (value: string) => /^"([^"]*)"$|^'([^']*)'$/.exec(value)?.slice(1).join('') ?? value;
+
 /** Names can contain letters, digits, `_`, `-` and `/`. Others are quoted, e.g. `nodes."my.node"`. */
-const segment = /(?:"([^"]*)"|(\*|[\w/-]+))((?:\[[\w-]+\s*=[^\]]*\])*)(\.?)/y;
-const filter = /\[([\w-]+)\s*=\s*([^\]]*?)\s*\]/g;
+const segment = /(?:"([^"]*)"|(\*|\$?[\w/-]+))((?:\[[\w-]+\s*=[^\]]*\])*)(\.?)/y;
+const filter = /\[([\w-]+)\s*==?\s*([^\]]*?)\s*\]/g;
 
 function readPath(text: string): { readonly path: readonly Segment[]; readonly end: number } {
   const path: Segment[] = [];
@@ -58,7 +70,7 @@ function readPath(text: string): { readonly path: readonly Segment[]; readonly e
   let end = 0;
   for (let match = segment.exec(text); match !== null; match = segment.exec(text)) {
     const [, quoted, plain, filters = '', dot = ''] = match;
-    const where = [...filters.matchAll(filter)].map(([, key = '', value = '']) => ({ key, value }));
+    const where = [...filters.matchAll(filter)].map(([, key = '', value = '']) => ({ key, value: unquoted(value) }));
     path.push({ name: quoted ?? plain ?? '', where });
     end = segment.lastIndex - dot.length;
     if (dot === '') break;

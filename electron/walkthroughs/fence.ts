@@ -1,136 +1,88 @@
 import type { Code } from 'mdast';
-import { LabError } from '../../shared/errors.ts';
-import { nodeLimits, type LabRequest, type RequestInput } from '../../shared/request.ts';
-import type { Block, CommandBlock, LabAction } from '../../shared/walkthrough.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
-import { readAskedFlow } from '../requests/read-next.ts';
-import { readRequest } from '../requests/request.ts';
-import { readAction } from './quorate-action.ts';
+import type { Place } from '../../shared/errors.ts';
+import type { Block } from '../../shared/walkthrough.ts';
+import { readCommands, type Asked } from './commands.ts';
+import { isShell, readFenceWords } from './fence-words.ts';
+import { hasPrompt, looksLikeCommand } from './prompts.ts';
 import type { Reading } from './reading.ts';
-import { variablesIn } from './variables.ts';
+import { isSqlLanguage } from './sql.ts';
+
+const plain = { language: '', on: null, save: null, fails: false, volatile: false } as const;
+
+/** Whether Killercoda runs what has this action, e.g. `exec` or `execute T1`. */
+export const isRun = (action: string | undefined): boolean => /^exec(?:ute)?\b/.test(action ?? '');
 
 /**
- * Converts a fenced block. After the language, which GitHub uses for highlighting, it names the node on which its text is a command, e.g.
- * `bash node-1 save=token`. With `quorate` instead of a node it is one of Quorate's own commands, and with neither it is only shown.
+ * Converts a block of code. After the language, which GitHub uses for highlighting, a fence names the node on which its text is a command, e.g.
+ * `bash node-1 save=token`. With `quorate` instead of a node it is one of Quorate's own commands. With neither it is only shown, unless the front
+ * matter names a default node.
  */
-export function readFence(fence: Code, reading: Reading): Block {
-  const [on, ...options] = (fence.meta ?? '').split(/\s+/).filter((word) => word !== '');
-  if (on === undefined) return { type: 'sample', text: fence.value };
-  const at = fence.position?.start;
-  const add = (message: string, fix?: string) => reading.problems.add(at, message, fix);
-  const isOwn = on === 'quorate';
-  if (!isOwn) refuseUnknownNode(on, reading, add);
-  if (fence.value.trim() === '') add('This command is empty.');
-  const { save, fails, volatile } = readOptions(options, isOwn, add);
-  refuseMisspelt(fence.value, reading, add);
-  const action = isOwn ? readOwn(fence.value, reading, add) : null;
-  // It cannot use its own output, so the name is only known from here on.
-  if (save !== null) reading.saved.add(save);
-  const id = reading.nextId('command');
-  return {
-    type: 'command',
-    id,
-    node: isOwn ? null : on,
-    text: fence.value,
-    save,
-    fails,
-    volatile,
-    action,
-    line: at?.line ?? 1,
-  };
+export function readFence(fence: Code, reading: Reading): readonly Block[] {
+  const { problems, markdown, defaultNode, recipe } = reading;
+  const { start: at = { line: 1, column: 1 }, end = at } = fence.position ?? {};
+  const text = fence.value;
+  const sample = [{ type: 'sample', text }] as const;
+  const marks = /^(?:`{3,}|~{3,})/.exec(markdown.lines[at.line - 1]?.slice(at.column - 1) ?? '')?.[0];
+  if (marks !== undefined && !isClosed(fence, marks, reading)) return sample;
+  const words = readFenceWords(`${fence.lang ?? ''} ${fence.meta ?? ''}`.trim(), (...why) => problems.add(at, ...why));
+  const asked: Omit<Asked, 'on'> = { ...words, text, at, firstLine: at.line + 1, isGuess: false };
+  if (words.on !== null) return readCommands({ ...asked, on: words.on }, reading);
+  const action = markdown.actions.get(end.line);
+  if (isRun(action) || words.save !== null || words.fails || words.volatile) return readOnDefault(asked, reading);
+  const hasPostgres = recipe?.databases.some(({ protocol }) => protocol === 'postgres-stream') === true;
+  const { language } = words;
+  const isCommand =
+    isShell(language) || (isSqlLanguage(language) && hasPostgres) || (language === '' && hasPrompt(text));
+  if (action !== undefined || text.trim() === '') return sample;
+  if (isCommand && defaultNode !== null && marks !== undefined)
+    return readOnDefault({ ...asked, isGuess: true }, reading);
+  if (isCommand || (language === '' && looksLikeCommand(text, reading))) {
+    const how = defaultNode === null && isCommand ? ', or add `node: node-1` to the front matter' : '';
+    const fix = `To run it, begin it with \`\`\`${language || 'bash'} node-1${how}. To only show it, with \`\`\`text.`;
+    problems.warn(at, 'This block names no node, so it is only shown.', fix);
+  }
+  return sample;
 }
 
-export type Add = (message: string, fix?: string) => void;
-
-export function refuseUnknownNode(node: string, { nodes }: Reading, add: Add): void {
-  // Without a known recipe, the nodes are unknown, too.
-  if (nodes.length === 0 || nodes.includes(node)) return;
-  const near = didYouMean(node, [...nodes, 'quorate']);
-  const all = `This lab has ${nodes.join(', ')}.`;
-  add(`There is no node "${node}".`, near === null || /\d/.test(node) ? all : `Did you mean "${near}"? ${all}`);
+/** Converts `` `ls`{{exec}} ``. Nothing if the action is another one, e.g. `copy`. */
+export function readMarkedCommand(
+  text: string,
+  action: string,
+  at: Place = { line: 1, column: 1 },
+  reading: Reading,
+): readonly Block[] {
+  return isRun(action) ? readOnDefault({ ...plain, text, at, firstLine: at.line, isGuess: false }, reading) : [];
 }
 
-function readOptions(
-  options: readonly string[],
-  isOwn: boolean,
-  add: Add,
-): Pick<CommandBlock, 'save' | 'fails' | 'volatile'> {
-  let save: string | null = null;
-  let fails = false;
-  let volatile = false;
-  for (const option of options) {
-    const name = /^save=([A-Za-z_]\w*)$/.exec(option)?.[1];
-    if (option === 'fails') fails = true;
-    else if (option === 'volatile') volatile = true;
-    else if (name === undefined)
-      add(`"${option}" is not an option of a command.`, 'Available: `save=NAME`, `fails` and `volatile`.');
-    else if (isOwn) add('Only the output of a command on a node can be saved.');
-    else save = name;
-  }
-  return { save, fails, volatile };
+function readOnDefault(asked: Omit<Asked, 'on'>, reading: Reading): readonly Block[] {
+  const on = /^(?:\$ )?quorate /.test(asked.text) ? 'quorate' : reading.defaultNode;
+  if (on !== null) return readCommands({ ...asked, on }, reading);
+  const fix = 'Write it in a fence that begins with ```bash node-1, or add `node: node-1` to the front matter.';
+  reading.problems.add(asked.at, 'This command names no node.', fix);
+  return [];
 }
 
-/** Finds names of saved values that are misspelt. Other unknown variables can belong to the shell. */
-function refuseMisspelt(text: string, { saved }: Reading, add: Add): void {
-  for (const name of variablesIn(text)) {
-    const isAssigned = new RegExp(`\\b${name}=|\\b(for|read)\\b[^\\n]*\\b${name}\\b`).test(text);
-    if (saved.has(name) || isAssigned) continue;
-    const near = didYouMean(name, [...saved]);
-    if (near !== null) add(`No earlier command saves $${name}.`, `Did you mean $${near}?`);
+/** A fence whose end is missing goes on to the end of the next one, or of the file. Reports that, and returns false if it took more than its own lines. */
+function isClosed({ value, position }: Code, marks: string, { markdown, problems }: Reading): boolean {
+  const { start = { line: 1, column: 1 }, end = start } = position ?? {};
+  const fix = `End it with ${marks} on a line of its own.`;
+  const lines = value.split('\n');
+  const inner = lines.findIndex((line) => line.trimStart().startsWith(marks) || line.trimEnd().endsWith(marks));
+  const hasEnd =
+    end.line > start.line + (value === '' ? 0 : lines.length) && markdown.lines[end.line - 1]?.includes(marks);
+  if (hasEnd === true) {
+    // Programs underline with tildes.
+    if (
+      inner === -1 ||
+      !/`|^~+\w/.test(lines[inner] ?? '') ||
+      !marks.startsWith(lines[inner]?.match(/[`~]/)?.[0] ?? '')
+    )
+      return true;
+    problems.add(start, `This fence is not closed, so it goes on past line ${start.line + inner + 1}.`, fix);
+    return false;
   }
-}
-
-function readOwn(text: string, reading: Reading, add: Add): LabAction | null {
-  if (text.trim().includes('\n')) {
-    add('A block for `quorate` can have only one command.');
-    return null;
-  }
-  const action = readAction(text);
-  if (typeof action === 'string') {
-    add(action);
-    return null;
-  }
-  if (action.verb === 'deploy') return readDeploy(action.input, reading, add);
-  const { recipe, nodes } = reading;
-  if (action.verb === 'add-member') {
-    const free = Array.from({ length: nodeLimits.max }, (_, index) => `node-${index + 1}`);
-    const added = free.find((name) => !nodes.includes(name));
-    if (added !== undefined) nodes.push(added);
-  } else if (action.verb === 'flow') {
-    if (recipe !== null) refuseUnknownFlow(action, reading, recipe, add);
-  } else if (action.verb !== 'drill' && action.node !== null) {
-    // Nodes that are not members, e.g. a load balancer, are named after their role.
-    const isAside = Object.hasOwn(recipe?.asideConsole ?? {}, action.node);
-    if (!isAside) refuseUnknownNode(action.node, reading, add);
-  }
-  return action;
-}
-
-/** What comes after this command is about the new lab. */
-function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction | null {
-  try {
-    const { recipe, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
-    const info = reading.recipes.get(recipe)?.info;
-    if (info !== undefined) reading.replaceLab(info, nodes);
-    const asked = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
-    return { verb: 'deploy', needs: { recipe, nodes, settings: Object.fromEntries(asked) as LabRequest['settings'] } };
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    add(error.message, error.fix);
-    return null;
-  }
-}
-
-function refuseUnknownFlow(
-  { flow, node, settings }: Extract<LabAction, { verb: 'flow' }>,
-  { nodes }: Reading,
-  recipe: NonNullable<Reading['recipe']>,
-  add: Add,
-): void {
-  try {
-    readAskedFlow(recipe, nodes, { flow, settings, ...(node === null ? {} : { node }) });
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    add(error.message, error.fix);
-  }
+  const isHarmless = inner === -1 && value !== '' && !/\n\s*\n|^\s*(?:#+ |[-*] \[|[`~']{2})/m.test(value.trim());
+  if (isHarmless) problems.warn(start, 'This fence is not closed.', fix);
+  else problems.add(start, `This fence is not closed, so it goes on to line ${end.line}.`, fix);
+  return isHarmless;
 }

@@ -1,12 +1,13 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 import * as v from 'valibot';
-import { drillInput } from '../../shared/drill.ts';
+import { drillInput, drillLimit, faults } from '../../shared/drill.ts';
 import type { RequestInput } from '../../shared/request.ts';
 import { nodeActions } from '../../shared/rpc.ts';
 import type { LabAction } from '../../shared/walkthrough.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';
+import { shellWords } from './shell-text.ts';
 
-const verbs = [...nodeActions, 'member', 'do', 'drill', 'deploy'] as const;
+const verbs = [...nodeActions, 'reconnect', 'member', 'do', 'drill', 'deploy'] as const;
 
 /** An action as it is written. What a deploy asks for is checked later, because that needs the recipes. */
 export type AskedAction =
@@ -20,7 +21,9 @@ const labWord = '$lab';
  * Returns what is wrong with it as text.
  */
 export function readAction(line: string): AskedAction | string {
-  const [program, verb = '', ...rest] = line.trim().split(/\s+/);
+  const typed = shellWords(line.replaceAll('${lab}', labWord));
+  if (typeof typed === 'string') return typed;
+  const [program, verb = '', ...rest] = typed;
   if (program !== 'quorate') return 'Commands for `quorate` begin with `quorate`.';
   if (!verbs.some((known) => known === verb)) {
     const near = didYouMean(verb, verbs);
@@ -46,26 +49,35 @@ function checked(read: () => AskedAction | string): AskedAction | string {
 }
 
 function actionOf(verb: string, sub: string, args: string[]): AskedAction | string {
-  const action = nodeActions.find((known) => known === verb);
+  const action = nodeActions.find((known) => known === (verb === 'reconnect' ? 'restore' : verb));
   if (action !== undefined) {
     const [node = null, ...more] = parse(args, {}).positionals;
     return more.length > 0 ? tooMany(more) : { verb: 'node', action, node };
   }
   if (verb === 'member') return memberOf(sub, args);
   if (verb === 'do') return flowOf(args);
-  const { values } = parse(args, {
+  const { values, positionals } = parse(args, {
     fault: { type: 'string' },
     target: { type: 'string' },
     limit: { type: 'string' },
     restore: { type: 'boolean' },
   });
+  if (positionals.length > 0) {
+    const options = positionals.map((word) => `--${faults.some((one) => one === word) ? 'fault' : 'target'} ${word}`);
+    return `${tooMany(positionals)} Did you mean \`${options.join(' ')}\`?`;
+  }
   const { limit, ...asked } = values;
   const read = v.safeParse(v.object(drillInput), {
     fault: 'kill',
     ...asked,
     ...(limit === undefined ? {} : { limit: Number(limit) }),
   });
-  return read.success ? { verb: 'drill', asked: read.output } : `\`quorate drill\`: ${read.issues[0].message}.`;
+  if (read.success) return { verb: 'drill', asked: read.output };
+  const option = v.getDotPath(read.issues[0]) ?? '';
+  if (option === 'fault') return `There is no fault "${String(asked['fault'])}". Available: ${faults.join(', ')}.`;
+  if (option === 'limit')
+    return `\`--limit\` must be a number of seconds from ${drillLimit.least} to ${drillLimit.most}.`;
+  return `\`--${option}\` is too long.`;
 }
 
 /** The lab keeps its name. Otherwise the walkthrough would continue in the old one. */
@@ -86,7 +98,8 @@ function deployOf(args: string[]): AskedAction | string {
 }
 
 function memberOf(sub: string, args: string[]): AskedAction | string {
-  if (sub === 'add') return { verb: 'add-member' };
+  if (sub === 'add')
+    return args.length > 0 ? `${tooMany(args)} The new node gets the first free name.` : { verb: 'add-member' };
   if (sub !== 'remove') return 'Use `quorate member add $lab` or `quorate member remove $lab NODE`.';
   const { values, positionals } = parse(args, { force: { type: 'boolean' }, yes: { type: 'boolean', short: 'y' } });
   const [node, ...more] = positionals;
@@ -107,14 +120,20 @@ function flowOf(args: string[]): AskedAction | string {
 
 /** @param set the values of `--set`, each `key=value` */
 function settingsIn(set: unknown): Record<string, string> {
-  const pairs = ((set ?? []) as string[]).map((text) => [
-    text.slice(0, text.indexOf('=')),
-    text.slice(text.indexOf('=') + 1),
-  ]);
+  const pairs = ((set ?? []) as string[]).map((text) => {
+    const at = text.indexOf('=');
+    if (at < 1) throw new TypeError(`"${text}" is not a setting, which is written as \`--set key=value\``);
+    return [text.slice(0, at), text.slice(at + 1)];
+  });
   return Object.fromEntries(pairs) as Record<string, string>;
 }
 
-const parse = (args: string[], options: NonNullable<ParseArgsConfig['options']>) =>
-  parseArgs({ args, options, allowPositionals: true, strict: true });
+function parse(args: string[], options: NonNullable<ParseArgsConfig['options']>) {
+  const parsed = parseArgs({ args, options, allowPositionals: true, strict: true, tokens: true });
+  const names = parsed.tokens.flatMap((token) => (token.kind === 'option' && token.name !== 'set' ? token.name : []));
+  const twice = names.find((name, index) => names.indexOf(name) !== index);
+  if (twice !== undefined) throw new TypeError(`\`--${twice}\` appears twice`);
+  return parsed;
+}
 
-const tooMany = (words: readonly string[]) => `"${words.join(' ')}" is too much.`;
+const tooMany = (words: readonly string[]) => `This command has no place for "${words.join(' ')}".`;

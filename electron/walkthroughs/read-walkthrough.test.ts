@@ -108,7 +108,7 @@ minutes: soon
 recipe: lxd
 nodes: 20
 settings: { from: false }
-memory: 3
+node: 3
 ---
 
 ## One
@@ -136,11 +136,8 @@ join $tokn
       'a.md:3:10: `minutes` must be a number from 1 to 600.',
       'a.md:5:8: `nodes` must be at most 9, not 20. Use 9',
       expect.stringMatching(/^a\.md:6:19: This recipe has no setting "from"\./),
-      expect.stringMatching(/^a\.md:7:9: "memory" is not a key of a walkthrough\./),
+      expect.stringMatching(/^a\.md:7:7: `node` is the node on which commands run/),
       expect.stringMatching(/^a\.md:12:9: "#node-9" is nothing on the screen\./),
-      'a.md:12:28: Images are not supported.',
-      expect.stringMatching(/^a\.md:12:52: HTML is not supported/),
-      expect.stringMatching(/^a\.md:12:59: HTML is not supported/),
       expect.stringMatching(/^a\.md:14:1: There is no node "nod-1"\./),
       'a.md:18:1: There is no command "kil". Did you mean "kill"?',
       expect.stringMatching(/^a\.md:22:1: This check has no condition\./),

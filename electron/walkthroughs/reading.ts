@@ -1,16 +1,22 @@
 import type { RecipeInfo } from '../../shared/recipe.ts';
 import type { RequestContext } from '../requests/request.ts';
+import type { Markdown } from './markdown.ts';
 import type { Problems } from './problems.ts';
 
 /** What is known while a walkthrough is parsed, from its top to its end. */
 export interface Reading {
   readonly problems: Problems;
+  readonly markdown: Markdown;
   /** Null if the front matter names no known recipe. */
   readonly recipe: RecipeInfo | null;
-  /** Names of the nodes that exist at this point. Commands can add some. */
+  /** Names of the nodes that exist at this point, and those of `find` as `$name`. Commands can add some. */
   readonly nodes: string[];
+  /** Where commands run whose fence names no node. Null if such fences are only shown. */
+  readonly defaultNode: string | null;
   /** Names of outputs that earlier commands save. */
   readonly saved: Set<string>;
+  /** Lines whose box was read as a check or a choice. */
+  readonly boxes: Set<number>;
   /** Continues with another lab, which a command deploys in place of this one. */
   replaceLab(recipe: RecipeInfo, nodes: number): void;
   /** All recipes. */

@@ -1,4 +1,5 @@
-import type { Block, Check, CommandBlock } from '../../shared/walkthrough.ts';
+import { plural } from '../../shared/sentences.ts';
+import type { Block, Check, CommandBlock, QuestionBlock, Walkthrough } from '../../shared/walkthrough.ts';
 
 /**
  * A part of a step that is done as a whole: commands, and the checks that they fulfil. Commands come before the checks, or follow them in a
@@ -50,5 +51,18 @@ export function commandsOf(blocks: readonly Block[]): readonly CommandBlock[] {
   });
 }
 
+/** All questions of a step. */
+export const questionsOf = (blocks: readonly Block[]): readonly QuestionBlock[] =>
+  flat(blocks).filter((block) => block.type === 'question');
+
 /** All checks of a step. */
 export const checksOf = (blocks: readonly Block[]): readonly Check[] => tasksOf(blocks).flatMap(({ checks }) => checks);
+
+/** E.g. `3 steps, 1 command, 2 checks`. */
+export function sizeOf({ steps }: Walkthrough): string {
+  const blocks = steps.flatMap((step) => step.blocks);
+  const counts = { step: steps.length, command: commandsOf(blocks).length, check: checksOf(blocks).length };
+  return Object.entries(counts)
+    .map(([word, count]) => `${count} ${plural(count, word, `${word}s`)}`)
+    .join(', ');
+}

@@ -25,10 +25,14 @@ export class WalkthroughFiles {
 
   /** @throws LabError 'input/unknown' | 'input/invalid' if there is no such file */
   async read(name: string): Promise<WalkthroughFile> {
-    const { walkthrough, problems } = readWalkthrough(await textOf(await pathOf(name, this.folder)), this.recipes);
+    const { walkthrough, problems, warnings } = readWalkthrough(
+      await textOf(await pathOf(name, this.folder)),
+      this.recipes,
+    );
     return {
       walkthrough,
       problems,
+      warnings,
       shipped: !isFile(name),
       commands: walkthrough === null ? [] : commandsIn(walkthrough),
     };

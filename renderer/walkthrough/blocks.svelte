@@ -17,7 +17,7 @@
   {#if block.type === 'paragraph' || block.type === 'heading'}
     <svelte:element this={block.type === 'heading' ? 'h3' : 'p'}><Inline content={block.content} /></svelte:element>
   {:else if block.type === 'list'}
-    <svelte:element this={block.ordered ? 'ol' : 'ul'} class="list">
+    <svelte:element this={block.ordered ? 'ol' : 'ul'} class="list" start={block.start}>
       {#each block.items as item, at (at)}<li><Self blocks={item} /></li>{/each}
     </svelte:element>
   {:else if block.type === 'quote'}<blockquote><Self blocks={block.blocks} /></blockquote>
@@ -44,7 +44,7 @@
   {:else if block.type === 'question'}<Question question={block} />
   {:else if 'blocks' in block}
     <details>
-      <summary>{words.walkthrough[block.type]}</summary>
+      <summary>{block.title ?? words.walkthrough[block.type]}</summary>
       <div class="folded"><Self blocks={block.blocks} /></div>
     </details>
   {/if}
@@ -101,6 +101,7 @@
     font: 12px/16px var(--mono);
   }
   summary {
+    overflow-wrap: anywhere;
     color: var(--ink-2);
     cursor: pointer;
   }

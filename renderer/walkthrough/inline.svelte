@@ -8,13 +8,16 @@
   }
   let { content }: Props = $props();
   const walkthrough = getWalkthrough();
+  const elements = { strong: 'strong', emphasis: 'em', deleted: 'del' } as const;
 </script>
 
 {#each content as part, index (index)}
   {#if part.type === 'text'}{part.text}
   {:else if part.type === 'code'}<code>{part.text}</code>
-  {:else if part.type === 'link'}<button class="words link" onclick={() => walkthrough.openLink(part.url)}
-      ><Self content={part.content} /></button
+  {:else if part.type === 'link'}<button
+      class="words link"
+      title={part.url}
+      onclick={() => walkthrough.openLink(part.url)}><Self content={part.content} /></button
     >
   {:else if part.type === 'pointer'}<button
       class="words pointer"
@@ -24,8 +27,7 @@
       onblur={() => walkthrough.point(null)}
       onclick={() => walkthrough.choose(part.to)}><Self content={part.content} /></button
     >
-  {:else}<svelte:element this={part.type === 'strong' ? 'strong' : 'em'}><Self content={part.content} /></svelte:element
-    >{/if}
+  {:else}<svelte:element this={elements[part.type]}><Self content={part.content} /></svelte:element>{/if}
 {/each}
 
 <style>

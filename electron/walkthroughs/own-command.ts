@@ -1,0 +1,68 @@
+import { targetWords } from '../../shared/drill.ts';
+import { LabError } from '../../shared/errors.ts';
+import { nodeLimits, type LabRequest, type RequestInput } from '../../shared/request.ts';
+import type { LabAction } from '../../shared/walkthrough.ts';
+import { readAskedFlow } from '../requests/read-next.ts';
+import { readRequest } from '../requests/request.ts';
+import { isAside, nodeNames, refuseUnknownNode } from './node-names.ts';
+import type { Add } from './problems.ts';
+import { readAction } from './quorate-action.ts';
+import type { Reading } from './reading.ts';
+import { variablesIn } from './variables.ts';
+
+/** Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a mistake. */
+export function readOwn(text: string, reading: Reading, add: Add): LabAction | null {
+  const action = readAction(text);
+  if (typeof action === 'string') {
+    add(action);
+    return null;
+  }
+  const { recipe, nodes } = reading;
+  for (const name of variablesIn(text))
+    if (reading.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
+  if (action.verb === 'deploy') return readDeploy(action.input, reading, add);
+  if (recipe?.canResize === false && (action.verb === 'add-member' || action.verb === 'remove-member'))
+    add(`Nodes cannot be added to or removed from ${recipe.title}.`);
+  if (action.verb === 'add-member') {
+    const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name));
+    if (added !== undefined) nodes.push(added);
+  } else if (action.verb === 'flow') {
+    if (recipe !== null) refuseUnknownFlow(action, reading, recipe, add);
+  } else if (action.verb === 'drill') {
+    const { target } = action.asked;
+    if (!Object.hasOwn(targetWords, target) && !isAside(target, reading))
+      refuseUnknownNode(target, reading, (message, fix) =>
+        add(message, `Use leader, follower or a node. ${fix ?? ''}`),
+      );
+  } else if (action.node !== null && !isAside(action.node, reading)) refuseUnknownNode(action.node, reading, add);
+  return action;
+}
+
+/** What comes after this command is about the new lab. */
+function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction | null {
+  try {
+    const { recipe, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
+    const info = reading.recipes.get(recipe)?.info;
+    if (info !== undefined) reading.replaceLab(info, nodes);
+    const asked = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
+    return { verb: 'deploy', needs: { recipe, nodes, settings: Object.fromEntries(asked) as LabRequest['settings'] } };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    add(error.message, error.fix);
+    return null;
+  }
+}
+
+function refuseUnknownFlow(
+  { flow, node, settings }: Extract<LabAction, { verb: 'flow' }>,
+  { nodes }: Reading,
+  recipe: NonNullable<Reading['recipe']>,
+  add: Add,
+): void {
+  try {
+    readAskedFlow(recipe, nodes, { flow, settings, ...(node === null ? {} : { node }) });
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    add(error.message, error.fix);
+  }
+}
