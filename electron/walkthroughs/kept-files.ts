@@ -1,4 +1,3 @@
-import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import { StateFile } from '../state/state-file.ts';
@@ -28,15 +27,9 @@ export class KeptFiles {
 
   /** Keeps a draft under a name that is still free, e.g. `microovn-1-2.md`. Returns its path. */
   async keepDraft(lab: string, text: string): Promise<string> {
-    await mkdir(this.folder, { recursive: true });
     for (let number = 1; ; number += 1) {
       const path = join(this.folder, `${lab}${number === 1 ? '' : `-${number}`}.md`);
-      try {
-        await writeFile(path, text, { flag: 'wx' });
-        return path;
-      } catch (error) {
-        if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
-      }
+      if (await new StateFile(path).create(text)) return path;
     }
   }
 }

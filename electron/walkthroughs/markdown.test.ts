@@ -91,6 +91,9 @@ it('knows the names of `find` wherever a node can stand', () => {
     mistakes: [],
     walkthrough: { find: { leader: 'databases.nb.quorum.leader' } },
   });
+  expect(readStep(body, { front: 'find: { leader: databases.nb.quorum.term }' }).mistakes).toEqual([
+    expect.stringMatching(/^5: .*does not name a node/),
+  ]);
 });
 
 it('notes that a file has no commands', () => {

@@ -4,6 +4,7 @@ import { plainLines } from '../files/decode-text.ts';
 import type { RequestContext } from '../requests/request.ts';
 import { readBlocks } from './blocks.ts';
 import { withFolds, type Content } from './folds.ts';
+import { whyNotFindable } from './found-nodes.ts';
 import { readFrontMatter, type FrontMatter } from './front-matter.ts';
 import { readInline, wordsOf } from './inline.ts';
 import { refuseLeftovers } from './leftovers.ts';
@@ -34,6 +35,10 @@ export function readWalkthrough(given: string, recipes: RequestContext['recipes'
   const [first] = children;
   const front = readFrontMatter(first?.type === 'yaml' ? first : undefined, recipes, problems);
   const readingOf = readings({ problems, markdown, recipes }, front);
+  for (const [name, path] of Object.entries(front?.find ?? {})) {
+    const why = whyNotFindable(path, readingOf(''));
+    if (why !== null) problems.add(front?.placeOf('find', name), ...why);
+  }
   const sections = sectionsOf(children.filter(({ type }) => type !== 'yaml'));
   const ids = new Set<string>();
   const headed = sections.steps.map(({ heading, content }) => {
