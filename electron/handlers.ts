@@ -103,6 +103,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'walkthrough.fill': (input) => walkthroughs.fill(input),
       'walkthrough.run': (input, signal) => walkthroughs.run(input, signal),
       'walkthrough.answer': (input) => walkthroughs.answer(input),
+      'walkthrough.finish': ({ lab }) => walkthroughs.finish(lab),
       'walkthrough.leave': ({ lab }) => walkthroughs.leave(lab),
       'walkthrough.keepFile': (input) => walkthroughs.keepFile(input),
       'walkthrough.record': ({ lab }) => walkthroughs.recorders.begin(lab),

@@ -82,7 +82,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // `images` keeps the error of a failed build for the card of its recipe. Only closing rejects this.
   const making = options.makesImages === true ? makeAll().catch(() => undefined) : Promise.resolve();
   const client = directClient(() => handlers);
-  const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals });
+  const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const handlers = createHandlers({
     engine,
     health,

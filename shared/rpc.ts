@@ -137,7 +137,7 @@ export const callSchemas = {
   'walkthrough.show': walkthroughStep,
   /** Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is done. */
   'walkthrough.jump': walkthroughStep,
-  /** Runs the commands of the current step whose checks are not done yet. Returns when it is done. */
+  /** Runs the commands of the current step that are still to do, in terminals of their nodes if a page opens them. Returns when it is done. */
   'walkthrough.solve': labName,
   /** The text of a command with its saved values, to be typed into a terminal of `node`. It can contain secrets. */
   'walkthrough.fill': walkthroughCommand,
@@ -148,6 +148,8 @@ export const callSchemas = {
     question: v.string(),
     choice: v.pipe(v.number(), v.integer(), v.minValue(0)),
   }),
+  /** Shows the end in place of the last step, until another step is shown or the walkthrough is left. */
+  'walkthrough.finish': labName,
   /** Ends the walkthrough of a lab. The lab and the progress are kept. */
   'walkthrough.leave': labName,
   /**
@@ -224,6 +226,7 @@ interface Outputs {
   'walkthrough.fill': { readonly node: string; readonly text: string };
   'walkthrough.run': void;
   'walkthrough.answer': void;
+  'walkthrough.finish': void;
   'walkthrough.leave': void;
   'walkthrough.keepFile': { readonly name: string };
   'walkthrough.record': void;

@@ -13,13 +13,30 @@ export interface CheckView {
   readonly since: Millis;
 }
 
-export interface CommandView {
-  /** As it will be typed, with the lab's name and saved values filled in, and secrets masked, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
+/** How a command went, whether the learner typed it or Quorate ran it. */
+export interface CommandState {
+  /** `done`: it succeeded once, or failed if it is meant to. A later run does not take that back. */
+  readonly state: 'todo' | 'running' | 'done' | 'failed';
+  /** About its last run, e.g. `It failed with exit code 1.` Can have `code`. Empty if there is nothing to say. */
+  readonly note: string;
+  /** The end of what it printed, if it failed or did not run in a terminal. Secrets are masked. */
+  readonly output: string;
+}
+
+export interface CommandView extends CommandState {
+  /** As it can be typed, e.g. `microovn cluster join $token`. */
   readonly line: string;
-  /** Whether it was typed in a terminal of its node, or run by Quorate, since this step began. */
-  readonly ran: boolean;
-  /** Names of saved values that it needs and that are not known yet, e.g. `token`. */
-  readonly missing: readonly string[];
+  /** The saved outputs that it uses. */
+  readonly values: readonly SavedValue[];
+}
+
+export interface SavedValue {
+  /** E.g. `token`. */
+  readonly name: string;
+  /** Secrets are masked, e.g. `eyJzZWNyZXQiOi…`. Null while it is not known. */
+  readonly shown: string | null;
+  /** Index of the step whose command prints it. */
+  readonly step: number;
 }
 
 /** Something that a walkthrough does with the lab at the moment. */
@@ -29,6 +46,8 @@ export interface WalkthroughWork {
   readonly message: string;
   /** The run that does it, if there is one. */
   readonly runId: string | null;
+  /** Where a command is typed now. `key` is that of the terminal; null while the node has none that waits for a command. */
+  readonly terminal?: { readonly node: string; readonly key: string | null };
 }
 
 /** The walkthrough of a lab, at the step that is shown. */
@@ -41,6 +60,8 @@ export interface WalkthroughView {
   /** Index of the step that is shown. */
   readonly at: number;
   readonly step: WalkthroughStep;
+  /** The node of the step's first command that is not done; null if there is none. */
+  readonly firstNode: string | null;
   /** By the id of the check. */
   readonly checks: Readonly<Record<string, CheckView>>;
   /** By the id of the command. */
@@ -49,11 +70,22 @@ export interface WalkthroughView {
   readonly answers: Readonly<Record<string, readonly number[]>>;
   /** All checks are done now, and all questions are answered correctly. */
   readonly complete: boolean;
+  /** The step names nodes that are still being looked up, e.g. the leader, so it cannot be shown yet. */
+  readonly waiting: boolean;
+  /** Set after the last step, in whose place it is shown. */
+  readonly end: WalkthroughEnd | null;
   readonly work: WalkthroughWork | null;
   /** Why the last work failed; null once something else is started. */
   readonly error: WireError | null;
   /** Mistakes in a file that was changed meanwhile. The last version without mistakes is shown. */
   readonly problems: readonly Problem[];
+}
+
+export interface WalkthroughEnd {
+  /** Sentences that sum it up. They can have `code`. */
+  readonly learned: readonly string[];
+  /** Name of the next walkthrough of the course; null if there is none. */
+  readonly next: string | null;
 }
 
 export interface StepProgress {

@@ -86,7 +86,8 @@ export const parts = [
   { name: 'on-podman-rootless', files: 'endurance/on-podman-rootless', packages: keyring },
   // It has to build its own images.
   { name: 'fresh-machine', files: 'endurance/fresh-machine', images: '' },
-  { name: 'walkthroughs', files: 'engine/walkthrough endurance/walkthroughs endurance/jumps' },
+  { name: 'walkthroughs', files: 'engine/walkthrough engine/terminal-commands endurance/walkthroughs endurance/jumps' },
+  { name: 'careless', files: 'endurance/careless' },
   // Apart from all others: one compares the images of the whole engine, and the other keeps both processors busy.
   { name: 'load', files: 'endurance/rounds endurance/large-lab', images: 'ovn lxd ovn-active-backup pacemaker' },
   { name: 'browser', files: 'e2e/*' },

@@ -6,6 +6,8 @@ import { Backlog } from './backlog.ts';
 import { Feed } from './feed.ts';
 import { Pace } from './pace.ts';
 import { Screen, type ScreenSize } from './screen.ts';
+import type { OnCommand } from './shell-commands.ts';
+import { Typist } from './typist.ts';
 
 /**
  * The program is paused while more than `high` bytes wait for the screen, and resumed below `low`. The effect of Ctrl-C is only visible
@@ -30,8 +32,10 @@ export interface TerminalOptions {
   readonly lab: string;
   readonly node: string;
   readonly size: ScreenSize;
-  /** Called after output was written to the screen. */
-  readonly onOutput?: () => void;
+  /** Called with the commands that the user types. */
+  readonly onCommand?: OnCommand;
+  /** Called when the shell waits for a command. */
+  readonly onIdle?: () => void;
 }
 
 /**
@@ -43,12 +47,12 @@ export class Terminal {
   readonly key: string;
   readonly lab: string;
   readonly node: string;
+  readonly typist: Typist;
   readonly #screen: Screen;
   readonly #backlog = new Backlog();
   readonly #pace = new Pace(() => this.#passOn());
   readonly #feeds = new Set<Feed>();
   readonly #watchers = new Set<(info: TerminalInfo) => void>();
-  readonly #onOutput: () => void;
   #size: ScreenSize;
   #title: string;
   #state: TerminalInfo['state'] = 'waiting';
@@ -61,7 +65,8 @@ export class Terminal {
     this.key = options.key;
     this.lab = options.lab;
     this.node = options.node;
-    this.#onOutput = options.onOutput ?? (() => undefined);
+    const { onCommand = () => null, onIdle = () => undefined } = options;
+    this.typist = new Typist((keys) => this.#write(keys), onCommand, onIdle);
     this.#title = options.node;
     this.#size = options.size;
     this.#screen = new Screen(options.size);
@@ -105,10 +110,14 @@ export class Terminal {
     this.#shell = shell;
     this.#isPaused = false;
     this.#state = 'open';
-    shell.onData((bytes) => this.#print(bytes));
+    shell.onData((bytes) => {
+      this.#print(bytes);
+      if (this.#shell === shell) this.typist.commands.output(bytes);
+    });
     shell.onEnd((exitCode) => {
       if (this.#shell !== shell) return;
       this.#shell = null;
+      this.typist.end();
       onEnd(exitCode);
     });
     this.#notify();
@@ -135,7 +144,7 @@ export class Terminal {
       this.#passOn();
     });
     return {
-      write: (bytes) => this.#shell?.write(bytes),
+      write: (bytes) => this.#write(bytes),
       ack: (byteCount) => {
         feed.ack(byteCount);
         this.#passOn();
@@ -160,6 +169,7 @@ export class Terminal {
     this.#state = 'closed';
     const shell = this.#shell;
     this.#shell = null;
+    this.typist.end();
     this.#notify();
     this.#isPassingOn = true;
     while (this.#passOnPiece());
@@ -169,6 +179,11 @@ export class Terminal {
     // Close it after the snapshots that pages still wait for.
     this.#screen.snapshot(() => this.#screen.close());
     await shell?.kill();
+  }
+
+  #write(keys: Uint8Array): void {
+    this.typist.commands.input(keys);
+    this.#shell?.write(keys);
   }
 
   #print(bytes: Uint8Array): void {
@@ -196,10 +211,7 @@ export class Terminal {
     const piece = this.#backlog.take();
     if (!piece) return false;
     this.#pace.shown(piece.length);
-    this.#screen.write(piece, () => {
-      this.#passOn();
-      this.#onOutput();
-    });
+    this.#screen.write(piece, () => this.#passOn());
     for (const feed of this.#feeds) feed.push(piece);
     return true;
   }

@@ -3,9 +3,10 @@ import { LabError, toWireError } from '../../shared/errors.ts';
 import type { TerminalInfo } from '../../shared/rpc.ts';
 import type { Attached, Engine, EngineEvent, FoundNode } from '../engines/engine.ts';
 import type { TerminalSink, TerminalSource } from '../rpc/door.ts';
-import { historyEnvironment } from '../walkthroughs/record/history.ts';
 import { foregroundCommand, terminalVariable } from './busy.ts';
+import { LabShells } from './lab-shells.ts';
 import type { ScreenSize } from './screen.ts';
+import { hookEnvironment } from './shell-hooks.ts';
 import { Terminal } from './terminal.ts';
 
 /** A login shell, so that it reads the profile of the node. */
@@ -14,10 +15,7 @@ const shell = ['bash', '-l'];
 /** Exit codes of a shell whose node has ended (128 + SIGHUP, SIGKILL, SIGTERM). The engine may still report the node as running. */
 const codesOfDeadNodes: readonly (number | null)[] = [null, 129, 137, 143];
 
-/** Number of lines of a terminal in which typed commands are searched. */
-const searchedLines = 400;
-
-const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...historyEnvironment };
+const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...hookEnvironment };
 
 export interface OpenTerminal extends ScreenSize {
   readonly lab: string;
@@ -33,16 +31,17 @@ type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
  * their node is removed.
  */
 export class Terminals {
+  readonly shells: LabShells;
   readonly #engine: TerminalEngine;
   readonly #byId = new Map<string, Terminal>();
   readonly #opening = new Map<string, Promise<Terminal>>();
   /** Labs whose nodes are being replaced by new ones with the same names. */
   readonly #beingReplaced = new Set<string>();
-  readonly #outputListeners = new Set<{ readonly lab: string; readonly onOutput: () => void }>();
   #events: AbortController | null = null;
 
   constructor(deps: { readonly engine: TerminalEngine }) {
     this.#engine = deps.engine;
+    this.shells = new LabShells(deps.engine, (lab) => this.#of(lab));
   }
 
   /** @throws LabError 'input/unknown' if there is no such node, 'engine/unreachable' */
@@ -62,20 +61,6 @@ export class Terminals {
 
   list(lab: string): readonly TerminalInfo[] {
     return this.#of(lab).map((terminal) => terminal.info);
-  }
-
-  /** The latest lines of each terminal on a node. */
-  linesOn(lab: string, node: string): readonly (readonly string[])[] {
-    return this.#of(lab)
-      .filter((terminal) => terminal.node === node)
-      .map((terminal) => terminal.lines(searchedLines));
-  }
-
-  /** Calls back after output in any terminal of a lab. Returns a function that stops this. */
-  watchOutput(lab: string, onOutput: () => void): () => void {
-    const listener = { lab, onOutput };
-    this.#outputListeners.add(listener);
-    return () => this.#outputListeners.delete(listener);
   }
 
   /** @throws LabError 'input/unknown' */
@@ -139,10 +124,15 @@ export class Terminals {
 
   async #create({ lab, node, key, cols, rows }: OpenTerminal): Promise<Terminal> {
     await this.#node(lab, node);
-    const onOutput = () => {
-      for (const listener of this.#outputListeners) if (listener.lab === lab) listener.onOutput();
-    };
-    const terminal = new Terminal({ terminalId: randomUUID(), key, lab, node, size: { cols, rows }, onOutput });
+    const terminal: Terminal = new Terminal({
+      terminalId: randomUUID(),
+      key,
+      lab,
+      node,
+      size: { cols, rows },
+      onCommand: (text) => this.shells.started(terminal, text),
+      onIdle: () => this.shells.becameIdle(),
+    });
     this.#byId.set(terminal.terminalId, terminal);
     this.#onceClosed(terminal, () => {
       this.#byId.delete(terminal.terminalId);
@@ -178,6 +168,7 @@ export class Terminals {
     // In the meantime the terminal was closed, or another event has started a shell.
     if (terminal.state !== 'waiting') return await attached.kill();
     terminal.run(attached, (exitCode) => void this.#ended(terminal, node.since, exitCode));
+    this.shells.opened(terminal, node.id);
     if (terminal.size !== size) await attached.resize(terminal.size.cols, terminal.size.rows);
   }
 
@@ -190,7 +181,16 @@ export class Terminals {
     if (isGone || (isSameRun && !codesOfDeadNodes.includes(exitCode))) return terminal.close(null);
     terminal.waitForNode();
     terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
+    // An engine lists a node as running until it has cleaned up, and would print its own error in place of a shell.
+    if (isSameRun && !(await this.#responds(node.id))) return;
     await this.#restart(terminal);
+  }
+
+  async #responds(nodeId: string): Promise<boolean> {
+    return await this.#engine.exec(nodeId, ['true'], { timeout: 10_000 }).then(
+      ({ exitCode }) => exitCode === 0,
+      () => false,
+    );
   }
 
   async #restart(terminal: Terminal): Promise<void> {

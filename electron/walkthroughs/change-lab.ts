@@ -1,32 +1,13 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
-import { replacementsIn, type CommandBlock, type WalkthroughStep } from '../../shared/walkthrough.ts';
-import { playTask, type Player, type TaskResult } from './play-task.ts';
+import { replacementsIn, type CommandBlock } from '../../shared/walkthrough.ts';
+import { playTask } from './play-task.ts';
 import { replaceLab } from './replace-lab.ts';
 import type { Session } from './session.ts';
-import { tasksOf, type Task } from './tasks.ts';
+import { lineOf, refuseOpen } from './solve-step.ts';
+import { tasksOf } from './tasks.ts';
 
 type ChangeClient = Pick<Client, 'call' | 'subscribe'>;
-
-/** Does the tasks of the current step whose checks are not done yet. @throws LabError 'command/failed' if one stays open */
-export async function solveStep(session: Session, client: ChangeClient, signal: AbortSignal): Promise<void> {
-  await session.work('solve', async (say) => {
-    session.lookAtTerminals();
-    const { shell } = session;
-    const onCommand = (command: CommandBlock) => {
-      say(lineOf(session, command));
-      session.noteRun(command);
-    };
-    const tasks = tasksOf(session.step.blocks);
-    const checked = tasks.filter(({ checks }) => checks.length > 0);
-    for (const task of checked.length > 0 ? checked : tasks) {
-      // What was saved is still good, and running its command again would change it.
-      const commands = task.commands.filter(({ save }) => save === null || !shell.has(save));
-      const result = await playTask({ ...task, commands }, { shell, client, signal, onCommand, skipsDone: true });
-      refuseOpen(task, result);
-    }
-  });
-}
 
 /**
  * Puts the lab into the state in which a step begins, and shows that step: restores the latest snapshot before it, checks the restored lab,
@@ -47,6 +28,9 @@ export async function jumpTo(
     const from = steps.findLastIndex((_, index) => index <= target && snapshots.has(index));
     // A step that begins with a new lab does not depend on the ones before it.
     const fresh = steps.findLastIndex((step, index) => index < target && replacementsIn(step).length > 0);
+    const begin = Math.max(0, from, fresh);
+    session.commands.forgetFrom(begin);
+    session.nodes.forgetFrom(begin);
     if (fresh > from) say(`Step ${fresh + 1}`);
     else if (from === -1) await deployAgain(session, client, signal, say);
     else {
@@ -54,10 +38,8 @@ export async function jumpTo(
       say(`Checking the start of step ${from + 1}`);
       await snapshots.verify(from, signal);
     }
-    const begin = Math.max(0, from, fresh);
-    for (const [index, step] of steps.slice(begin, target).entries()) {
-      await playStep(step, session, client, signal, (line) => say(`Step ${begin + index + 1}: ${line}`));
-    }
+    for (let index = begin; index < target; index += 1)
+      await playStep(index, session, client, signal, (line) => say(`Step ${index + 1}: ${line}`));
     if (from !== target && snapshots.canSave(target)) {
       say(`Saving the start of step ${target + 1}`);
       await snapshots.take(target, signal);
@@ -67,32 +49,21 @@ export async function jumpTo(
 }
 
 async function playStep(
-  step: WalkthroughStep,
+  index: number,
   session: Session,
   client: ChangeClient,
   signal: AbortSignal,
   say: (line: string) => void,
 ): Promise<void> {
-  const player: Player = {
-    client,
-    signal,
-    shell: session.shell,
-    onCommand: (command) => say(lineOf(session, command)),
+  const run = (command: CommandBlock) => {
+    say(lineOf(session, command));
+    return session.commands.run(command, signal);
   };
-  for (const task of tasksOf(step.blocks)) refuseOpen(task, await playTask(task, player));
-}
-
-const lineOf = ({ shell }: Session, { node, text }: CommandBlock): string =>
-  `${node === null ? '' : `${node}: `}${shell.mask(shell.fill({ text }))}`;
-
-/** A failed command does not matter if the checks are done all the same: the learner may have run it before. */
-function refuseOpen({ checks }: Task, { failed, faults }: TaskResult): void {
-  const open = faults.find(({ kind }) => kind === 'open');
-  if (open === undefined && (checks.length > 0 || failed.length === 0)) return;
-  const [first] = failed;
-  if (first !== undefined)
-    throw new LabError('command/failed', `"${first.result.line}" failed.`, { detail: first.result.output });
-  throw new LabError('step/timeout', `A check is still open: ${open?.view.message ?? ''}`);
+  await session.nodes.find(index, signal);
+  for (const task of tasksOf(session.walkthrough.steps[index]?.blocks ?? [])) {
+    const { failed, faults } = await playTask(task, { client, signal, shell: session.shell, run });
+    refuseOpen(task, failed, faults);
+  }
 }
 
 async function deployAgain(

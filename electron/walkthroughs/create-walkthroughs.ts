@@ -7,9 +7,9 @@ import { thisHost } from '../engines/host.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import type { LabShells } from '../terminals/lab-shells.ts';
 import { KeptFiles } from './kept-files.ts';
 import { KeptProgress } from './kept-progress.ts';
-import type { TerminalTexts } from './terminal-watch.ts';
 import { WalkthroughFiles } from './walkthrough-files.ts';
 import { Walkthroughs } from './walkthroughs.ts';
 
@@ -19,7 +19,7 @@ export function createWalkthroughs(parts: {
   readonly engine: Engine;
   readonly labs: Labs;
   readonly recipes: ReadonlyMap<string, Recipe>;
-  readonly terminals: TerminalTexts;
+  readonly terminals: LabShells;
 }): Walkthroughs {
   const { labs, recipes } = parts;
   const requestOf = async (lab: string) => {

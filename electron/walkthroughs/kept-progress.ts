@@ -15,6 +15,8 @@ const progressSchema = v.object({
   answers: v.record(v.string(), v.array(v.number())),
   /** For a file that is not part of Quorate: the conditions with commands that the user has confirmed. */
   confirmed: v.optional(v.array(v.string())),
+  /** The nodes that were found for names such as `leader`. Missing in what the release wrote. */
+  found: v.optional(v.record(v.string(), v.string())),
 });
 export type Progress = v.InferOutput<typeof progressSchema>;
 

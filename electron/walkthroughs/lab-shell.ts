@@ -3,19 +3,29 @@ import type { Client } from '../../shared/rpc.ts';
 import type { CommandBlock } from '../../shared/walkthrough.ts';
 import type { Engine, ExecOptions, ExecResult, FoundNode } from '../engines/engine.ts';
 import { Secrets } from '../flows/secrets.ts';
+import type { IdleShell } from '../terminals/lab-shells.ts';
+import { brokenPipe, type CommandEnd } from '../terminals/shell-commands.ts';
+import { assignments } from '../terminals/shell-hooks.ts';
+import { whyFailed, type CommandResult } from './command-result.ts';
 import { isSecret } from './is-secret.ts';
 import { performAction } from './perform-action.ts';
-import { fillIn } from './variables.ts';
+import { fillIn, variablesIn, withVariables } from './variables.ts';
 
 /** Milliseconds for one command. A join can wait for a slow election. */
 const commandTimeout = 120_000;
 
-/** What a command did. Secrets are masked. */
-export interface CommandResult {
-  readonly line: string;
-  readonly succeeded: boolean;
-  /** Both streams. */
-  readonly output: string;
+/** Runs its argument as `bash -e -o pipefail` would, except that a broken pipe is no failure. A terminal judges a command in the same way. */
+const strictly = [
+  'set -o pipefail',
+  `trap 'for __status in $? "\${PIPESTATUS[@]}"; do case $__status in 0 | ${brokenPipe}) ;; *) exit $__status ;; esac; done' ERR`,
+  `trap '[ $? != ${brokenPipe} ] || exit 0' EXIT`,
+  'eval "set --; $1"',
+].join('; ');
+
+export interface RunOptions {
+  readonly terminal?: IdleShell | null;
+  /** Gets the runs that replace the lab. */
+  readonly onRun?: Parameters<typeof performAction>[4];
 }
 
 /** Runs the commands of a walkthrough in its lab, and keeps the output that they save. */
@@ -31,10 +41,10 @@ export class LabShell {
       readonly client: Pick<Client, 'call' | 'subscribe'>;
       readonly engine: Pick<Engine, 'exec' | 'list'>;
     },
+    private readonly onSaved: () => void = () => undefined,
   ) {}
 
-  /** Keeps an output for `$NAME` in later commands. */
-  save(name: string, output: string): void {
+  #save(name: string, output: string): void {
     const value = output.trim();
     this.#saved.set(name, value);
     if (isSecret(name, value)) this.#secrets.add(value);
@@ -44,9 +54,19 @@ export class LabShell {
     return this.#saved.has(name);
   }
 
-  /** The text of a command with the saved values, as it is typed. */
+  /** The text of a command with the saved values, as Quorate types it. */
   fill({ text }: Pick<CommandBlock, 'text'>): string {
-    return fillIn(text, new Map([...this.#saved, ['lab', this.lab]]));
+    return fillIn(text, this.variables);
+  }
+
+  /** The text of a command with the names of the saved values, as the learner can type it. */
+  asShown({ text }: Pick<CommandBlock, 'text'>): string {
+    return withVariables(fillIn(text, new Map([['lab', this.lab]])), [...this.#saved.keys()]);
+  }
+
+  /** The variables that commands can use. */
+  get variables(): ReadonlyMap<string, string> {
+    return new Map([...this.#saved, ['lab', this.lab]]);
   }
 
   mask(text: string): string {
@@ -61,26 +81,57 @@ export class LabShell {
   /** Returns to what was saved earlier, because the lab returned to that time. */
   replaceSaved(saved: ReadonlyMap<string, string>): void {
     this.#saved.clear();
-    for (const [name, value] of saved) this.save(name, value);
+    for (const [name, value] of saved) this.#save(name, value);
+    this.onSaved();
   }
 
   /**
-   * Runs a command as if it was typed on its node.
+   * Runs a command on its node, in a terminal if it gets one.
    * @throws LabError 'cancelled', 'engine/*', 'node/not-running'; a command that fails is a result
    */
-  async run(command: CommandBlock, signal: AbortSignal): Promise<CommandResult> {
+  async run(
+    command: CommandBlock,
+    signal: AbortSignal,
+    { terminal = null, onRun }: RunOptions = {},
+  ): Promise<CommandResult> {
     const line = this.fill(command);
-    if (command.node === null) return this.#act(command, line, signal);
-    const result = await this.exec(command.node, line, { timeout: commandTimeout, signal });
-    const output = `${result.stdout}${result.stderr}`;
-    if (result.exitCode === 0 && command.save !== null) this.save(command.save, result.stdout);
-    const late = result.timedOut ? `${output}\nIt was ended after ${commandTimeout / 1000} s.` : output;
-    return { line: this.mask(line), succeeded: result.exitCode === 0, output: this.mask(late.trim()) };
+    if (command.node === null) return this.#act(command, line, signal, onRun);
+    const options = { timeout: commandTimeout, signal };
+    const late = (result: CommandResult) => ({ ...result, why: `It was ended after ${commandTimeout / 1000} s.` });
+    if (terminal !== null) {
+      const end = await terminal.typist.type(line, options);
+      return end.timedOut ? late(this.take(command, end)) : this.take(command, end);
+    }
+    const words = ['bash', '-c', strictly, 'bash', this.#script(line)];
+    const { exitCode, stdout, stderr, timedOut } = await this.#exec(command.node, words, options);
+    const result = this.take(command, { exitCode, output: stdout }, `${stdout}${stderr}`);
+    return timedOut ? late(result) : result;
   }
 
-  /** Runs lines in a shell, which ends at the first one that fails. */
-  async exec(name: string, line: string, options: ExecOptions): Promise<ExecResult> {
-    const command = ['bash', '-ec', line];
+  /** Takes the end of a command on a node. Its output is saved only if it succeeded. */
+  take(command: CommandBlock, end: CommandEnd, printed = end.output ?? ''): CommandResult {
+    const line = this.fill(command);
+    const why = whyFailed(command, end);
+    if (why === '' && command.save !== null && end.output !== null) {
+      this.#save(command.save, end.output);
+      this.onSaved();
+    }
+    const { exitCode } = end;
+    return { line: this.mask(line), succeeded: why === '', exitCode, output: this.mask(printed.trim()), why };
+  }
+
+  /** Runs the command of a check, in a shell that ends at the first line that fails. */
+  exec(name: string, line: string, options: ExecOptions): Promise<ExecResult> {
+    return this.#exec(name, ['bash', '-ec', this.#script(line)], options);
+  }
+
+  /** Begins with the values that were not filled in. */
+  #script(line: string): string {
+    const used = variablesIn(line);
+    return `${assignments(new Map([...this.#saved].filter(([name]) => used.has(name))))}${line}`;
+  }
+
+  async #exec(name: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
     const known = this.#ids.get(name);
     if (known !== undefined) {
       try {
@@ -98,15 +149,20 @@ export class LabShell {
     return result;
   }
 
-  async #act(command: CommandBlock, line: string, signal: AbortSignal): Promise<CommandResult> {
+  async #act(
+    command: CommandBlock,
+    line: string,
+    signal: AbortSignal,
+    onRun: RunOptions['onRun'],
+  ): Promise<CommandResult> {
     if (command.action === null) throw new LabError('internal', `"${line}" has no action.`);
     try {
-      await performAction(this.deps.client, this.lab, command.action, signal);
-      return { line, succeeded: true, output: '' };
+      await performAction(this.deps.client, this.lab, command.action, signal, onRun);
+      return { line, succeeded: true, exitCode: null, output: '', why: '' };
     } catch (thrown) {
-      const { code, message } = toWireError(thrown);
+      const { code, message, fix = '' } = toWireError(thrown);
       if (code === 'cancelled' || code.startsWith('engine/')) throw thrown;
-      return { line, succeeded: false, output: message };
+      return { line, succeeded: false, exitCode: null, output: '', why: `${message} ${fix}`.trim() };
     }
   }
 

@@ -4,7 +4,7 @@ import type { LabView } from '../../shared/lab.ts';
 import type { Client } from '../../shared/rpc.ts';
 import type { CheckView } from '../../shared/walkthrough-view.ts';
 import type { Check } from '../../shared/walkthrough.ts';
-import { askView, type Answer } from './ask-view.ts';
+import { askCommand, askView, type Answer } from './ask-view.ts';
 import { readCondition, type Condition } from './conditions.ts';
 import type { LabShell } from './lab-shell.ts';
 
@@ -89,12 +89,7 @@ export class LiveChecks {
       .then(({ exitCode, stdout, stderr, timedOut }): Answer => {
         if (timedOut)
           return { state: 'unknown', message: `The command did not end within ${commandTimeout / 1000} s.` };
-        const output = shell.mask(lastLine(`${stdout}\n${stderr}`));
-        if (exitCode === 0) return { state: 'done', message: output };
-        return {
-          state: 'open',
-          message: output === '' ? `Not yet: the command ends with exit code ${exitCode}.` : output,
-        };
+        return askCommand(node, exitCode, shell.mask(`${stdout}\n${stderr}`));
       })
       .catch((thrown: unknown): Answer => ({ state: 'unknown', message: toWireError(thrown).message }))
       .then((answer) => {
@@ -128,5 +123,3 @@ export class LiveChecks {
     if (hasChanged && !this.#closing.signal.aborted) this.deps.onChange(this.views);
   }
 }
-
-const lastLine = (text: string): string => text.trim().split('\n').at(-1)?.trim() ?? '';

@@ -2,12 +2,13 @@ import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
 import type { CheckView } from '../../shared/walkthrough-view.ts';
 import type { Check, CommandBlock } from '../../shared/walkthrough.ts';
-import type { CommandResult, LabShell } from './lab-shell.ts';
+import { isAsMeant, type CommandResult } from './command-result.ts';
+import type { LabShell } from './lab-shell.ts';
 import { LiveChecks } from './live-checks.ts';
 import type { Task } from './tasks.ts';
 
 /** Milliseconds in which checks must have an answer. Those about something that does not respond never have one. */
-const answerTimeout = 5000;
+export const answerTimeout = 5000;
 /** Milliseconds in which checks must be done after the last command. Elections of MicroOVN take 16 s, LXD notices a lost member after 20 s. */
 const doneTimeout = 90_000;
 
@@ -29,10 +30,7 @@ export interface Player {
   readonly shell: LabShell;
   readonly client: Pick<Client, 'subscribe'>;
   readonly signal: AbortSignal;
-  /** Called before each command. */
-  readonly onCommand: (command: CommandBlock) => void;
-  /** Does nothing if all checks of the task are done already. */
-  readonly skipsDone?: true;
+  readonly run: (command: CommandBlock) => Promise<CommandResult>;
 }
 
 /** Runs the commands of a task, and sees its checks open before and done after them. */
@@ -42,12 +40,10 @@ export async function playTask(task: Task, player: Player): Promise<TaskResult> 
   try {
     const before = await checks.until(isAnswered, answerTimeout, signal);
     const early = faultsOf(task.checks, before, 'too-early');
-    if (player.skipsDone === true && task.checks.length > 0 && isDone(before)) return { failed: [], faults: [] };
     const failed: { command: CommandBlock; result: CommandResult }[] = [];
     for (const command of task.commands) {
-      player.onCommand(command);
-      const result = await shell.run(command, signal);
-      if (result.succeeded === command.fails) failed.push({ command, result });
+      const result = await player.run(command);
+      if (!isAsMeant(command, result)) failed.push({ command, result });
     }
     const after = await checks.until(isDone, failed.length > 0 ? answerTimeout : doneTimeout, signal);
     return { failed, faults: [...early, ...faultsOf(task.checks, after, 'open')] };

@@ -1,9 +1,10 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
-import type { Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { CommandBlock, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
 import type { Engine } from '../engines/engine.ts';
 import { LabShell } from './lab-shell.ts';
 import { playTask, type TaskResult } from './play-task.ts';
+import { StepNodes } from './step-nodes.ts';
 import { tasksOf } from './tasks.ts';
 import { waitForRun } from './wait-for-run.ts';
 
@@ -50,8 +51,10 @@ export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptio
     await waitForRun(client, runId, signal);
     const shell = new LabShell(lab, { client, engine });
     const reports: StepReport[] = [];
-    for (const step of walkthrough.steps) {
-      const report = await playStep(step, shell, options);
+    const nodes = new StepNodes({ client, lab }, walkthrough);
+    for (const [index, written] of walkthrough.steps.entries()) {
+      await nodes.find(index, signal);
+      const report = await playStep(nodes.walkthrough.steps[index] ?? written, shell, options);
       reports.push(report);
       options.onStep(report);
       if (report.faults.length > 0) break;
@@ -67,10 +70,12 @@ async function playStep(step: WalkthroughStep, shell: LabShell, options: RunOpti
   const began = performance.now();
   const tasks = tasksOf(step.blocks);
   const faults: RunFault[] = [];
-  const onCommand: Parameters<typeof playTask>[1]['onCommand'] = (command) =>
+  const run = (command: CommandBlock) => {
     onProgress(`${command.node ?? ''}$ ${shell.mask(shell.fill(command))}`);
+    return shell.run(command, signal);
+  };
   for (const task of tasks) {
-    const result = await playTask(task, { shell, client, signal, onCommand });
+    const result = await playTask(task, { shell, client, signal, run });
     faults.push(...faultsOf(result));
     if (faults.length > 0) break;
   }
@@ -87,9 +92,9 @@ function faultsOf({ failed, faults }: TaskResult): readonly RunFault[] {
   return [
     ...failed.map(({ command, result }) => ({
       line: command.line,
-      message: command.fails
+      message: result.succeeded
         ? `\`${result.line}\` was meant to fail, but succeeded.`
-        : `\`${result.line}\` failed${result.output === '' ? '' : `: ${result.output}`}`,
+        : `\`${result.line}\` failed: ${result.output || result.why}`,
     })),
     ...faults.map(({ kind, check, view }) => ({
       line: check.line,

@@ -1,20 +1,17 @@
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
 import type { CheckView, StepProgress, WalkthroughView, WalkthroughWork } from '../../shared/walkthrough-view.ts';
-import type { CommandBlock, Problem, QuestionBlock, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
-import type { Engine } from '../engines/engine.ts';
+import type { CommandBlock, Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
 import type { Progress } from './kept-progress.ts';
-import { LabShell } from './lab-shell.ts';
+import type { LabShell } from './lab-shell.ts';
 import { LiveChecks } from './live-checks.ts';
+import { PassedChecks } from './passed-checks.ts';
+import { nextInCourse } from './shipped.ts';
+import { StepCommands, type StepCommandsDeps } from './step-commands.ts';
+import { StepNodes } from './step-nodes.ts';
 import { StepSnapshots } from './step-snapshots.ts';
-import { checksOf, commandsOf } from './tasks.ts';
-import { TerminalWatch, type TerminalTexts } from './terminal-watch.ts';
-import { variablesIn } from './variables.ts';
+import { checksOf, questionsOf, tasksOf } from './tasks.ts';
 
-export interface SessionDeps {
-  readonly client: Pick<Client, 'call' | 'subscribe'>;
-  readonly engine: Pick<Engine, 'exec' | 'list'>;
-  readonly terminals: TerminalTexts;
+export interface SessionDeps extends StepCommandsDeps {
   /** Stores how far the user is. */
   readonly keep: (progress: Progress) => Promise<void>;
 }
@@ -30,21 +27,25 @@ export interface SessionStart {
   readonly progress: Progress | null;
 }
 
+/** Says what is being done. */
+type Say = (message: string, runId?: string, terminal?: WalkthroughWork['terminal']) => void;
+
 /** A walkthrough in a lab. Its checks run while it has watchers. */
 export class Session {
+  readonly nodes: StepNodes;
+  readonly commands: StepCommands;
   readonly shell: LabShell;
   readonly snapshots: StepSnapshots;
   readonly #watchers = new Set<(view: WalkthroughView) => void>();
   readonly #done: Set<string>;
   readonly #answers: Map<string, readonly number[]>;
-  #walkthrough: Walkthrough;
+  readonly #passed = new PassedChecks();
   #problems: readonly Problem[] = [];
   #at: number;
+  #hasEnded = false;
   #checks: LiveChecks | null = null;
+  #finding: AbortController | null = null;
   #views: Readonly<Record<string, CheckView>> = {};
-  #terminals: TerminalWatch | null = null;
-  /** Ids of commands that Quorate ran in this step. */
-  #ran = new Set<string>();
   #work: WalkthroughWork | null = null;
   #error: WireError | null = null;
 
@@ -53,15 +54,15 @@ export class Session {
     private readonly start: SessionStart,
   ) {
     const { progress, walkthrough, lab } = start;
-    this.shell = new LabShell(lab, deps);
-    this.snapshots = new StepSnapshots({ client: deps.client, shell: this.shell }, () => this.#walkthrough);
-    this.#walkthrough = walkthrough;
+    const { client } = deps;
+    this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
+    const place = () => ({ steps: this.walkthrough.steps, at: this.#at });
+    this.commands = new StepCommands(lab, deps, place, () => this.#tell());
+    this.shell = this.commands.shell;
+    this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#done = new Set(progress?.done);
     this.#answers = new Map(Object.entries(progress?.answers ?? {}));
-    this.#at = Math.max(
-      0,
-      walkthrough.steps.findIndex(({ id }) => id === progress?.step),
-    );
+    this.#at = indexIn(walkthrough, progress?.step, progress?.at ?? 0);
   }
 
   get name(): string {
@@ -77,11 +78,11 @@ export class Session {
   }
 
   get walkthrough(): Walkthrough {
-    return this.#walkthrough;
+    return this.nodes.walkthrough;
   }
 
   get step(): WalkthroughStep {
-    const step = this.#walkthrough.steps[this.#at];
+    const step = this.walkthrough.steps[this.#at];
     if (step === undefined) throw new LabError('internal', `There is no step ${this.#at}.`);
     return step;
   }
@@ -106,15 +107,25 @@ export class Session {
 
   view(): WalkthroughView {
     const { name, lab, shipped } = this.start;
-    const { step } = this;
+    const { step, commands, walkthrough } = this;
     return {
-      ...{ lab, name, shipped, title: this.#walkthrough.title, at: this.#at, step },
-      steps: this.#walkthrough.steps.map((one, index) => this.#progressOf(one, index)),
+      lab,
+      name,
+      shipped,
+      title: walkthrough.title,
+      at: this.#at,
+      step,
+      steps: walkthrough.steps.map((one, index) => this.#progressOf(one, index)),
+      firstNode: commands.current.find((one) => one.node !== null && !commands.states.isDone(one))?.node ?? null,
       checks: this.#views,
-      commands: Object.fromEntries(commandsOf(step.blocks).map((command) => [command.id, this.#commandView(command)])),
-      answers: Object.fromEntries(questionsOf(step).map(({ id }) => [id, this.#answers.get(id) ?? []])),
+      commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
+      answers: Object.fromEntries(questionsOf(step.blocks).map(({ id }) => [id, this.#answers.get(id) ?? []])),
       complete: this.#isComplete(),
-      ...{ work: this.#work, error: this.#error, problems: this.#problems },
+      waiting: this.nodes.lacks(this.#at),
+      end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: nextInCourse(name) } : null,
+      work: this.#work,
+      error: this.#error,
+      problems: this.#problems,
     };
   }
 
@@ -122,21 +133,46 @@ export class Session {
     return this.#work !== null;
   }
 
+  get isWatched(): boolean {
+    return this.#watchers.size > 0;
+  }
+
   /** Shows another step. @throws LabError 'input/invalid' if there is no such step */
   show(index: number): void {
-    if (this.#walkthrough.steps[index] === undefined)
+    if (this.walkthrough.steps[index] === undefined)
       throw new LabError('input/invalid', `There is no step ${index + 1}.`, { field: 'step' });
-    if (this.#isComplete()) this.#done.add(this.step.id);
+    this.#turnTo(index, false);
+  }
+
+  /** Shows the end. */
+  finish(): void {
+    this.#turnTo(this.#at, true);
+  }
+
+  #turnTo(index: number, hasEnded: boolean): void {
+    const isLeft = hasEnded || index !== this.#at;
+    if (isLeft && this.#isComplete()) this.#done.add(this.step.id);
+    if (this.#work?.kind === 'jump') this.#passed.clear();
     this.#at = index;
-    this.#ran = new Set();
+    this.#hasEnded = hasEnded;
     this.#error = null;
     this.#keep();
-    if (this.#watchers.size > 0) this.#observe();
+    this.#observe();
+    this.#tell();
+  }
+
+  /** Resolves when the nodes that the current step names are known. @throws LabError 'step/timeout', 'cancelled' */
+  async ready(signal: AbortSignal): Promise<void> {
+    if (!this.nodes.lacks(this.#at)) return;
+    await this.nodes.find(this.#at, signal);
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    this.#keep();
+    this.#observe();
     this.#tell();
   }
 
   answer(question: string, choice: number): void {
-    const found = questionsOf(this.step).find(({ id }) => id === question);
+    const found = questionsOf(this.step.blocks).find(({ id }) => id === question);
     if (found?.choices[choice] === undefined)
       throw new LabError('input/unknown', 'There is no such answer in this step.', { field: 'choice' });
     this.#answers.set(question, [...new Set([...(this.#answers.get(question) ?? []), choice])]);
@@ -146,45 +182,20 @@ export class Session {
 
   /** A command of the current step. @throws LabError 'input/unknown' */
   command(id: string): CommandBlock {
-    const found = commandsOf(this.step.blocks).find((command) => command.id === id);
+    const found = this.commands.current.find((command) => command.id === id);
     if (found !== undefined) return found;
     throw new LabError('input/unknown', 'There is no such command in this step.', { field: 'command' });
   }
 
-  /** Names of saved outputs that a command needs, and that are not known. */
-  missing({ text }: CommandBlock): readonly string[] {
-    const saving = this.#walkthrough.steps.flatMap(({ blocks }) =>
-      commandsOf(blocks).flatMap(({ save }) => save ?? []),
-    );
-    return [...variablesIn(text)].filter((name) => saving.includes(name) && !this.shell.has(name));
-  }
-
-  /** Whether a command was typed in a terminal or run by Quorate since this step began. */
-  hasRun({ id }: CommandBlock): boolean {
-    return this.#ran.has(id) || this.#terminals?.typed.has(id) === true;
-  }
-
-  noteRun({ id }: CommandBlock): void {
-    this.#ran.add(id);
-    this.#tell();
-  }
-
-  /** Takes the latest outputs from the terminals. */
-  lookAtTerminals(): void {
-    this.#terminals?.look();
-  }
-
   /** Does something with the lab, one thing at a time, and shows what. @throws LabError 'lab/busy' */
-  async work(
-    kind: WalkthroughWork['kind'],
-    act: (say: (message: string, runId?: string) => void) => Promise<void>,
-  ): Promise<void> {
+  async work(kind: WalkthroughWork['kind'], act: (say: Say) => Promise<void>): Promise<void> {
     if (this.#work !== null) throw new LabError('lab/busy', `The walkthrough is busy: ${this.#work.message}.`);
-    const say = (message: string, runId?: string) => {
-      this.#work = { kind, message, runId: runId ?? null };
+    const say: Say = (message, runId, terminal) => {
+      this.#work = { kind, message, runId: runId ?? null, ...(terminal === undefined ? {} : { terminal }) };
       this.#tell();
     };
     this.#error = null;
+    this.#finding?.abort();
     say('');
     try {
       await act(say);
@@ -194,6 +205,7 @@ export class Session {
       throw thrown;
     } finally {
       this.#work = null;
+      if (this.nodes.lacks(this.#at) && this.#error === null) this.#observe();
       this.#tell();
     }
   }
@@ -201,28 +213,29 @@ export class Session {
   /** Called when the file has changed. @param walkthrough null if it has mistakes now */
   replace(walkthrough: Walkthrough | null, problems: readonly Problem[]): void {
     this.#problems = problems;
-    if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.#walkthrough)) {
-      const { id } = this.step;
-      const index = walkthrough.steps.findIndex((step) => step.id === id);
-      this.#walkthrough = walkthrough;
-      this.#at = index === -1 ? Math.min(this.#at, walkthrough.steps.length - 1) : index;
-      if (this.#watchers.size > 0) this.#observe();
+    if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.written)) {
+      this.#at = indexIn(walkthrough, this.step.id, this.#at);
+      this.nodes.written = walkthrough;
+      this.#observe();
     }
     this.#tell();
   }
 
   close(): void {
     this.#watchers.clear();
+    this.commands.close();
     this.#rest();
   }
 
   /** Begins to ask the checks of the current step, instead of those of the previous one. */
   #observe(): void {
     this.#rest();
-    const { client, terminals } = this.deps;
-    this.#terminals = new TerminalWatch(terminals, this.shell, this.step, () => this.#tell());
+    if (!this.isWatched || this.#hasEnded) return;
+    if (this.nodes.lacks(this.#at)) return this.#find();
+    const { client } = this.deps;
     const onChange = (views: Readonly<Record<string, CheckView>>) => {
-      this.#views = views;
+      const hasBegun = (command: CommandBlock) => this.commands.states.of(command).state !== 'todo';
+      this.#views = this.#passed.keep(tasksOf(this.step.blocks), views, hasBegun);
       if (this.#isComplete() && !this.#done.has(this.step.id)) {
         this.#done.add(this.step.id);
         this.#keep();
@@ -236,37 +249,47 @@ export class Session {
     this.#views = this.#checks.views;
   }
 
+  /** Nodes are not looked up while the lab is deployed or restored: others would have their parts afterwards. */
+  #find(): void {
+    if (this.#work !== null) return;
+    const { signal } = (this.#finding = new AbortController());
+    this.ready(signal).catch((thrown: unknown) => {
+      if (signal.aborted) return;
+      this.#error = toWireError(thrown);
+      this.#tell();
+    });
+  }
+
   #rest(): void {
+    this.#finding?.abort();
     this.#checks?.close();
     this.#checks = null;
-    for (const id of this.#terminals?.typed ?? []) this.#ran.add(id);
-    this.#terminals?.close();
-    this.#terminals = null;
     this.#views = {};
   }
 
   #isComplete(): boolean {
     const { step } = this;
-    const isAnswered = questionsOf(step).every(({ id, choices }) =>
+    const isAnswered = questionsOf(step.blocks).every(({ id, choices }) =>
       choices.every(({ right }, index) => !right || this.#answers.get(id)?.includes(index) === true),
     );
-    return isAnswered && checksOf(step.blocks).every(({ id }) => this.#views[id]?.state === 'done');
+    return (
+      isAnswered &&
+      !this.nodes.lacks(this.#at) &&
+      checksOf(step.blocks).every(({ id }) => this.#views[id]?.state === 'done')
+    );
   }
 
   #progressOf({ id, title }: WalkthroughStep, index: number): StepProgress {
-    const isPast = index < this.#at;
+    const isPast = index < this.#at || this.#hasEnded;
     const state = this.#done.has(id) ? 'done' : isPast ? 'skipped' : 'todo';
     return { id, title, state, saved: this.snapshots.has(index) };
   }
 
-  #commandView(command: CommandBlock) {
-    const line = this.shell.mask(this.shell.fill(command));
-    return { line, ran: this.hasRun(command), missing: this.missing(command) };
-  }
-
   #keep(): void {
     const progress = {
-      lab: this.start.lab,
+      // After the end, the next start gets a lab of its own.
+      lab: this.#hasEnded ? null : this.start.lab,
+      found: this.nodes.found,
       step: this.step.id,
       at: this.#at,
       done: [...this.#done],
@@ -286,5 +309,8 @@ export class Session {
   }
 }
 
-const questionsOf = ({ blocks }: WalkthroughStep): readonly QuestionBlock[] =>
-  blocks.filter((block) => block.type === 'question');
+/** The index of a step. If it is gone, that of the step in its place. */
+function indexIn({ steps }: Walkthrough, id: string | undefined, before: number): number {
+  const index = steps.findIndex((step) => step.id === id);
+  return index === -1 ? Math.max(0, Math.min(before, steps.length - 1)) : index;
+}

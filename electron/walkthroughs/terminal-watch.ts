@@ -1,76 +1,84 @@
-import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { CommandBlock } from '../../shared/walkthrough.ts';
+import type { TypedCommand } from '../terminals/lab-shells.ts';
+import type { CommandEnd } from '../terminals/shell-commands.ts';
+import { joined } from '../terminals/typist.ts';
+import type { CommandStates } from './command-states.ts';
 import type { LabShell } from './lab-shell.ts';
-import { commandsOf } from './tasks.ts';
-import { typedCommands, type TypedCommand } from './typed-commands.ts';
 
-/** The texts of open terminals. */
-export interface TerminalTexts {
-  /** The latest logical lines of each terminal on a node. */
-  linesOn(lab: string, node: string): readonly (readonly string[])[];
-  /** Calls back after output in any terminal of a lab. Returns a function that stops this. */
-  watchOutput(lab: string, onOutput: () => void): () => void;
+/** The lines of a block that were typed in one terminal so far, all with success. */
+interface Begun {
+  readonly lines: number;
+  readonly ends: readonly CommandEnd[];
 }
 
-/** Milliseconds between two looks at the terminals while they print. */
-const interval = 300;
+interface Match extends Begun {
+  readonly command: CommandBlock;
+  readonly key: string;
+  readonly isWhole: boolean;
+}
 
-/** Notices when the commands of a step are typed in terminals, and keeps the outputs that they save. */
+/** Recognises the commands of a step among those that the learner types, and notes how they end. */
 export class TerminalWatch {
-  /** Ids of the commands that were typed since the step began. */
-  readonly typed = new Set<string>();
-  readonly #before: ReadonlyMap<string, number>;
-  readonly #unwatch: () => void;
-  #timer: NodeJS.Timeout | null = null;
+  /** By terminal and block. A block can have several commands, and others can be typed between them. */
+  readonly #begun = new Map<string, Begun>();
 
+  /** @param commands those that can be typed now */
   constructor(
-    private readonly terminals: TerminalTexts,
     private readonly shell: LabShell,
-    private readonly step: WalkthroughStep,
-    private readonly onChange: () => void,
-  ) {
-    this.#before = new Map(this.#commands.map((command) => [command.id, this.#found(command).length]));
-    this.#unwatch = terminals.watchOutput(shell.lab, () => {
-      this.#timer ??= setTimeout(() => {
-        this.#timer = null;
-        this.look();
-      }, interval);
-    });
+    private readonly states: CommandStates,
+    private readonly commands: () => readonly CommandBlock[],
+  ) {}
+
+  /** Returns what is to be called when the command ends; null if it is none of the step. */
+  started(typed: TypedCommand): ((end: CommandEnd) => void) | null {
+    const matches = this.commands().flatMap((command) => this.#match(command, typed) ?? []);
+    if (matches.length === 0) return null;
+    const stops = matches.map(({ command }) => this.states.begin(command));
+    return (end) => {
+      if (end.exitCode === 0)
+        for (const { key, lines, ends, isWhole } of matches) {
+          if (isWhole) this.#begun.delete(key);
+          else this.#begun.set(key, { lines, ends: [...ends, end] });
+        }
+      const ended = matches.filter(({ isWhole }) => isWhole || end.exitCode !== 0);
+      const match = this.#meant(ended, end);
+      if (match !== undefined)
+        this.states.end(match.command, this.shell.take(match.command, joined([...match.ends, end], 0)), true);
+      for (const stop of stops) stop();
+    };
   }
 
-  look(): void {
-    let hasChanged = false;
-    for (const command of this.#commands) {
-      const found = this.#found(command);
-      const latest = found.at(-1);
-      // Earlier ones can belong to a state of the lab that was replaced by a snapshot.
-      if (latest === undefined || found.length <= (this.#before.get(command.id) ?? 0)) continue;
-      if (!this.typed.has(command.id)) hasChanged = true;
-      this.typed.add(command.id);
-      if (command.save === null || !latest.hasEnded || latest.output === '') continue;
-      if (this.shell.saved.get(command.save) === latest.output) continue;
-      this.shell.save(command.save, latest.output);
-      hasChanged = true;
+  clear(): void {
+    this.#begun.clear();
+  }
+
+  #match(command: CommandBlock, { terminalId, node, text }: TypedCommand): Match | null {
+    if (command.node !== node) return null;
+    const typed = linesOf(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
+    const forms = [this.shell.fill(command), this.shell.asShown(command)].map(linesOf);
+    const key = `${terminalId} ${command.id}`;
+    for (const { lines, ends } of [this.#begun.get(key) ?? [], { lines: 0, ends: [] }].flat()) {
+      const form = forms.find((all) => typed.length > 0 && typed.every((line, at) => line === all[lines + at]));
+      if (form === undefined) continue;
+      return { command, key, ends, lines: lines + typed.length, isWhole: lines + typed.length === form.length };
     }
-    if (hasChanged) this.onChange();
+    return null;
   }
 
-  close(): void {
-    this.#unwatch();
-    if (this.#timer !== null) clearTimeout(this.#timer);
-  }
-
-  get #commands(): readonly CommandBlock[] {
-    return commandsOf(this.step.blocks).filter(({ node }) => node !== null);
-  }
-
-  #found(command: CommandBlock): readonly TypedCommand[] {
-    const text = plain(this.shell.fill(command));
-    const terminals = this.terminals.linesOn(this.shell.lab, command.node ?? '');
-    return terminals.flatMap((lines) =>
-      typedCommands(lines, command.node ?? '').filter((typed) => plain(typed.text) === text),
-    );
+  /** A step can have the same command twice, e.g. where it fails and where it works. */
+  #meant(matches: readonly Match[], { exitCode }: CommandEnd): Match | undefined {
+    const expected = matches.filter(({ command }) => command.fails === (exitCode !== 0));
+    const likely = expected.length > 0 ? expected : matches;
+    return likely.find(({ command }) => !this.states.isDone(command)) ?? likely.at(-1);
   }
 }
 
-/** Spaces do not matter. */
-const plain = (text: string) => text.trim().replaceAll(/[ \t]+/g, ' ');
+/** Spaces, empty lines, comment lines, continued lines, and braces or double quotes around a variable do not matter. */
+function linesOf(text: string): readonly string[] {
+  return text
+    .replaceAll('\\\n', '')
+    .replaceAll(/("?)\$\{?(\w+)\}?\1/g, '$$$2')
+    .split('\n')
+    .map((line) => line.trim().replaceAll(/[ \t]+/g, ' '))
+    .filter((line) => line !== '' && !line.startsWith('#'));
+}

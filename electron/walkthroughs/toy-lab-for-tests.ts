@@ -6,6 +6,7 @@ import { FakeEngine } from '../../test/fakes/fake-engine.ts';
 import { answering } from '../../test/fakes/runs-on-fake.ts';
 import type { MemberView } from '../../shared/lab.ts';
 import type { Client } from '../../shared/rpc.ts';
+import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { createHandlers, type HandlerParts } from '../handlers.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
@@ -15,6 +16,8 @@ import type { Recipe } from '../recipes/recipe.ts';
 import { directClient } from '../rpc/direct-client.ts';
 import { Runs } from '../runs/runs.ts';
 import { toyRecipe } from '../runs/toy-recipe-for-tests.ts';
+import type { OnTyped } from '../terminals/lab-shells.ts';
+import type { CommandEnd } from '../terminals/shell-commands.ts';
 import { KeptFiles } from './kept-files.ts';
 import { KeptProgress } from './kept-progress.ts';
 import { WalkthroughFiles } from './walkthrough-files.ts';
@@ -31,19 +34,19 @@ export class ToyLab {
   readonly engine = new FakeEngine();
   /** Commands of walkthroughs that ran, e.g. `node-1: join`. */
   readonly typed: string[] = [];
-  /** Texts of the terminals on each node. */
-  readonly terminals = new Map<string, readonly string[]>();
+  /** What the shells of all terminals have. */
+  variables: ReadonlyMap<string, string> = new Map();
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   readonly walkthroughs: Walkthroughs;
   readonly progress: KeptProgress;
   readonly recipes: ReadonlyMap<string, Recipe>;
-  #printed: () => void = () => undefined;
+  #onTyped: OnTyped = () => null;
 
   private constructor(readonly folder: string) {
     const { engine } = this;
     engine.images.add('quorate/ovn:1');
     engine.onExec = (exec) => {
-      const line = exec.command[0] === 'bash' ? (exec.command[2] ?? '') : null;
+      const line = exec.command[0] === 'bash' ? (exec.command.at(-1) ?? '') : null;
       if (line === null) return answering(() => ({}))(exec);
       this.typed.push(`${exec.node.node}: ${line}`);
       return this.#answer(line, exec.node);
@@ -60,11 +63,12 @@ export class ToyLab {
       files: new WalkthroughFiles(recipes, folder),
       kept: new KeptFiles(join(folder, 'kept')),
       terminals: {
-        linesOn: (_lab, node) => [this.terminals.get(node) ?? []],
-        watchOutput: (_lab, onOutput) => {
-          this.#printed = onOutput;
+        watch: (_lab, onTyped) => {
+          this.#onTyped = onTyped;
           return () => undefined;
         },
+        share: async (_lab, values) => void (this.variables = values),
+        idleOn: async () => null,
       },
       requestOf: async (lab) => {
         const found = await engine.list(lab);
@@ -85,10 +89,26 @@ export class ToyLab {
     return new ToyLab(await mkdtemp(join(tmpdir(), 'quorate-walkthroughs-')));
   }
 
-  /** Lets a terminal of a node show these lines. */
-  print(node: string, ...lines: readonly string[]): void {
-    this.terminals.set(node, lines);
-    this.#printed();
+  /** Waits for a view of a lab's walkthrough. Fails with the last one after 5 s. */
+  seen(lab: string, wanted: (view: WalkthroughView) => boolean): Promise<WalkthroughView> {
+    return new Promise((resolve, reject) => {
+      let last: WalkthroughView | null = null;
+      const finish = (act: () => void) => {
+        clearTimeout(timer);
+        queueMicrotask(() => unwatch());
+        act();
+      };
+      const timer = setTimeout(() => finish(() => reject(new Error(`Last seen: ${JSON.stringify(last)}`))), 5000);
+      const unwatch = this.client.subscribe('walkthrough', { lab }, (view) => {
+        last = view;
+        if (view !== null && wanted(view)) finish(() => resolve(view));
+      });
+    });
+  }
+
+  /** Reports a command as typed in a terminal of a node, with how it ended. */
+  type(node: string, text: string, end: Partial<CommandEnd> = {}): void {
+    this.#onTyped({ terminalId: node, node, text })?.({ exitCode: 0, output: '', ...end });
   }
 
   async #answer(line: string, node: FoundNode) {

@@ -60,22 +60,7 @@ beforeEach(async () => {
   await writeFile(join(toy.folder, '10-toys.md'), text);
 });
 
-/** Waits for a view of the lab's walkthrough. Fails with the last one after 5 s. */
-function seen(wanted: (view: WalkthroughView) => boolean, of = lab): Promise<WalkthroughView> {
-  return new Promise((resolve, reject) => {
-    let last: WalkthroughView | null = null;
-    const finish = (act: () => void) => {
-      clearTimeout(timer);
-      queueMicrotask(() => unwatch());
-      act();
-    };
-    const timer = setTimeout(() => finish(() => reject(new Error(`Last seen: ${JSON.stringify(last)}`))), 5000);
-    const unwatch = toy.client.subscribe('walkthrough', { lab: of }, (view) => {
-      last = view;
-      if (view !== null && wanted(view)) finish(() => resolve(view));
-    });
-  });
-}
+const seen = (wanted: (view: WalkthroughView) => boolean) => toy.seen(lab, wanted);
 
 async function start(): Promise<void> {
   ({ lab } = await toy.client.call('walkthrough.start', { name: 'toys' }));
@@ -105,17 +90,15 @@ describe('a walkthrough', () => {
     await expect(toy.client.call('walkthrough.fill', { lab, command: use ?? '' })).rejects.toMatchObject({
       message: 'The value of $token is not known yet.',
     });
-    const watching = seen(({ commands }) => commands[use ?? '']?.missing.length === 0);
-    await seen(() => true);
-    toy.print('node-1', 'root@node-1:~# token', 'a-secret-token', 'root@node-1:~# ');
-    expect((await watching).commands).toEqual({
-      [add ?? '']: { line: 'token', ran: true, missing: [] },
-      [use ?? '']: { line: 'join ••••••', ran: false, missing: [] },
-    });
+    toy.type('node-1', 'token', { output: 'a-secret-token' });
+    const after = await seen(() => true);
+    expect(after.commands[add ?? '']?.state).toBe('done');
+    expect(JSON.stringify(after)).not.toContain('secret');
     expect(await toy.client.call('walkthrough.fill', { lab, command: use ?? '' })).toEqual({
       node: 'node-2',
       text: 'join a-secret-token',
     });
+    await toy.progress.written();
     expect(await readFile(join(toy.folder, 'walkthroughs.json'), 'utf8')).not.toContain('secret');
   });
 

@@ -10,13 +10,14 @@ import {
   type WalkthroughCard,
   type WalkthroughFile,
 } from '../../shared/walkthrough.ts';
-import { jumpTo, solveStep } from './change-lab.ts';
+import { jumpTo } from './change-lab.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { KeptFiles } from './kept-files.ts';
 import type { KeptProgress, Progress } from './kept-progress.ts';
-import { performAction } from './perform-action.ts';
 import { Recorders } from './record/recorders.ts';
 import { Session, type SessionDeps } from './session.ts';
+import { currentProgress } from './shipped-progress.ts';
+import { solveStep } from './solve-step.ts';
 import { waitForRun } from './wait-for-run.ts';
 import { checksOf } from './tasks.ts';
 import { watchCards } from './watch-cards.ts';
@@ -97,30 +98,32 @@ export class Walkthroughs {
   /** @throws LabError 'input/invalid' if it needs an output that is not known */
   async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
     const session = await this.#find(lab);
+    await session.ready(this.#closing.signal);
     const command = session.command(id);
     if (command.node === null)
       throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
-    session.lookAtTerminals();
-    const [missing] = session.missing(command);
-    if (missing !== undefined)
-      throw new LabError('input/invalid', `The value of $${missing} is not known yet.`, {
-        field: 'command',
-        fix: 'First run the command that prints it.',
-      });
+    session.commands.refuseLacking(command);
+    await session.commands.shared();
     return { node: command.node, text: session.shell.fill(command) };
   }
 
+  /** The view says how it went. Does nothing while it runs or once it is done: a second drill would break a second node. */
   async run({ lab, command: id }: CallInput<'walkthrough.run'>, signal: AbortSignal): Promise<void> {
     const session = await this.#find(lab);
+    await session.ready(signal);
+    const { commands } = session;
     const command = session.command(id);
     if (command.action === null)
       throw new LabError('input/invalid', 'This command belongs in a terminal.', { field: 'command' });
-    const { action } = command;
+    if (['running', 'done'].includes(commands.states.of(command).state)) return;
     // While a session works, it does not end with its lab.
-    if (action.verb === 'deploy')
-      await session.work('deploy', (say) => performAction(this.deps.client, lab, action, signal, say));
-    else await performAction(this.deps.client, lab, action, signal);
-    session.noteRun(command);
+    if (command.action.verb === 'deploy')
+      await session.work('deploy', async (onRun) => void (await commands.run(command, signal, { onRun })));
+    else await commands.run(command, signal);
+  }
+
+  async finish(lab: string): Promise<void> {
+    (await this.#find(lab)).finish();
   }
 
   async answer({ lab, question, choice }: CallInput<'walkthrough.answer'>): Promise<void> {
@@ -131,7 +134,8 @@ export class Walkthroughs {
     const session = await this.#find(lab);
     const { [session.name]: progress } = await this.deps.progress.all();
     this.#close(lab);
-    if (progress !== undefined) await this.deps.progress.keep(session.name, { ...progress, lab: null });
+    // After its end, the walkthrough can have been started again in another lab.
+    if (progress?.lab === lab) await this.deps.progress.keep(session.name, { ...progress, lab: null });
   }
 
   /** The walkthrough of a lab, or null, then each new view. Returns a function that stops this. */
@@ -191,7 +195,14 @@ export class Walkthroughs {
     const keep = (next: Progress) => this.deps.progress.keep(name, next);
     const session = new Session(
       { ...this.deps, keep },
-      { name, lab, walkthrough, shipped, progress, confirmed: shipped ? null : confirmed },
+      {
+        name,
+        lab,
+        walkthrough,
+        shipped,
+        progress: progress && currentProgress(name, progress),
+        confirmed: shipped ? null : confirmed,
+      },
     );
     this.#sessions.set(lab, session);
     // Shipped files do not change while Quorate runs, except for their authors.

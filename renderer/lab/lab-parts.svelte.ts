@@ -74,11 +74,13 @@ export class LabParts {
     void tick().then(() => session.focus());
   };
 
-  /** Shows a shell on a node without giving it the keyboard. */
-  showShell(node: string): void {
-    if ([...this.dock.sessions.values()].some((session) => session.node === node)) return;
+  /** Shows a shell on a node without giving it the keyboard. @param key of the shell that is meant, if this page has it */
+  showShell(node: string, key: string | null = null): void {
+    const shells = this.dock.tabs.shells.filter((shell) => shell.node === node);
+    const there = shells.find((shell) => shell.key === key) ?? shells[0];
     this.lab.resize({ dockShown: true });
-    this.dock.newShell(node);
+    if (there === undefined) this.dock.newShell(node);
+    else this.dock.show(there.key);
   }
 
   #openLogs(node: string): void {

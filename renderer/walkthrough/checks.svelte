@@ -24,7 +24,7 @@
     {#each checks as check (check.id)}
       {@const view = views[check.id]}
       <li data-state={view?.state ?? 'asking'}>
-        {#if view === undefined || view.message === ''}
+        {#if view === undefined || (view.state === 'unknown' && view.message === '')}
           <Mark kind="run" size={20} name={text.asking} />
         {:else}
           <Mark kind={marks[view.state]} size={20} name={text.check[view.state]} />

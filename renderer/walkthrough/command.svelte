@@ -1,11 +1,15 @@
 <script lang="ts">
   import Play from '@lucide/svelte/icons/play';
+  import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
   import type { CommandBlock } from '../../shared/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Mark from '../parts/mark.svelte';
+  import Action from './action.svelte';
+  import CommandOutcome from './command-outcome.svelte';
   import { getWalkthrough } from './context.ts';
+  import Unbroken from './unbroken.svelte';
 
   interface Props {
     command: CommandBlock;
@@ -14,45 +18,45 @@
   const walkthrough = getWalkthrough();
   const text = words.walkthrough;
 
-  const state = $derived(walkthrough.view?.commands[command.id]);
-  const missing = $derived(state?.missing ?? []);
-  const isBusy = $derived(walkthrough.view?.work !== null);
-  const line = $derived(state?.line ?? command.text);
+  const view = $derived(walkthrough.view?.commands[command.id]);
+  const progress = $derived(view?.state ?? 'todo');
+  const isBlocked = $derived(walkthrough.isWorking || view?.values.some(({ shown }) => shown === null) === true);
+  const line = $derived(view?.line ?? command.text);
+  const status = $derived(progress === 'done' && command.fails ? 'failedAsMeant' : progress);
+  const marks = { running: 'run', done: 'ok', failedAsMeant: 'stopped', failed: 'danger' } as const;
 </script>
 
-<div class="command" class:ran={state?.ran}>
-  <header>
-    {#if state?.ran}<Mark kind="ok" name={text.ran} />{/if}
-    <span class="grow"
-      >{#if command.node !== null}{text.on}{/if} <b>{command.node ?? text.quorate}</b></span
-    >
-    <Button
-      small
-      icon={Play}
-      busy={walkthrough.isRunning(command)}
-      disabled={isBusy || missing.length > 0}
-      onclick={() => void (command.node === null ? walkthrough.run(command) : walkthrough.type(command, true))}
-      aria-label={command.node === null ? `${text.run}: ${line}` : `${text.runOn(command.node)}: ${line}`}
-      >{text.run}</Button
-    >
-  </header>
-  {#if command.node === null}
-    <pre>{line}</pre>
-  {:else}
+{#if command.action !== null}
+  <Action {command} action={command.action} />
+{:else if command.node !== null}
+  <div class="command" data-state={progress}>
+    <header>
+      {#if status !== 'todo'}<Mark kind={marks[status]} />{/if}
+      <span class="grow" aria-live="polite">{text.on[status]} <b>{command.node}</b></span>
+      <Button
+        small
+        icon={progress === 'done' ? RotateCw : Play}
+        kind={progress === 'done' ? 'quiet' : 'plain'}
+        busy={progress === 'running'}
+        disabled={isBlocked}
+        onclick={() => void walkthrough.type(command, true)}
+        aria-label="{text.runOn(command.node, progress === 'done')}: {line}"
+        >{progress === 'done' ? text.runAgain : text.run}</Button
+      >
+    </header>
     <button
       class="line"
-      disabled={isBusy || missing.length > 0}
+      disabled={isBlocked}
       title={text.type(command.node)}
       aria-label="{text.type(command.node)}: {line}"
       onclick={() => void walkthrough.type(command, false)}
     >
       <SquareTerminal size={14} aria-hidden="true" />
-      <code>{line}</code>
+      <code><Unbroken text={line} /></code>
     </button>
-  {/if}
-  {#if missing.length > 0}<p class="note">{text.missing(missing.map((name) => `$${name}`).join(', '))}</p>{/if}
-  {#if command.fails}<p class="note">{text.fails}</p>{/if}
-</div>
+    {#if view !== undefined}<CommandOutcome {view} fails={command.fails} />{/if}
+  </div>
+{/if}
 
 <style>
   .command {
@@ -60,6 +64,12 @@
     border: 1px solid var(--edge);
     border-radius: var(--r-4);
     background: var(--surface);
+  }
+  [data-state='failed'] {
+    border-color: var(--danger);
+  }
+  header > :global(:not(span)) {
+    flex: none;
   }
   header {
     display: flex;
@@ -72,10 +82,10 @@
     color: var(--ink-2);
   }
   b {
+    white-space: nowrap;
     color: var(--ink);
   }
-  .line,
-  pre {
+  .line {
     display: flex;
     gap: 8px;
     width: 100%;
@@ -106,11 +116,5 @@
   }
   .line code {
     min-width: 0;
-  }
-  .note {
-    padding: 4px 10px;
-    border-top: 1px solid var(--line);
-    color: var(--ink-2);
-    font: var(--t-12) var(--sans);
   }
 </style>

@@ -11,6 +11,8 @@
   import Notice from '../parts/notice.svelte';
   import Blocks from './blocks.svelte';
   import { setWalkthrough } from './context.ts';
+  import End from './end.svelte';
+  import Output from './output.svelte';
   import Problems from './problems.svelte';
   import type { WalkthroughState } from './walkthrough-state.svelte.ts';
 
@@ -26,39 +28,56 @@
   let body = $state<HTMLElement | null>(null);
   const isLast = $derived(view.at === view.steps.length - 1);
   const isBusy = $derived(view.work !== null);
-  const hasCommands = $derived(Object.keys(view.commands).length > 0);
+  const canSolve = $derived.by(() => {
+    const commands = Object.values(view.commands);
+    const hasChecks = Object.keys(view.checks).length > 0;
+    return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
+  });
+  const page = $derived(view.end === null ? view.step.id : '');
+  const title = $derived(view.end === null ? view.step.title : text.end);
+  const place = $derived(view.end === null ? text.step(view.title, view.at + 1, view.steps.length) : view.title);
+  const onward = $derived.by(() => {
+    if (view.end !== null) return { title: text.keepLab, run: () => void walkthrough.leave() };
+    if (isLast) return { title: text.finish, run: () => walkthrough.finish() };
+    return { title: view.complete ? text.next : text.skip, run: () => walkthrough.go(view.at + 1) };
+  });
   const items = $derived.by((): readonly MenuEntry[] => [
     { id: 'restart', title: text.restart, disabled: isBusy, run: () => void walkthrough.jump(view.at) },
     {
       id: 'steps',
       title: text.startFrom,
       items: view.steps.map(({ id, title, saved }, index) => ({
-        ...{ id, title: text.goTo(index + 1, title), note: saved ? text.fast : text.slow, disabled: isBusy },
+        id,
+        title: text.goTo(index + 1, title),
+        note: saved ? text.fast : text.slow,
+        disabled: isBusy,
         run: () => void walkthrough.jump(index),
       })),
     },
-    { id: 'leave', title: text.leave, separator: true, run: () => void walkthrough.leave(false) },
+    { id: 'leave', title: text.leave, separator: true, run: () => void walkthrough.leave() },
   ]);
 
   // A new step begins at its top.
   $effect(() => {
-    if (view.step.id !== '') body?.scrollTo(0, 0);
+    void page;
+    body?.scrollTo(0, 0);
   });
+  $effect(() => walkthrough.showTerminal());
 </script>
 
 <section class="pane" aria-label={text.pane} data-region="walkthrough" tabindex="-1">
   <header>
     <div class="row">
-      <span class="grow dim t12 cut">{text.step(view.title, view.at + 1, view.steps.length)}</span>
+      <span class="grow dim t12 cut" title={place}>{place}</span>
       <Menu {items} name={text.more}>
         {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
       </Menu>
       <Button kind="quiet" small icon={X} name={text.close} onclick={() => walkthrough.show(false)} />
     </div>
-    <h2>{view.step.title}</h2>
+    <h2 {title}>{title}</h2>
     <ol class="steps">
       {#each view.steps as step, index (step.id)}
-        <li class={step.state} class:now={index === view.at} title={step.title}>
+        <li class={step.state} class:now={index === view.at && view.end === null} title={step.title}>
           <span class="unseen">{step.title}: {text.state[step.state]}</span>
         </li>
       {/each}
@@ -66,32 +85,45 @@
   </header>
 
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="body" bind:this={body} tabindex="0" role="group" aria-label={view.step.title}>
+  <div class="body" bind:this={body} tabindex="0" role="group" aria-label={title}>
     {#if view.problems.length > 0}
       <Problems title={text.mistakes} problems={view.problems} />
     {/if}
-    {#key view.step.id}<Blocks blocks={view.step.blocks} />{/key}
-    {#if view.error !== null}
-      <Notice kind="danger" urgent title={text.failed} text="{view.error.message} {view.error.fix ?? ''}" />
-    {/if}
+    {#if view.end !== null}<End {view} end={view.end} />
+    {:else if !view.waiting}{#key page}<Blocks blocks={view.step.blocks} />{/key}
+    {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
   </div>
 
   {#if view.work !== null}
-    <p class="work" role="status"><Mark kind="run" /><span class="grow">{view.work.message}</span></p>
+    <div class="work">
+      <Mark kind="run" />
+      <p class="grow" role="status">{view.work.message.split('\n')[0]}</p>
+      {#if walkthrough.isSolving}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
+    </div>
+  {:else if view.error !== null}
+    <div class="error">
+      <Notice kind="danger" urgent title={text.failed} text="{view.error.message} {view.error.fix ?? ''}">
+        {#snippet actions()}
+          {#if view.waiting}<Button small onclick={() => walkthrough.go(view.at)}>{text.tryAgain}</Button>{/if}
+          <Button small onclick={() => void walkthrough.jump(view.at)}>{text.restart}</Button>
+        {/snippet}
+        {#if view.error.detail}<Output text={view.error.detail} />{/if}
+      </Notice>
+    </div>
   {/if}
   <footer>
-    <Button disabled={isBusy || view.at === 0} onclick={() => walkthrough.go(view.at - 1)}>{text.back}</Button>
-    {#if hasCommands && !view.complete}
-      <Button kind="quiet" disabled={isBusy} onclick={() => void walkthrough.solve()}>{text.solve}</Button>
+    {#if view.end !== null}
+      <Button disabled={isBusy} onclick={() => walkthrough.go(view.at)}>{text.back}</Button>
+    {:else}
+      <Button disabled={isBusy || view.at === 0} onclick={() => walkthrough.go(view.at - 1)}>{text.back}</Button>
+      {#if canSolve && !view.waiting}
+        <Button kind="quiet" disabled={isBusy} onclick={() => void walkthrough.solve()}>{text.solve}</Button>
+      {/if}
     {/if}
     <span class="right">
-      <Button
-        kind={view.complete ? 'primary' : 'plain'}
-        disabled={isBusy}
-        onclick={() => (isLast ? void walkthrough.leave(view.complete) : walkthrough.go(view.at + 1))}
+      <Button kind={view.complete && view.end === null ? 'primary' : 'plain'} disabled={isBusy} onclick={onward.run}
+        >{onward.title}</Button
       >
-        {isLast ? text.finish : view.complete ? text.next : text.skip}
-      </Button>
     </span>
   </footer>
 </section>
@@ -99,7 +131,7 @@
 <style>
   .pane {
     display: grid;
-    grid-template-rows: auto minmax(0, 1fr) auto auto;
+    grid-template: auto minmax(0, 1fr) auto auto / minmax(0, 1fr);
     min-width: 0;
     min-height: 0;
     background: var(--surface);
@@ -115,12 +147,17 @@
     align-items: center;
   }
   h2 {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
+    overflow: hidden;
     font: var(--strong) 20px/24px var(--sans);
     overflow-wrap: anywhere;
   }
   .steps {
     display: flex;
-    gap: 4px;
+    gap: min(4px, 1%);
     margin-top: 10px;
   }
   .steps li {
@@ -141,6 +178,8 @@
   }
   .body {
     display: grid;
+    grid-auto-rows: max-content;
+    grid-template-columns: minmax(0, 1fr);
     gap: 12px;
     align-content: start;
     overflow: auto;
@@ -149,12 +188,23 @@
   .work {
     display: flex;
     gap: 8px;
+    align-items: center;
     padding: 8px 20px;
     background: var(--accent-soft);
     overflow-wrap: anywhere;
   }
+  .work > :global(:not(p)) {
+    flex: none;
+  }
+  .error {
+    overflow-y: auto;
+    max-height: 35vh;
+    padding: 8px 12px;
+    border-top: 1px solid var(--line);
+  }
   footer {
     display: flex;
+    flex-wrap: wrap;
     gap: 8px;
     align-items: center;
     padding: 12px 20px;

@@ -1,33 +1,45 @@
 import * as v from 'valibot';
+import { untrack } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
 import { quorumOf } from '../../shared/quorum.ts';
+import { keysFor } from '../../shared/terminal-keys.ts';
 import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
-import type { CommandBlock, LabAction, Target } from '../../shared/walkthrough.ts';
+import type { CommandBlock, LabAction, Target, WalkthroughCard } from '../../shared/walkthrough.ts';
 import { isHarm } from '../lab/breaking/expect.ts';
 import { harmQuestion } from '../lab/breaking/question.ts';
 import type { LabState } from '../lab/lab-state.svelte.ts';
 import { keepStored, readStored } from '../lab/stored.ts';
+import { LabTasks } from '../lib/lab-tasks.ts';
 import { openLink } from '../lib/open-link.ts';
 import type { Question } from '../lib/questions.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
+import { actionTitle } from './action-title.ts';
+import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
 const text = words.walkthrough;
+
+interface Parts {
+  readonly first: { dismiss(): void };
+  typeInto(node: string, command: string): void;
+  showShell(node: string, key?: string | null): void;
+}
 
 /** The walkthrough of the lab on the screen: what the pane shows, and what its buttons do. */
 export class WalkthroughState {
   #view = $state.raw<WalkthroughView | null>(null);
   #isOpen = $state(true);
   #pointed = $state.raw<Target | null>(null);
-  /** Ids of the commands that this page is running. */
-  readonly #running = new SvelteSet<string>();
+  /** What a terminal was last shown for. The learner can choose another one afterwards. */
+  readonly #shown = { step: '', typing: '' };
+  #solving = $state.raw<AbortController | null>(null);
   /** Runs that belong to the walkthrough. The pane shows their progress, so their steps are not shown in its place. */
   readonly #ownRuns = new SvelteSet<string>();
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly parts: { typeInto(node: string, command: string): void },
+    private readonly parts: Parts,
     private readonly storage: Storage,
   ) {
     this.#isOpen = readStored(storage, lab.name, 'walkthrough', v.boolean()) ?? true;
@@ -47,6 +59,8 @@ export class WalkthroughState {
   #take(view: WalkthroughView | null): void {
     const runId = view?.work?.runId ?? null;
     if (runId !== null) this.#ownRuns.add(runId);
+    // Somebody who does a walkthrough needs no second introduction afterwards.
+    if (view !== null && this.#view === null) this.parts.first.dismiss();
     this.#view = view;
   }
 
@@ -97,8 +111,24 @@ export class WalkthroughState {
     else if (target.kind === 'database') this.lab.selectDatabase(target.database);
   }
 
-  isRunning({ id }: CommandBlock): boolean {
-    return this.#running.has(id);
+  /**
+   * For an effect. Shows the terminal of a step's first command when the step begins, and the one in which "Do it for me" types. Neither takes
+   * the keyboard.
+   */
+  showTerminal(): void {
+    const view = this.#view;
+    if (view === null || view.waiting || view.end !== null) return;
+    const { work, step, firstNode } = view;
+    const typing = work?.terminal;
+    const place = typing === undefined ? '' : `${typing.node} ${typing.key ?? ''}`;
+    if (typing !== undefined && place !== this.#shown.typing)
+      untrack(() => this.parts.showShell(typing.node, typing.key));
+    this.#shown.typing = place;
+    // A jump begins its step again.
+    if (work?.kind === 'jump') this.#shown.step = '';
+    if (work !== null || this.#shown.step === step.id) return;
+    this.#shown.step = step.id;
+    if (firstNode !== null) untrack(() => this.parts.showShell(firstNode));
   }
 
   /** Types a command into the terminal of its node. @param enter also runs it */
@@ -106,29 +136,45 @@ export class WalkthroughState {
     const filled = await this.shell.attempt(
       this.shell.client.call('walkthrough.fill', { lab: this.lab.name, command: id }),
     );
-    if (filled === undefined) return;
-    this.parts.typeInto(filled.node, enter ? `${filled.text.replaceAll('\n', '\r')}\r` : asPasted(filled.text));
+    if (filled !== undefined) this.parts.typeInto(filled.node, keysFor(filled.text, enter));
+  }
+
+  /** E.g. `Kill node-1`. */
+  titleOf(action: LabAction): string {
+    return actionTitle(action, {
+      flow: (id) => this.lab.recipe?.flows.find((flow) => flow.id === id)?.title,
+      recipe: (kind) => this.shell.stores.recipe(kind)?.title,
+    });
+  }
+
+  /** Whether a question comes before an action, because it can break something. */
+  asks(action: LabAction): boolean {
+    return action.verb === 'node' ? isHarm(action.action) : action.verb !== 'add-member';
   }
 
   /** Runs one of Quorate's own commands. Asks first, as the menus do. */
-  async run(command: CommandBlock): Promise<void> {
-    const question = command.action === null ? null : this.#question(command.action, command.text);
-    if (question !== null && !(await this.shell.questions.ask(question))) return;
+  async run({ id, action }: CommandBlock): Promise<void> {
+    if (action === null || (this.asks(action) && !(await this.shell.questions.ask(this.#question(action, id))))) return;
     this.lab.past.live();
-    this.#running.add(command.id);
-    const { client } = this.shell;
-    await this.shell.attempt(client.call('walkthrough.run', { lab: this.lab.name, command: command.id }));
-    this.#running.delete(command.id);
+    await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
 
-  /** Null if the action breaks nothing. */
-  #question(action: LabAction, line: string): Question | null {
+  #question(action: LabAction, id: string): Question {
     const view = this.lab.live;
-    if (action.verb === 'node' && !isHarm(action.action)) return null;
-    if (action.verb === 'add-member') return null;
     if (action.verb === 'node' && isHarm(action.action) && action.node !== null && view !== null)
       return harmQuestion(view, action.node, action.action, { engine: this.shell.stores.engine, measured: false });
-    return { title: text.actionTitle, lead: `\`${line}\``, keep: words.common.cancel, go: text.run, danger: true };
+    const flow = action.verb === 'flow' ? this.lab.recipe?.flows.find((one) => one.id === action.flow) : undefined;
+    return {
+      title: `${this.titleOf(action)}?`,
+      lead: flow?.help ?? text.actionLead[action.verb],
+      facts: [
+        ...(flow?.loses === undefined ? [] : [[text.loses, flow.loses] as const]),
+        [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``],
+      ],
+      keep: words.common.cancel,
+      go: text.act,
+      danger: true,
+    };
   }
 
   answer(question: string, choice: number): void {
@@ -146,8 +192,8 @@ export class WalkthroughState {
     const target = view?.steps[step];
     if (view === null || target === undefined) return;
     const agreed = await this.shell.questions.ask({
-      title: step === view.at ? text.restartTitle : text.jumpTitle(target.title),
-      lead: target.saved ? text.jumpLead : text.jumpLeadSlow,
+      title: step === view.at ? text.restartTitle : text.jumpTitle(step + 1),
+      lead: (target.saved ? text.jumpLead : text.jumpLeadSlow)(target.title),
       keep: words.common.cancel,
       go: text.jumpGo,
       danger: true,
@@ -156,25 +202,45 @@ export class WalkthroughState {
     if (agreed) await this.shell.client.call('walkthrough.jump', { lab: this.lab.name, step }).catch(() => undefined);
   }
 
-  async solve(): Promise<void> {
-    await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
+  /** This page has asked for the step to be done, and can stop that. */
+  get isSolving(): boolean {
+    return this.#solving !== null;
   }
 
-  async leave(isFinished: boolean): Promise<void> {
-    const title = this.#view?.title ?? '';
-    const left = await this.shell.attempt(
-      this.shell.client.call('walkthrough.leave', { lab: this.lab.name }).then(() => true),
-    );
-    if (left === true && isFinished)
-      this.shell.toasts.show({ mark: 'ok', title: text.finishedToast(title), note: text.finishedNote(this.lab.name) });
+  async solve(): Promise<void> {
+    const { signal } = (this.#solving = new AbortController());
+    this.lab.past.live();
+    // The pane shows an error of this.
+    await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }, signal).catch(() => undefined);
+    this.#solving = null;
+  }
+
+  stop(): void {
+    this.#solving?.abort();
+  }
+
+  finish(): void {
+    void this.shell.attempt(this.shell.client.call('walkthrough.finish', { lab: this.lab.name }));
+  }
+
+  async leave(): Promise<void> {
+    await this.shell.attempt(this.shell.client.call('walkthrough.leave', { lab: this.lab.name }));
+  }
+
+  cardOf(name: string | null): WalkthroughCard | undefined {
+    return this.shell.stores.walkthroughs.find((card) => card.name === name);
+  }
+
+  async startNext(card: WalkthroughCard): Promise<void> {
+    await this.shell.attempt(new WalkthroughTasks(this.shell).start(card));
+  }
+
+  /** Asks first. */
+  async destroy(): Promise<void> {
+    await new LabTasks(this.shell).destroy(this.lab.name);
   }
 
   openLink(url: string): void {
     void openLink(this.shell, url);
   }
-}
-
-/** Several lines are pasted, so that the shell does not run them yet. */
-function asPasted(command: string): string {
-  return command.includes('\n') ? `\x1b[200~${command}\x1b[201~` : command;
 }

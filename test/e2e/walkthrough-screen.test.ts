@@ -21,11 +21,11 @@ test('a command is typed into the terminal of its node, and runs only if the lea
   await pane(page)
     .getByRole('button', { name: /^Type into the terminal of node-1/ })
     .click();
-  await expect.poll(() => typed(door).join('')).toBe('node-1: ovn-nbctl ls-add my-switch');
+  await expect.poll(() => typed(door).join('')).toBe('node-1: \x05\x15ovn-nbctl ls-add my-switch');
   await pane(page)
     .getByRole('button', { name: /^Run on node-1/ })
     .click();
-  await expect.poll(() => typed(door).at(-1)).toBe('node-1: ovn-nbctl ls-add my-switch\r');
+  await expect.poll(() => typed(door).at(-1)).toBe('node-1: \x05\x15ovn-nbctl ls-add my-switch\r');
 });
 
 test('a check shows what was seen, and the learner goes on when it is done', async ({ page }) => {
@@ -65,13 +65,13 @@ test('a command that kills a node asks first', async ({ page }) => {
   const door = await openScreen(page);
   door.walkthrough(walkthroughAt(lab, 1));
   await pane(page)
-    .getByRole('button', { name: /^Run: quorate kill/ })
+    .getByRole('button', { name: /^Do it: Kill/ })
     .click();
   const question = page.getByRole('dialog', { name: 'Kill node-1?' });
   await question.getByRole('button', { name: 'Cancel' }).click();
   expect(door.calls.some(({ name }) => name === 'walkthrough.run')).toBe(false);
   await pane(page)
-    .getByRole('button', { name: /^Run: quorate kill/ })
+    .getByRole('button', { name: /^Do it: Kill/ })
     .click();
   await question.getByRole('button', { name: 'Kill node-1' }).click();
   await expect.poll(() => door.calls.some(({ name }) => name === 'walkthrough.run')).toBe(true);

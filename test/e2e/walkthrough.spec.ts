@@ -13,7 +13,7 @@ import { ownState } from './backend.ts';
 // With the progress of an earlier run, the button would say "Start again".
 test.beforeAll(() => rm(join(ownState.XDG_STATE_HOME, 'quorate', 'walkthroughs.json'), { force: true }));
 const app = useApp();
-const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough' });
+const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough', exact: true });
 
 /** Presses Tab until an element with this name has the focus. */
 async function tabTo(page: Page, name: string): Promise<void> {
@@ -47,19 +47,27 @@ async function press(page: Page, name: string): Promise<void> {
   await page.keyboard.press('Enter');
 }
 
-async function run(page: Page, lab: string, { node, text, action }: CommandBlock): Promise<void> {
-  const name = `${node === null ? 'Run' : `Run on ${node}`}: ${text.replace('$lab', lab)}`;
-  await press(page, name);
-  if (action?.verb === 'node' && action.action === 'kill') {
-    await tabTo(page, `Kill ${action.node ?? ''}`);
+/** Runs the command or action at this place in the pane, which knows the nodes that the file only has names for. */
+async function run(page: Page, index: number, { action }: CommandBlock): Promise<void> {
+  const block = pane(page).locator('.command, .action').nth(index);
+  const button = block.getByRole('button', { name: /^(Run on|Do it)/, includeHidden: true });
+  if (await button.isHidden()) await press(page, 'Solution');
+  const name = (await button.getAttribute('aria-label')) ?? '';
+  const asks = (await button.innerText()).endsWith('…');
+  await press(page, name.replace(/\s+/g, ' '));
+  if (asks) {
+    await tabTo(page, action?.verb === 'node' ? name.replace('Do it: ', '') : 'Do it');
     await page.keyboard.press('Enter');
   }
-  await expect(pane(page).getByRole('button', { name, exact: true })).toBeEnabled({ timeout: 60_000 });
+  await expect(block).toHaveAttribute('data-state', 'done', { timeout: 60_000 });
 }
 
-async function play(page: Page, lab: string, step: WalkthroughStep): Promise<void> {
-  await expect(pane(page).getByRole('heading', { level: 2, name: step.title })).toBeVisible();
-  for (const command of commandsOf(step.blocks)) await run(page, lab, command);
+async function play(page: Page, step: WalkthroughStep, at: number): Promise<void> {
+  await expect(pane(page).getByText(`Step ${at + 1} of`)).toBeVisible();
+  for (const [index, command] of commandsOf(step.blocks).entries()) {
+    await expect(pane(page).locator('.command, .action').nth(index)).toBeAttached({ timeout: 40_000 });
+    await run(page, index, command);
+  }
   for (const block of step.blocks) {
     if (block.type !== 'question') continue;
     for (const { right, content } of block.choices) {
@@ -87,10 +95,11 @@ for (const name of ['first-lab', 'ovn-leaders']) {
     await expect(pane(page).getByRole('button', { name: /^(Next|Skip)$/ })).toBeEnabled({ timeout: 60_000 });
     await expectAccessible(page, name);
     for (const [index, step] of walkthrough.steps.entries()) {
-      await play(page, lab, step);
+      await play(page, step, index);
       await press(page, index === walkthrough.steps.length - 1 ? 'Finish' : 'Next');
     }
-    await expect(page.getByText(`Finished: ${walkthrough.title}`)).toBeVisible();
+    await expect(pane(page)).toContainText('All steps are done.');
+    await press(page, 'Close');
     await expect(pane(page)).toHaveCount(0);
   });
 }

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
+import { LabShell } from '../../electron/walkthroughs/lab-shell.ts';
+import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
 import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
 import { RpcClient } from '../../shared/rpc-client.ts';
 import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
@@ -87,9 +89,9 @@ function seen(wanted: (view: WalkthroughView) => boolean): Promise<WalkthroughVi
 
 it('takes a saved output from a real terminal, and sees what is typed there', async () => {
   const { terminalId } = await client.call('terminal.open', { lab, node: 'node-1', key: 'a', cols: 80, rows: 24 });
-  const saved = seen(({ commands }) => commands['begin.command-2']?.missing.length === 0);
+  const saved = seen(({ commands }) => commands['begin.command-2']?.values[0]?.shown != null);
   const begun = await seen(() => true);
-  expect(begun.commands['begin.command-1']?.ran).toBe(false);
+  expect(begun.commands['begin.command-1']?.state).toBe('todo');
   const terminal = client.stream(
     terminalId,
     () => undefined,
@@ -97,11 +99,40 @@ it('takes a saved output from a real terminal, and sees what is typed there', as
   );
   const { text: typed } = await client.call('walkthrough.fill', { lab, command: 'begin.command-1' });
   terminal.write(Buffer.from(`${typed}\n`));
-  expect((await saved).commands['begin.command-2']?.line).toBe('ovn-nbctl ls-add ••••••');
+  expect((await saved).commands['begin.command-2']?.values).toEqual([{ name: 'token', shown: '••••••', step: 0 }]);
   expect(await client.call('walkthrough.fill', { lab, command: 'begin.command-2' })).toEqual({
     node: 'node-2',
     text: 'ovn-nbctl ls-add a-secret-42',
   });
+});
+
+it('does the rest of a step in the terminal that a page opens for it', async () => {
+  let screen = '';
+  const solving = seen(({ work }) => work?.terminal?.node === 'node-2').then(async () => {
+    const { terminalId } = await client.call('terminal.open', { lab, node: 'node-2', key: 'b', cols: 80, rows: 24 });
+    const onData = (bytes: Uint8Array) => (screen += Buffer.from(bytes).toString());
+    client.stream(terminalId, onData, () => undefined);
+  });
+  const solved = seen(({ complete }) => complete);
+  await seen(() => true);
+  await Promise.all([client.call('walkthrough.solve', { lab }), solving]);
+  expect(await solved).toMatchObject({ error: null });
+  expect(screen).toContain('ovn-nbctl ls-add a-secret-42');
+});
+
+it('counts a failure before a pipe without a terminal, too, but not a broken pipe', async () => {
+  const shell = new LabShell(lab, { client, engine: workbench.engine });
+  const command = commandsOf((await seen(() => true)).step.blocks)[1] ?? expect.fail();
+  const exitCodes = [];
+  for (const text of [
+    '(exit 3) | cat',
+    'yes | head -n 1\nyes | head -n 1',
+    'false\ntrue',
+    'false && true',
+    'false || true',
+  ])
+    exitCodes.push((await shell.run({ ...command, text }, new AbortController().signal)).exitCode);
+  expect(exitCodes).toEqual([3, 0, 1, 1, 0]);
 });
 
 it('jumps to a step by playing the one before it, then by its snapshot', async () => {

@@ -1,4 +1,18 @@
+import { targetWords, type DrillAsked } from '../../../shared/drill.ts';
 import { count } from '../format.ts';
+
+const drillVerbs = {
+  kill: 'Kill',
+  pause: 'Pause',
+  cut: 'Disconnect',
+  process: 'Kill the database process of',
+} as const;
+
+/** The beginning of a value, as one line without backticks. */
+function excerpt(value: string): string {
+  const start = /^[^\n`]{0,60}/.exec(value)?.[0] ?? '';
+  return start === value ? value : `${start}…`;
+}
 
 /** Walkthroughs: their cards on Home, and the pane beside the canvas. */
 export const walkthroughWords = {
@@ -54,22 +68,72 @@ export const walkthroughWords = {
     fast: 'Restores a snapshot',
     slow: 'Runs the steps before it first',
 
-    jumpTitle: (title: string) => `Go to the start of "${title}"?`,
+    jumpTitle: (number: number) => `Go to step ${String(number)}?`,
     restartTitle: 'Restart this step?',
-    jumpLead: 'The lab goes back to how it was when this step began. Everything that changed since then is lost.',
-    jumpLeadSlow:
-      'The lab goes back to its first step, and Quorate runs the steps before this one. All other changes are lost.',
+    jumpLead: (step: string) => `The lab is restored to the start of "${step}". All changes since then are lost.`,
+    jumpLeadSlow: (step: string) =>
+      `The lab is restored to an earlier state, and Quorate runs the steps up to "${step}". Your own changes are lost.`,
     jumpGo: 'Restore the lab',
+    showStep: (number: number) => `Show step ${String(number)}`,
+    waiting: 'Waiting for the nodes that this step is about…',
 
-    on: 'On',
-    quorate: 'Quorate',
+    on: {
+      todo: 'On',
+      running: 'Running on',
+      done: 'Ran on',
+      failedAsMeant: 'Failed as expected on',
+      failed: 'Problem on',
+    },
     type: (node: string) => `Type into the terminal of ${node}, without Enter`,
     run: 'Run',
-    runOn: (node: string) => `Run on ${node}`,
+    runAgain: 'Again',
+    runOn: (node: string, again: boolean) => `Run ${again ? 'again ' : ''}on ${node}`,
     ran: 'Done',
-    missing: (names: string) => `First run the command that prints ${names}.`,
-    actionTitle: 'Run this command?',
+    running: 'Running',
+    commandFailed: 'Failed',
+    output: 'Output',
+    value: (name: string, value: string) => `The terminals have \`$${name}\`: \`${excerpt(value)}\``,
+    missing: (name: string) => `First run the command that prints \`$${name}\`.`,
+    missingFrom: (name: string, step: number) =>
+      `\`$${name}\` is not known. A command in step ${String(step)} prints it.`,
     fails: 'This command is meant to fail.',
+    tryAgain: 'Try again',
+    stop: 'Stop',
+
+    act: 'Do it',
+    action: {
+      node: {
+        stop: (node: string) => `Stop ${node}`,
+        start: (node: string) => `Start ${node}`,
+        restart: (node: string) => `Restart ${node}`,
+        kill: (node: string) => `Kill ${node}`,
+        pause: (node: string) => `Pause ${node}`,
+        resume: (node: string) => `Resume ${node}`,
+        cut: (node: string) => `Disconnect ${node}`,
+        restore: (node: string) => `Reconnect ${node}`,
+      },
+      allNodes: 'all nodes',
+      add: 'Add a node',
+      remove: (node: string, force: boolean) => `Remove ${node} from the cluster${force ? ' by force' : ''}`,
+      flow: (title: string, details: readonly string[]) =>
+        details.length === 0 ? title : `${title} (${details.join(', ')})`,
+      drill: ({ fault, target }: DrillAsked) => {
+        const named = ['active', 'promoted', 'unpromoted'].includes(target) ? `${target} server` : target;
+        const article = targetWords[target] === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
+        return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
+      },
+      deploy: (recipe: string, nodes: number) => `Replace this lab by a new one (${recipe}, ${count(nodes, 'node')})`,
+    },
+    actionLead: {
+      node: 'This affects every node of the lab.',
+      'add-member': 'A new node joins the cluster.',
+      'remove-member': 'The node leaves the cluster, and its data is removed.',
+      flow: 'This is an action of the recipe.',
+      drill: 'A test client keeps writing, and Quorate measures how long its writes stop.',
+      deploy: 'The nodes of this lab and their data are removed. The walkthrough continues in the new lab.',
+    },
+    loses: 'What is lost',
+    ownCommand: 'Outside the app',
 
     checks: 'Checks',
     checksDone: (done: number, all: number) => `${String(done)} of ${String(all)} checks are done`,
@@ -86,8 +150,16 @@ export const walkthroughWords = {
     skip: 'Skip',
     finish: 'Finish',
     solve: 'Do it for me',
-    finishedToast: (title: string) => `Finished: ${title}`,
-    finishedNote: (lab: string) => `${lab} is still running. Destroy it when you no longer need it.`,
+    end: 'Summary',
+    learned: 'What you learned',
+    stepsDone: (done: number, all: number) =>
+      done === all ? 'All steps are done.' : `${String(done)} of ${count(all, 'step')} done. You skipped:`,
+    nextOne: 'Next walkthrough',
+    nextTitle: (title: string) => `Next: ${title}`,
+    thisLab: 'This lab',
+    finishedNote: (lab: string) => `${lab} keeps running until you destroy it. You can go on experimenting in it.`,
+    destroy: 'Destroy the lab…',
+    keepLab: 'Close',
     failed: 'That did not work',
     mistakes: 'The file has mistakes. This is the last version without them.',
     line: (line: number, message: string) => `Line ${String(line)}: ${message}`,

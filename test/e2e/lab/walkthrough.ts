@@ -1,41 +1,110 @@
-import { readFileSync } from 'node:fs';
-import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
 import { recipes } from '../../../electron/recipes/index.ts';
+import { withNodes } from '../../../electron/walkthroughs/found-nodes.ts';
+import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
+import { checksOf, commandsOf } from '../../../electron/walkthroughs/tasks.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
-import type { Block } from '../../../shared/walkthrough.ts';
 
-const text = readFileSync(new URL('../../../resources/walkthroughs/10-first-lab.md', import.meta.url), 'utf8');
+const text = `---
+title: Your first lab in three minutes
+minutes: 3
+recipe: ovn-raft
+nodes: 3
+---
 
-/** The first walkthrough, as it is parsed. */
+See a real cluster, and take its leader away.
+
+## Look around
+
+[The bar at the top](#verdict) says how many nodes the cluster can lose. Add a switch on [node-1](#node-1):
+
+\`\`\`bash node-1
+ovn-nbctl ls-add my-switch
+\`\`\`
+
+- [ ] The switch exists \`logical.switches.my-switch\`
+
+## Take the leader away
+
+All changes go through [the leader](#leader-nb).
+
+\`\`\`bash quorate
+quorate kill $lab node-1
+\`\`\`
+
+- [ ] node-1 is down \`nodes.node-1.state = stopped\`
+
+## Change something while a node is down
+
+\`\`\`bash node-2 save=token
+ovn-nbctl --no-leader-only --db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 --bare --columns=name find logical_switch
+\`\`\`
+
+\`\`\`bash node-3 fails
+timeout 20 ovn-nbctl ls-add $token
+\`\`\`
+
+\`\`\`bash node-3
+ovn-nbctl ls-add still-works -- ls-del $token
+\`\`\`
+
+- [ ] The cluster accepted the change \`logical.switches.still-works\`
+
+## How many nodes can it lose now?
+
+- [x] None: two nodes are left, and a majority of three is two.
+- [ ] One: a single node would be left, which is no majority of three.
+`;
+
+/** A short walkthrough with each kind of block, as it is parsed. */
 export const firstLab = () => readWalkthrough(text, recipes).walkthrough;
 
-/** The first walkthrough at one of its steps, before the learner has done anything. */
+/** That walkthrough at one of its steps, before the learner has done anything. */
 export function walkthroughAt(lab: string, at: number, more: Partial<WalkthroughView> = {}): WalkthroughView {
-  const walkthrough = firstLab();
-  const step = walkthrough?.steps[at];
-  if (walkthrough === null || step === undefined) throw new Error(`The walkthrough has no step ${at}.`);
-  return {
-    ...{ lab, name: 'first-lab', title: walkthrough.title, shipped: true, at, step, answers: {} },
-    steps: walkthrough.steps.map(({ id, title }, index) => ({
-      ...{ id, title, saved: index <= at },
-      state: index < at ? 'done' : 'todo',
-    })),
-    checks: Object.fromEntries(
-      blocksOf(step.blocks, 'checks')
-        .flatMap(({ checks }) => checks)
-        .map(({ id }) => [id, { state: 'open', message: 'There is no switch yet', since: 0 }]),
-    ),
-    commands: Object.fromEntries(
-      blocksOf(step.blocks, 'command').map(({ id, text: line }) => [
-        id,
-        { line: line.replace('$lab', lab), ran: false, missing: [] },
-      ]),
-    ),
-    ...{ complete: false, work: null, error: null, problems: [] },
-    ...more,
-  };
+  return viewOfStep(firstLab(), lab, at, more);
 }
 
-function blocksOf<T extends Block['type']>(blocks: readonly Block[], type: T): readonly Extract<Block, { type: T }>[] {
-  return blocks.filter((block): block is Extract<Block, { type: T }> => block.type === type);
+/** The same for any walkthrough. */
+export function viewOfStep(
+  walkthrough: ReturnType<typeof firstLab>,
+  lab: string,
+  at: number,
+  more: Partial<WalkthroughView> = {},
+): WalkthroughView {
+  const written = walkthrough?.steps[at];
+  if (walkthrough === null || written === undefined) throw new Error(`The walkthrough has no step ${at}.`);
+  const found = Object.keys(walkthrough.find ?? {}).map((name, index) => [name, `node-${(index % 3) + 1}`] as const);
+  const step = withNodes(written, new Map(found));
+  const commands = commandsOf(step.blocks);
+  return {
+    lab,
+    name: 'first-lab',
+    title: walkthrough.title,
+    shipped: true,
+    at,
+    step,
+    answers: {},
+    steps: walkthrough.steps.map(({ id, title }, index) => ({
+      id,
+      title,
+      saved: index <= at,
+      state: index < at ? 'done' : 'todo',
+    })),
+    firstNode: commands.find(({ node }) => node !== null)?.node ?? null,
+    checks: Object.fromEntries(
+      checksOf(step.blocks).map(({ id }) => [id, { state: 'open', message: 'There is no switch yet', since: 0 }]),
+    ),
+    commands: Object.fromEntries(
+      commands.map(({ id, text: line }) => [
+        id,
+        { line: line.replace('$lab', lab), state: 'todo', note: '', output: '', values: [] },
+      ]),
+    ),
+    complete: false,
+    waiting: false,
+    end: null,
+    work: null,
+    error: null,
+    problems: [],
+    ...more,
+  };
 }

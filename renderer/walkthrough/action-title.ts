@@ -1,0 +1,33 @@
+import { assertNever } from '../../shared/errors.ts';
+import type { LabAction } from '../../shared/walkthrough.ts';
+import { words } from '../lib/words.ts';
+
+const text = words.walkthrough.action;
+
+/** What actions are called by their recipes. */
+export interface ActionNames {
+  flow(id: string): string | undefined;
+  recipe(kind: string): string | undefined;
+}
+
+/** What one of Quorate's own commands does, e.g. `Kill node-1`. */
+export function actionTitle(action: LabAction, names: ActionNames): string {
+  switch (action.verb) {
+    case 'node':
+      return text.node[action.action](action.node ?? text.allNodes);
+    case 'add-member':
+      return text.add;
+    case 'remove-member':
+      return text.remove(action.node, action.force);
+    case 'flow': {
+      const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
+      return text.flow(names.flow(action.flow) ?? action.flow, [action.node ?? [], settings].flat());
+    }
+    case 'drill':
+      return text.drill(action.asked);
+    case 'deploy':
+      return text.deploy(names.recipe(action.needs.recipe) ?? action.needs.recipe, action.needs.nodes);
+    default:
+      return assertNever(action);
+  }
+}

@@ -1,0 +1,63 @@
+<script lang="ts">
+  import Zap from '@lucide/svelte/icons/zap';
+  import type { CommandBlock, LabAction } from '../../shared/walkthrough.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Icon from '../parts/icon.svelte';
+  import Mark from '../parts/mark.svelte';
+  import CommandOutcome from './command-outcome.svelte';
+  import { getWalkthrough } from './context.ts';
+
+  interface Props {
+    /** One of Quorate's own commands. The nodes do not have it, so it is shown as what it does, not as something to type. */
+    command: CommandBlock;
+    action: LabAction;
+  }
+  let { command, action }: Props = $props();
+  const walkthrough = getWalkthrough();
+  const text = words.walkthrough;
+
+  const view = $derived(walkthrough.view?.commands[command.id]);
+  const progress = $derived(view?.state ?? 'todo');
+  const title = $derived(walkthrough.titleOf(action));
+  const verb = $derived(progress === 'failed' ? text.tryAgain : text.act);
+  const label = $derived(progress === 'done' ? text.ran : `${verb}${walkthrough.asks(action) ? '…' : ''}`);
+</script>
+
+<div class="action" data-state={progress}>
+  <div class="head">
+    {#if progress === 'todo'}<Icon icon={Zap} />
+    {:else if progress === 'running'}<Mark kind="run" name={text.running} />
+    {:else if progress === 'done'}<Mark kind={command.fails ? 'stopped' : 'ok'} />
+    {:else}<Mark kind="danger" name={text.commandFailed} />{/if}
+    <b class="grow">{title}</b>
+    <Button
+      small
+      busy={progress === 'running'}
+      disabled={walkthrough.isWorking || progress === 'done'}
+      aria-label="{label.replace('…', '')}: {title}"
+      onclick={() => void walkthrough.run(command)}>{label}</Button
+    >
+  </div>
+  {#if view !== undefined}<CommandOutcome {view} fails={command.fails} />{/if}
+</div>
+
+<style>
+  .action {
+    border: 1px solid var(--edge);
+    border-radius: var(--r-4);
+  }
+  [data-state='failed'] {
+    border-color: var(--danger);
+  }
+  .head {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    padding: 8px 4px 8px 10px;
+    overflow-wrap: anywhere;
+  }
+  .head > :global(:not(b)) {
+    flex: none;
+  }
+</style>

@@ -1,0 +1,65 @@
+<script lang="ts">
+  import type { CommandView } from '../../shared/walkthrough-view.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import RichText from '../parts/rich-text.svelte';
+  import { getWalkthrough } from './context.ts';
+  import Output from './output.svelte';
+
+  interface Props {
+    view: CommandView;
+    fails: boolean;
+  }
+  let { view, fails }: Props = $props();
+  const walkthrough = getWalkthrough();
+  const text = words.walkthrough;
+
+  const at = $derived(walkthrough.view?.at ?? 0);
+  const earlier = $derived(view.values.find(({ shown, step }) => shown === null && step < at));
+  const isStuck = $derived(view.state === 'failed' || earlier !== undefined);
+  const notes = $derived(
+    [
+      ...view.values.map(({ name, shown, step }) => {
+        if (shown !== null) return text.value(name, shown);
+        return step < at ? text.missingFrom(name, step + 1) : text.missing(name);
+      }),
+      fails && view.state !== 'done' && view.state !== 'failed' ? text.fails : '',
+      view.note,
+    ].filter((note) => note !== ''),
+  );
+</script>
+
+{#if notes.length > 0 || view.output !== ''}
+  <div class="outcome">
+    {#each notes as note, index (index)}<p><RichText text={note} /></p>{/each}
+    {#if view.output !== ''}<Output text={view.output} />{/if}
+    {#if isStuck}
+      <div class="ways">
+        {#if earlier !== undefined}
+          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.go(earlier.step)}
+            >{text.showStep(earlier.step + 1)}</Button
+          >
+        {/if}
+        <Button small disabled={walkthrough.isWorking} onclick={() => void walkthrough.jump(at)}>{text.restart}</Button>
+      </div>
+    {/if}
+  </div>
+{/if}
+
+<style>
+  .outcome {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    padding: 6px 10px;
+    border-top: 1px solid var(--line);
+    color: var(--ink-2);
+    font: var(--t-12) var(--sans);
+    overflow-wrap: anywhere;
+  }
+  .ways {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 8px;
+  }
+</style>

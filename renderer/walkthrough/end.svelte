@@ -1,0 +1,83 @@
+<script lang="ts">
+  import type { WalkthroughEnd, WalkthroughView } from '../../shared/walkthrough-view.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import RichText from '../parts/rich-text.svelte';
+  import { getWalkthrough } from './context.ts';
+
+  interface Props {
+    view: WalkthroughView;
+    end: WalkthroughEnd;
+  }
+  let { view, end }: Props = $props();
+  const walkthrough = getWalkthrough();
+  const text = words.walkthrough;
+
+  const skipped = $derived(view.steps.flatMap((step, index) => (step.state === 'done' ? [] : [{ step, index }])));
+  const next = $derived(walkthrough.cardOf(end.next));
+</script>
+
+{#if end.learned.length > 0}
+  <section aria-label={text.learned}>
+    <h3>{text.learned}</h3>
+    <ul class="learned">
+      {#each end.learned as sentence, index (index)}<li><RichText text={sentence} /></li>{/each}
+    </ul>
+  </section>
+{/if}
+<section>
+  <p>{text.stepsDone(view.steps.length - skipped.length, view.steps.length)}</p>
+  {#each skipped as { step, index } (step.id)}
+    <button class="step" onclick={() => walkthrough.go(index)}>{text.goTo(index + 1, step.title)}</button>
+  {/each}
+</section>
+{#if next !== undefined}
+  <section class="next" aria-label={text.nextOne}>
+    <h3>{text.nextTitle(next.title)}</h3>
+    <p>{next.summary}</p>
+    <p class="dim t12">{text.needs(next.needs.nodes, next.recipeTitle)} · {text.minutes(next.minutes)}</p>
+    <Button kind="primary" aria-label={text.startName(next.title)} onclick={() => void walkthrough.startNext(next)}
+      >{text.start}</Button
+    >
+  </section>
+{/if}
+<section aria-label={text.thisLab}>
+  <h3>{text.thisLab}</h3>
+  <p>{text.finishedNote(view.lab)}</p>
+  <Button kind="danger" onclick={() => void walkthrough.destroy()}>{text.destroy}</Button>
+</section>
+
+<style>
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    justify-items: start;
+    overflow-wrap: anywhere;
+  }
+  h3 {
+    font: var(--strong) var(--t-13) var(--sans);
+  }
+  .learned {
+    display: grid;
+    gap: 4px;
+    padding-left: 20px;
+    list-style: disc;
+  }
+  .step {
+    min-height: 24px;
+    padding: 0;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    font: inherit;
+    text-align: left;
+    text-decoration: underline;
+    cursor: pointer;
+  }
+  .next {
+    padding: 12px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-4);
+  }
+</style>
