@@ -1,11 +1,9 @@
 import type { EngineHealth } from '../shared/engine.ts';
 import type { RequestInput } from '../shared/request.ts';
 import type { RecipeCard, TopicValue } from '../shared/rpc.ts';
-import { actOnLab, actOnNode } from './actions.ts';
-import { setLink } from './set-link.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/kept-drills.ts';
-import type { Engine } from './engines/engine.ts';
+import type { JoinedEngine } from './engines/engine.ts';
 import type { EnginePlaces } from './engines/engine-places.ts';
 import type { Images } from './images/images.ts';
 import { watchImages } from './images/node-images.ts';
@@ -17,7 +15,10 @@ import { readLogs } from './labs/logs.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
+import type { History } from './runs/history/history.ts';
+import { KeptActions } from './runs/history/kept-actions.ts';
 import type { Runs } from './runs/runs.ts';
+import type { DamagedFiles } from './state/damaged-files.ts';
 import type { Terminals } from './terminals/terminals.ts';
 import type { Walkthroughs } from './walkthroughs/walkthroughs.ts';
 
@@ -25,7 +26,7 @@ import type { Walkthroughs } from './walkthroughs/walkthroughs.ts';
 const inspectTimeout = 10_000;
 
 export interface HandlerParts {
-  readonly engine: Engine;
+  readonly engine: JoinedEngine;
   readonly health: {
     /** Checks the engine, or searches for one. */
     look(): Promise<EngineHealth>;
@@ -38,12 +39,15 @@ export interface HandlerParts {
   readonly runs: Runs;
   readonly terminals: Terminals;
   readonly kept: Pick<DrillHistory, 'watch'>;
+  readonly history: Pick<History, 'keep' | 'watch'>;
+  readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
 }
 
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
   const { engine, health, places, images, recipes, labs, runs, terminals, kept, walkthroughs } = parts;
+  const actions = new KeptActions(parts, parts.history);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
   const validated = (input: RequestInput): RequestInput => {
     readRequest(input, { recipes, taken: [] });
@@ -54,6 +58,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'engine.look': () => health.look(),
       'engine.places': ({ check }) => places.list(check === true),
       'engine.forget': () => places.forgetRemoved(),
+      'damaged.remove': ({ path }) => parts.damaged.remove(path),
       'recipe.list': () =>
         Promise.all([...recipes.values()].map((recipe) => cardOf(recipe, images.state(recipe.image)))),
       'image.old': () => images.old(),
@@ -73,9 +78,9 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.followUps': ({ lab }) => runs.followUps(lab),
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
-      'lab.act': ({ lab, action }) => actOnLab(parts, lab, action),
-      'node.act': ({ lab, node, action }) => actOnNode(parts, lab, node, action),
-      'link.set': (link) => setLink(parts, link),
+      'lab.act': ({ lab, action }) => actions.onLab(lab, action),
+      'node.act': ({ lab, node, action }) => actions.onNode(lab, node, action),
+      'link.set': (link) => actions.setLink(link),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       'lab.flow': ({ lab, ...asked }) => runs.flow(lab, asked),
@@ -118,6 +123,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
+      history: ({ lab }, push) => parts.history.watch(lab, push),
+      damaged: (_input, push) => parts.damaged.watch(push),
       drills: (_input, push) => kept.watch(push),
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),

@@ -14,7 +14,11 @@ import { packageRoot } from './package-root.ts';
 import { recipes } from './recipes/index.ts';
 import { directClient } from './rpc/direct-client.ts';
 import type { Handlers } from './rpc/door.ts';
+import { History } from './runs/history/history.ts';
+import { keepRun } from './runs/history/run-entries.ts';
+import type { LiveRun } from './runs/live-run.ts';
 import { Runs } from './runs/runs.ts';
+import { DamagedFiles } from './state/damaged-files.ts';
 import { stateFolder } from './user-folders.ts';
 import { Terminals } from './terminals/terminals.ts';
 import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
@@ -59,7 +63,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const drills = new DrillHistory(drillsFile(thisHost()));
   const saveDrill = drills.keep.bind(drills);
   const holdTerminals = (lab: string) => terminals.hold(lab);
-  const runs = new Runs({ engine, labs, images, recipes, closeTerminals, holdTerminals, saveDrill });
+  const history = new History(join(stateFolder(thisHost()), 'history'));
+  const onRun = (run: LiveRun) => keepRun(history, engine, run);
+  const runs = new Runs({ engine, labs, images, recipes, closeTerminals, holdTerminals, saveDrill, onRun });
   const health = {
     look: () => places.look(),
     watch: (onHealth: Parameters<EnginePlaces['onChange']>[0]) => {
@@ -93,6 +99,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     runs,
     terminals,
     kept: drills,
+    history,
+    damaged: new DamagedFiles(stateFolder(thisHost())),
     walkthroughs,
   });
   return {
@@ -103,6 +111,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await making;
       await walkthroughs.close();
       await terminals.dispose();
+      await history.written();
       labs.close();
       await places.close();
     },

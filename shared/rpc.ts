@@ -1,9 +1,11 @@
 import * as v from 'valibot';
 import type { CheckedFile } from './checked-file.ts';
+import type { DamagedFile } from './damaged-file.ts';
 import { drillInput, type StoredDrill } from './drill.ts';
 import type { EngineHealth, PlaceInfo } from './engine.ts';
 import type { WireError } from './errors.ts';
 import type { LabEvent } from './event.ts';
+import type { LabHistory } from './history.ts';
 import type { LabSummary, LabView, Millis, PastView } from './lab.ts';
 import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from './recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from './request.ts';
@@ -41,6 +43,8 @@ export const callSchemas = {
   'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
   /** Forgets the labs of engines that were removed from this machine, and returns their names. */
   'engine.forget': v.strictObject({}),
+  /** Deletes one of the files of the topic `damaged`. */
+  'damaged.remove': v.strictObject({ path: v.string() }),
   'recipe.list': v.strictObject({}),
   /** Node images from other versions of Quorate. */
   'image.old': v.strictObject({}),
@@ -180,6 +184,7 @@ interface Outputs {
   'engine.look': EngineHealth;
   'engine.places': readonly PlaceInfo[];
   'engine.forget': readonly string[];
+  'damaged.remove': void;
   'recipe.list': readonly RecipeCard[];
   'image.old': readonly OldImage[];
   'image.removeOld': readonly RemovedImage[];
@@ -264,6 +269,10 @@ export const topicSchemas = {
   run: runId,
   /** Runs that are running or waiting for the user. */
   runs: v.strictObject({}),
+  /** All changes of a lab with their commands, including those from the command line. */
+  history: labName,
+  /** Files of the state folder that were damaged, and are kept aside. */
+  damaged: v.strictObject({}),
   /** The results of this user's drills, newest first, including those from the command line. */
   drills: v.strictObject({}),
   terminal: terminalId,
@@ -285,6 +294,8 @@ interface TopicValues {
   events: readonly LabEvent[];
   run: RunView;
   runs: readonly RunView[];
+  history: LabHistory;
+  damaged: readonly DamagedFile[];
   drills: readonly StoredDrill[];
   terminal: TerminalInfo;
   walkthroughs: readonly WalkthroughCard[];

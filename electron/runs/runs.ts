@@ -238,6 +238,7 @@ export class Runs {
       this.#runs.set(run.id, run);
       this.#forgetOld();
       run.watch(() => this.#changed());
+      this.deps.onRun?.(run);
       this.#follow(run, run.run());
       return run.id;
     } finally {

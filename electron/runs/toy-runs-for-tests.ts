@@ -20,6 +20,7 @@ export class ToyRuns {
   closed = 0;
   /** The result of each command. They succeed by default. */
   answer: (words: string) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
+  onRun: NonNullable<RunsDeps['onRun']> = () => undefined;
   runs: Runs;
 
   constructor() {
@@ -101,6 +102,7 @@ export class ToyRuns {
       images: { tag, ensure: tag },
       recipes: new Map([['toy', toyRecipe]]),
       closeTerminals: () => ++this.closed,
+      onRun: (run) => this.onRun(run),
     });
   }
 }

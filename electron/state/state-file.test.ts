@@ -1,9 +1,10 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { DamagedFile } from '../../shared/damaged-file.ts';
 import { readJson, removeUnfinished, writeJson } from '../engines/vm/owner/json-file.ts';
+import { packageRoot } from '../package-root.ts';
 import { DamagedFiles, damagedFiles } from './damaged-files.ts';
 import { StateFile } from './state-file.ts';
 
@@ -61,4 +62,18 @@ it('keeps the disk of a machine whose description is damaged, and never brings b
   }
   await expect(writeJson(join(unfinished, 'node.json'), {})).rejects.toMatchObject({ code: 'ENOENT' });
   expect([await readdir(folder), await readFile(join(torn, 'disk'), 'utf8')]).toEqual([['torn'], 'data']);
+});
+
+it('is the only module that writes files of the state folder', async () => {
+  /** These write elsewhere: into the cache, the project, or where the user has asked. */
+  const elsewhere = /^(setup|images|cli|shell|state)\/|^engines\/vm\/(accelerator|image-disk|kit)\.ts$|test/;
+  const root = join(packageRoot, 'electron');
+  const writers: string[] = [];
+  for (const name of await readdir(root, { recursive: true })) {
+    const path = relative(root, join(root, name)).replaceAll('\\', '/');
+    if (!path.endsWith('.ts') || elsewhere.test(path)) continue;
+    if (/\b(writeFile|appendFile|createWriteStream)(Sync)?\(/.test(await readFile(join(root, name), 'utf8')))
+      writers.push(path);
+  }
+  expect(writers).toEqual([]);
 });

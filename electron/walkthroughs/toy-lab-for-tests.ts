@@ -77,7 +77,7 @@ export class ToyLab {
     });
     // Terminals, images and drills are not used here.
     const parts = { engine, recipes, labs, runs, walkthroughs: this.walkthroughs } as unknown as HandlerParts;
-    const handlers = createHandlers(parts);
+    const handlers = createHandlers({ ...parts, history: { keep: () => undefined, watch: () => () => undefined } });
     onTestFinished(async () => {
       await this.walkthroughs.close();
       labs.close();

@@ -21,6 +21,7 @@ export interface Scene {
   readonly events?: readonly LabEvent[];
   readonly walkthroughs?: readonly WalkthroughCard[];
   readonly walkthroughFile?: WalkthroughFile;
+  readonly damaged?: TopicValue<'damaged'>;
   /** The backend never responds. */
   readonly mute?: true;
   /** Replaces the default responses. */
@@ -180,6 +181,8 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
           const isThere = scene.labs?.some(({ name }) => name === input.lab) === true;
           return isThere && scene.view === undefined ? () => undefined : always<'lab'>(scene.view)(input, push, end);
         },
+        history: always<'history'>({ entries: [] }),
+        damaged: always<'damaged'>(scene.damaged ?? []),
         drills: always<'drills'>([]),
         events: always<'events'>(scene.events ?? []),
         terminal: silent,

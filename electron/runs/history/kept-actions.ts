@@ -1,0 +1,94 @@
+import { randomUUID } from 'node:crypto';
+import { toWireError } from '../../../shared/errors.ts';
+import type { HistoryEntry, HistoryRow } from '../../../shared/history.ts';
+import { nodeLines } from '../../../shared/node-lines.ts';
+import type { CallInput, NodeAction } from '../../../shared/rpc.ts';
+import { actOnLab, actOnNode, type ActionDeps } from '../../actions.ts';
+import type { JoinedEngine } from '../../engines/engine.ts';
+import { setLink } from '../../set-link.ts';
+import type { History } from './history.ts';
+
+const verbs: Readonly<Record<NodeAction, string>> = {
+  stop: 'Stop',
+  start: 'Start',
+  restart: 'Restart',
+  kill: 'Kill',
+  pause: 'Pause',
+  resume: 'Resume',
+  cut: 'Disconnect',
+  restore: 'Reconnect',
+};
+
+/** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
+export class KeptActions {
+  constructor(
+    private readonly deps: { readonly engine: JoinedEngine; readonly labs: ActionDeps['labs'] },
+    private readonly history: Pick<History, 'keep'>,
+  ) {}
+
+  /** See {@link actOnNode}. */
+  onNode(lab: string, node: string, action: NodeAction): Promise<void> {
+    return this.#act(lab, `${verbs[action]} ${node}`, (deps) => actOnNode(deps, lab, node, action));
+  }
+
+  /** See {@link actOnLab}. */
+  onLab(lab: string, action: 'stop' | 'start'): Promise<void> {
+    return this.#act(lab, `${verbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
+  }
+
+  /** See {@link setLink}. */
+  async setLink(link: CallInput<'link.set'>): Promise<void> {
+    const { lab, from, to, network, delayMs, loss } = link;
+    const where = network === undefined ? '' : ` in ${network}`;
+    const entry = begun(`Set the link from ${from} to ${to}${where}: ${delayMs} ms delay, ${loss}% loss`);
+    await setLink(this.deps, link);
+    this.history.keep(lab, { ...entry, state: 'done', endedAt: Date.now() });
+  }
+
+  async #act(lab: string, title: string, work: (deps: ActionDeps) => Promise<void>): Promise<void> {
+    const { engine, labs } = this.deps;
+    const found = await labs.find(lab);
+    const { traits } = await engine.of(lab);
+    let entry = begun(title);
+    const change = (next: Partial<HistoryEntry>) => {
+      entry = { ...entry, ...next };
+      if (entry.rows.length > 0) this.history.keep(lab, entry);
+    };
+    /** Makes one call of the engine, with the line that does the same. */
+    const call = async (action: NodeAction, id: string, calling: Promise<void>, network = '', address = '') => {
+      const name = found.nodes.find((node) => node.id === id)?.name ?? id;
+      const lines = [...nodeLines(action, traits.cli, name, [{ network, address, connected: action === 'cut' }])];
+      const row: HistoryRow = { on: 'engine', lines, state: 'running', startedAt: Date.now(), endedAt: null };
+      const end = (state: HistoryRow['state']) =>
+        change({ rows: entry.rows.map((one) => (one === row ? { ...row, state, endedAt: Date.now() } : one)) });
+      change({ rows: [...entry.rows, row] });
+      await calling.catch((thrown: unknown) => {
+        end('failed');
+        throw thrown;
+      });
+      end('done');
+    };
+    const noting: ActionDeps['engine'] = {
+      start: (id) => call('start', id, engine.start(id)),
+      stop: (id, seconds) => call('stop', id, engine.stop(id, seconds)),
+      kill: (id) => call('kill', id, engine.kill(id)),
+      pause: (id) => call('pause', id, engine.pause(id)),
+      unpause: (id) => call('resume', id, engine.unpause(id)),
+      connect: (id, network, address) => call('restore', id, engine.connect(id, network, address), network, address),
+      disconnect: (id, network) => call('cut', id, engine.disconnect(id, network), network),
+      listSnapshots: (of) => engine.listSnapshots(of),
+    };
+    try {
+      await work({ engine: noting, labs: { find: () => Promise.resolve(found) } });
+      change({ state: 'done', endedAt: Date.now() });
+    } catch (thrown) {
+      change({ state: 'failed', endedAt: Date.now(), error: toWireError(thrown).message });
+      throw thrown;
+    }
+  }
+}
+
+function begun(title: string): HistoryEntry {
+  const id = `action-${randomUUID().slice(0, 8)}`;
+  return { id, kind: 'action', title, state: 'running', startedAt: Date.now(), endedAt: null, rows: [] };
+}
