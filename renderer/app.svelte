@@ -6,6 +6,7 @@
   import Home from './home/home.svelte';
   import OptionsDialog from './home/options-dialog.svelte';
   import ScriptDialog from './home/script-dialog.svelte';
+  import { keyOf, takesKeys } from './lib/keys.ts';
   import { inTerminal, nextRegion } from './lib/regions.ts';
   import { setShell, type Shell } from './lib/shell.svelte.ts';
   import { words } from './lib/words.ts';
@@ -17,6 +18,9 @@
   import Confirm from './shell/confirm.svelte';
   import { pageActions } from './shell/page-actions.ts';
   import DropZone from './shell/drop-zone.svelte';
+  import KeyList from './shell/key-list.svelte';
+  import Manual from './shell/manual/manual.svelte';
+  import { firstPage } from './shell/manual/pages.ts';
   import Palette from './shell/palette.svelte';
   import Toasts from './shell/toasts.svelte';
   import TopBar from './shell/top-bar.svelte';
@@ -36,6 +40,9 @@
   }
   let palette = $state(false);
   let about = $state(false);
+  let keys = $state(false);
+  /** The page of the manual that is open. */
+  let manual = $state<string | null>(null);
   let options = $state.raw<Asked | null>(null);
   let script = $state<string | null>(null);
   let documents = $state.raw<{ readonly lab: string; readonly recipe: RecipeCard; readonly file?: string } | null>(
@@ -59,13 +66,19 @@
 
   $effect(() =>
     shell.actions.offer(() =>
-      pageActions(shell, {
-        options: (recipe) => (options = { recipe, asked: {} }),
-        script: (name) => (script = name),
-        documents: showDocuments,
-        importFile: () => onHome((page) => page.pickFile()),
-        about: () => (about = true),
-      }),
+      pageActions(
+        shell,
+        {
+          options: (recipe) => (options = { recipe, asked: {} }),
+          script: (name) => (script = name),
+          documents: showDocuments,
+          importFile: () => onHome((page) => page.pickFile()),
+          manual: (page = firstPage) => (manual = page),
+          keys: () => (keys = true),
+          about: () => (about = true),
+        },
+        route.page === 'lab' ? route.lab : null,
+      ),
     ),
   );
 
@@ -87,6 +100,11 @@
   $effect(() => {
     document.title = lab === null ? words.product : `${lab} · ${words.product}`;
   });
+
+  // The notice at the top of Home may be out of sight.
+  untrack(() => shell.stores).onDamaged(({ name, path }) =>
+    shell.toasts.show({ mark: 'warn', title: words.damaged.title(name), note: words.damaged.text(path) }),
+  );
 
   // After the page changes, screen readers begin at its main part.
   let lastPage = untrack(() => JSON.stringify(shell.router.route));
@@ -110,13 +128,14 @@
   }
 
   function onkeydown(event: KeyboardEvent): void {
-    if (event.code === 'KeyP' && event.shiftKey && (event.ctrlKey || event.metaKey)) {
-      event.preventDefault();
-      palette = true;
-    } else if (event.key === 'F6' && !inTerminal(event.target)) {
-      event.preventDefault();
-      nextRegion(document, event.shiftKey);
-    }
+    const key = keyOf('page', event);
+    if (key === 'palette') palette = true;
+    else if (key === null || event.defaultPrevented || inTerminal(event.target)) return;
+    else if (key === 'region') nextRegion(document, event.shiftKey);
+    else if (key === 'manual') manual ??= firstPage;
+    else if (takesKeys(event.target)) return;
+    else keys = true;
+    event.preventDefault();
   }
 </script>
 
@@ -137,6 +156,7 @@
     {...chip === null ? {} : { chip }}
     {...lab === null ? { engine: shell.stores.engine } : {}}
     onFind={() => (palette = true)}
+    onManual={() => (manual = firstPage)}
     onAbout={() => (about = true)}
   />
   <AwayBar />
@@ -179,7 +199,9 @@
   />
 {/if}
 {#if about}<About onClose={() => (about = false)} />{/if}
-{#if palette}<Palette onClose={() => (palette = false)} />{/if}
+{#if manual !== null}<Manual bind:page={manual} onKeys={() => (keys = true)} onClose={() => (manual = null)} />{/if}
+{#if keys}<KeyList onClose={() => (keys = false)} />{/if}
+{#if palette}<Palette {lab} onClose={() => (palette = false)} />{/if}
 <SnapshotDialogs />
 <WalkthroughDialogs />
 <DropZone onLabFile={(file) => onHome((page) => page.takeFile(file))} />

@@ -1,6 +1,16 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vite';
+import { defineConfig, type Plugin } from 'vite';
+import { buildPage } from './shell/manual/build-page.ts';
+
+/** Converts the Markdown files that `shell/manual/pages.ts` imports. */
+const manual: Plugin = {
+  name: 'manual',
+  transform: {
+    filter: { id: /\.md\?manual$/ },
+    handler: (text) => ({ code: `export default ${JSON.stringify(buildPage(text))};`, map: null, moduleType: 'js' }),
+  },
+};
 
 /**
  * The page, as static files under `dist/renderer`: relative addresses, so that the same files serve from 127.0.0.1 and from the
@@ -10,6 +20,7 @@ export default defineConfig({
   root: fileURLToPath(new URL('.', import.meta.url)),
   base: './',
   plugins: [
+    manual,
     svelte({ compilerOptions: { runes: (file) => (file.filename.includes('node_modules') ? undefined : true) } }),
   ],
   build: {

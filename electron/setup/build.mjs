@@ -63,7 +63,8 @@ function staleParts() {
     },
     {
       name: 'renderer',
-      sources: below('renderer', 'shared'),
+      // The page contains the manual.
+      sources: below('renderer', 'shared', 'docs', 'README.md', 'resources/images'),
       outputs: below('dist/renderer/index.html'),
       work: bundleRenderer,
     },

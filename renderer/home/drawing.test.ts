@@ -5,6 +5,7 @@ const database = (id: string, protocol: 'ovsdb-raft' | 'ovsdb-sync') => ({ id, t
 
 test('each database with elections has one leader, on different nodes, and all other nodes vote', () => {
   const drawing = drawLab({
+    console: [],
     defaultNodes: 3,
     databases: ['cluster', 'nb', 'sb'].map((id) => database(id, 'ovsdb-raft')),
   });
@@ -18,16 +19,20 @@ test('each database with elections has one leader, on different nodes, and all o
 });
 
 test('a database without elections is active on the first node, and no node votes', () => {
-  const drawing = drawLab({ defaultNodes: 2, databases: [database('nb', 'ovsdb-sync')] });
+  const drawing = drawLab({ console: [], defaultNodes: 2, databases: [database('nb', 'ovsdb-sync')] });
   expect(drawing.boxes.map((box) => box.glyphs)).toEqual([['active'], ['standby']]);
   expect(drawing.tunnels).toBe(false);
   const databases = [database('nb', 'ovsdb-sync'), database('sb', 'ovsdb-sync')];
-  expect(drawLab({ defaultNodes: 3, databases }).tunnels).toBe(true);
-  expect(drawLab({ defaultNodes: 3, databases, tunnels: false }).tunnels).toBe(false);
+  expect(drawLab({ console: [], defaultNodes: 3, databases }).tunnels).toBe(true);
+  expect(drawLab({ console: [], defaultNodes: 3, databases, tunnels: false }).tunnels).toBe(false);
 });
 
 test('five nodes with three databases fit into the picture, and are centred', () => {
-  const { boxes } = drawLab({ defaultNodes: 5, databases: ['a', 'b', 'c'].map((id) => database(id, 'ovsdb-raft')) });
+  const { boxes } = drawLab({
+    console: [],
+    defaultNodes: 5,
+    databases: ['a', 'b', 'c'].map((id) => database(id, 'ovsdb-raft')),
+  });
   const last = boxes.at(-1);
   expect(boxes[0]?.x).toBeGreaterThanOrEqual(15);
   expect((last?.x ?? 0) + (last?.width ?? 0) + (boxes[0]?.x ?? 0)).toBeCloseTo(picture.width, 5);

@@ -9,12 +9,17 @@ export interface Drawing {
   readonly bus: { readonly from: number; readonly to: number };
   /** Whether there are tunnels between the nodes, as with OVN's Southbound database. */
   readonly tunnels: boolean;
+  /** Below the nodes: the first command that a user would type, since products can have the same drawing. Empty if none fits. */
+  readonly caption: string;
 }
 
 export const picture = { width: 384, height: 104, gap: 28, glyph: 18, pitch: 22 } as const;
 
+/** Characters that fit below the nodes. */
+const longestCaption = 40;
+
 /** Centres the lab in the picture. Draws at most 5 nodes. */
-export function drawLab(recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 'tunnels'>): Drawing {
+export function drawLab(recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 'tunnels' | 'console'>): Drawing {
   const count = Math.min(recipe.defaultNodes, 5);
   const width = recipe.databases.length * picture.pitch + 28;
   const scale = Math.min(1, (picture.width - 32) / (count * (width + picture.gap) - picture.gap));
@@ -29,8 +34,10 @@ export function drawLab(recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 
     ),
   }));
   const first = boxes[0]?.x ?? left;
+  const command = recipe.console.find((line) => line.length <= longestCaption);
   return {
     boxes,
+    caption: command === undefined ? '' : `$ ${command}`,
     bus: { from: first + (width * scale) / 2 - 20, to: first + total - (width * scale) / 2 + 20 },
     tunnels: recipe.tunnels !== false && recipe.databases.some((database) => database.id === 'sb'),
   };

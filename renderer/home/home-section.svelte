@@ -20,7 +20,7 @@
   <div class="head">
     <h1 id="{id}-title">{title}</h1>
     <span class="dim">{note}</span>
-    {#if actions}<span class="right">{@render actions()}</span>{/if}
+    {#if actions}<span class="right row">{@render actions()}</span>{/if}
   </div>
   {@render children()}
 </section>
@@ -29,6 +29,14 @@
   section {
     min-width: 0;
     outline: none;
+    scroll-margin-top: 16px;
+  }
+  h1,
+  .right {
+    flex: none;
+  }
+  .right {
+    align-self: center;
   }
   .head {
     display: flex;

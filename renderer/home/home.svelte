@@ -1,4 +1,5 @@
 <script lang="ts">
+  import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import FileText from '@lucide/svelte/icons/file-text';
   import type { CheckedFile } from '../../shared/checked-file.ts';
   import { toWireError, type WireError } from '../../shared/errors.ts';
@@ -7,17 +8,19 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
-  import Notice from '../parts/notice.svelte';
   import KeptSnapshots from '../snapshots/kept-snapshots.svelte';
   import WalkthroughCards from '../walkthrough/cards.svelte';
   import { chooseWalkthrough } from '../walkthrough/open-file.ts';
   import { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
+  import DamagedNote from './damaged-note.svelte';
   import EngineNote from './engine-note.svelte';
   import EngineNotice from './engine-notice.svelte';
+  import FailureDialog from './failure-dialog.svelte';
   import HomeSection from './home-section.svelte';
   import ImportFile from './import-file.svelte';
   import { countLabs } from './lab-row.ts';
   import Labs from './labs.svelte';
+  import Legend from './legend.svelte';
   import Recipes from './recipes.svelte';
   import RefusedFile from './refused-file.svelte';
 
@@ -45,13 +48,28 @@
 
   const walkthroughs = $derived(shell.stores.walkthroughs);
 
-  /** Shows the error of `work` above everything else, in place of an earlier one. */
+  /** Offered in place of the labs to somebody who has none, and has not begun any walkthrough. */
+  const isFirstStart = $derived(
+    !engineAway &&
+      shell.stores.labs?.length === 0 &&
+      walkthroughs.length > 0 &&
+      walkthroughs.every(({ progress }) => progress === null),
+  );
+
+  function showLearn(): void {
+    const section = document.getElementById('learn');
+    section?.scrollIntoView();
+    section?.focus({ preventScroll: true });
+  }
+
+  /** Shows the error of `work` in a dialog. */
   async function attempt(title: string, work: () => Promise<void>): Promise<void> {
     failure = null;
     try {
       await work();
     } catch (thrown) {
-      failure = { title, error: toWireError(thrown) };
+      const error = toWireError(thrown);
+      if (error.code !== 'cancelled') failure = { title, error };
     }
   }
 
@@ -70,28 +88,29 @@
   <div class="wrap">
     {#if engine !== null && engineAway}<EngineNotice health={engine} />{/if}
     {#each notes as note (note.message)}<EngineNote {note} />{/each}
-    {#if failure !== null}
-      <Notice kind="danger" urgent title={failure.title} text="{failure.error.message} {failure.error.fix ?? ''}">
-        {#if failure.error.detail}<pre class="detail">{failure.error.detail}</pre>{/if}
-        {#snippet actions()}<Button small onclick={() => (failure = null)}>{words.common.close}</Button>{/snippet}
-      </Notice>
-    {/if}
+    {#each shell.stores.damaged as file (file.path)}<DamagedNote {file} />{/each}
 
-    {#if refused !== null}<RefusedFile {...refused} {onOptions} onClose={() => (refused = null)} />{/if}
-
-    <!-- Sections in the order in which a new user needs them. -->
-    <HomeSection id="deploy" title={words.home.deploy} note={words.home.deployNote}>
-      <Recipes {engineAway} {attempt} {onOptions} />
+    <HomeSection
+      id="labs"
+      title={isFirstStart ? words.home.first : words.home.labs}
+      note={isFirstStart ? words.home.firstNote : engineAway ? '' : counts}
+    >
+      {#snippet actions()}
+        {#if walkthroughs.length > 0}
+          <Button small kind="quiet" icon={ArrowDown} onclick={showLearn}>{words.home.toLearn}</Button>
+        {/if}
+        <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refused = file)} />
+      {/snippet}
+      {#if isFirstStart}
+        <WalkthroughCards cards={walkthroughs.slice(0, 1)} {attempt} featured />
+      {:else}
+        <Labs {engineAway} {snapshots} {onScript} />
+      {/if}
     </HomeSection>
 
-    <HomeSection id="labs" title={words.home.labs} note={engineAway ? '' : counts} isRegion>
-      {#snippet actions()}<ImportFile
-          bind:this={importFile}
-          {onOptions}
-          {attempt}
-          onRefused={(file) => (refused = file)}
-        />{/snippet}
-      <Labs {engineAway} {snapshots} {attempt} {onScript} />
+    <HomeSection id="deploy" title={words.home.deploy} note={words.home.deployNote} isRegion>
+      <Legend />
+      <Recipes hasPrimary={!engineAway && !isFirstStart} {attempt} {onOptions} />
     </HomeSection>
 
     {#if walkthroughs.length > 0}
@@ -111,6 +130,8 @@
     {#if !engineAway}<KeptSnapshots list={snapshots} />{/if}
   </div>
 </main>
+{#if failure !== null}<FailureDialog {...failure} onClose={() => (failure = null)} />{/if}
+{#if refused !== null}<RefusedFile {...refused} {onOptions} onClose={() => (refused = null)} />{/if}
 
 <style>
   .home {
@@ -123,17 +144,6 @@
     gap: 24px;
     width: min(1216px, 100% - 48px);
     margin: 0 auto;
-  }
-  .detail {
-    margin-top: 8px;
-    max-height: 160px;
-    overflow: auto;
-    padding: 8px 10px;
-    border: 1px solid var(--line);
-    border-radius: var(--r-4);
-    background: var(--term-bg);
-    font: 12px/16px var(--mono);
-    white-space: pre-wrap;
   }
   @media (max-width: 1200px) {
     .home {

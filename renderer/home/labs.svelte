@@ -5,28 +5,20 @@
   import Mark from '../parts/mark.svelte';
   import Meter from '../parts/meter.svelte';
   import type { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
-  import Button from '../parts/button.svelte';
-  import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
   import LabRow from './lab-row.svelte';
 
   interface Props {
     engineAway: boolean;
     /** The snapshots of all labs: they show which lab is only partly restored. */
     snapshots: SnapshotList;
-    /** Shows an error under that title. */
-    attempt: (title: string, work: () => Promise<void>) => Promise<void>;
     onScript: (lab: string) => void;
   }
-  let { engineAway, snapshots, attempt, onScript }: Props = $props();
+  let { engineAway, snapshots, onScript }: Props = $props();
   const shell = getShell();
 
   /** Rows that watch their lab. The others show its last known state, because watching a lab costs its nodes time. */
   const liveRows = 6;
   const labs = $derived(shell.stores.labs);
-
-  const walkthroughs = $derived(shell.stores.walkthroughs);
-  /** Offered to somebody who has not done any walkthrough. */
-  const first = $derived(walkthroughs.every(({ progress }) => progress === null) ? walkthroughs[0] : undefined);
 </script>
 
 {#if engineAway && (labs === null || labs.length === 0)}
@@ -36,17 +28,6 @@
 {:else if labs.length === 0}
   <Empty title={words.home.noLabs} text={words.home.noLabsText(shell.stores.recipes?.[0]?.title ?? null)}>
     {#snippet picture()}<Meter voters={3} answering={0} needed={2} led={false} />{/snippet}
-    {#snippet action()}
-      {#if first !== undefined}
-        <Button
-          disabled={!shell.canDeploy}
-          aria-label={words.walkthrough.startName(first.title)}
-          onclick={() =>
-            void attempt(words.walkthrough.startName(first.title), () => new WalkthroughTasks(shell).start(first))}
-          >{first.title}</Button
-        >
-      {/if}
-    {/snippet}
   </Empty>
 {:else}
   <ul>

@@ -18,6 +18,7 @@
   import Field from '../parts/field.svelte';
   import Notice from '../parts/notice.svelte';
   import ParameterField from '../parts/parameter-field.svelte';
+  import RichText from '../parts/rich-text.svelte';
   import { errorsOf, formOf, inputOf } from './form.ts';
   import PlaceFields from './place-fields.svelte';
 
@@ -36,6 +37,9 @@
   let form = $state(untrack(() => formOf(asked, recipe.parameters, recipe.defaultNodes)));
   let checked = $state.raw<LabRequest | null>(null);
   let error = $state.raw<WireError | null>(null);
+  /** Why the deploy was refused although the input is valid. The user can try again. */
+  let refusal = $state.raw<WireError | null>(null);
+  let formElement = $state<HTMLElement | null>(null);
   let deploying = $state(false);
   let nameField = $state<HTMLInputElement | null>(null);
 
@@ -45,22 +49,31 @@
     ...inputOf(recipe.kind, form, recipe.parameters),
     ...(followUps.length === 0 ? {} : { then: followUps.map((flow) => ({ ...flow })) }),
   });
-  const errors = $derived(errorsOf(error, recipe.parameters));
+  const errors = $derived(errorsOf(error ?? refusal, recipe.parameters));
   const errorAt = (field: string) => ({
     error: errors.byField.get(field)?.message,
     fix: errors.byField.get(field)?.fix,
   });
 
   const nodes = $derived<Parameter>({
-    ...{ key: 'nodes', type: 'integer', title: words.options.nodes, unit: '', ...nodeLimitsOf(recipe) },
-    ...{
-      help: words.options.nodesHelp(nodeLimitsOf(recipe).min, nodeLimitsOf(recipe).max),
-      default: recipe.defaultNodes,
-    },
+    key: 'nodes',
+    type: 'integer',
+    title: words.options.nodes,
+    unit: '',
+    ...nodeLimitsOf(recipe),
+    help: words.options.nodesHelp(nodeLimitsOf(recipe).min, nodeLimitsOf(recipe).max),
+    default: recipe.defaultNodes,
   });
+  /** What the backend chose when the field was last empty. Settings and virtual machines can need more than the recipe does. */
+  let usualMemory = $state(untrack(() => recipe.memoryMiB ?? memoryLimits.default));
   const memory = $derived<Parameter>({
-    ...{ key: 'memoryMiB', type: 'integer', title: words.options.memory, unit: words.options.mib, ...memoryLimits },
-    ...{ help: words.options.memoryHelp, default: checked?.memoryMiB ?? recipe.memoryMiB ?? memoryLimits.default },
+    key: 'memoryMiB',
+    type: 'integer',
+    title: words.options.memory,
+    unit: words.options.mib,
+    ...memoryLimits,
+    help: words.options.memoryHelp(usualMemory),
+    default: usualMemory,
   });
   /** Long texts that are filled in, e.g. preseeds of another lab, have a column of their own, so that they can be read and changed. */
   const texts = untrack(() =>
@@ -84,10 +97,12 @@
   $effect(() => {
     const asking = input;
     let isCurrent = true;
+    refusal = null;
     shell.client.call('lab.check', asking).then(
       (request) => {
         if (!isCurrent) return;
         checked = request;
+        if (asking.memoryMiB === undefined) usualMemory = request.memoryMiB;
         error = null;
       },
       (thrown: unknown) => {
@@ -99,13 +114,20 @@
     return () => (isCurrent = false);
   });
 
+  function showMistake(): void {
+    const field = formElement?.querySelector<HTMLElement>('[aria-invalid="true"]');
+    field?.focus();
+    field?.closest('.field')?.scrollIntoView({ block: 'nearest' });
+  }
+
   async function deploy(): Promise<void> {
     deploying = true;
+    refusal = null;
     try {
       await tasks.deploy(input);
       onClose();
     } catch (thrown) {
-      error = toWireError(thrown);
+      refusal = toWireError(thrown);
       deploying = false;
     }
   }
@@ -130,6 +152,7 @@
   focus={() => nameField}
 >
   <form
+    bind:this={formElement}
     id="options"
     class:two={texts.length > 0}
     novalidate
@@ -139,6 +162,7 @@
     }}
   >
     <div class="column">
+      {#if recipe.recreated !== undefined}<p class="sub"><RichText text={recipe.recreated} /></p>{/if}
       {#if followUps.length > 0}
         <div class="sub">
           {words.options.afterDeploy}
@@ -150,7 +174,12 @@
           </ol>
         </div>
       {/if}
-      <Field title={words.options.name} help={words.options.nameHelp} {...errorAt('name')}>
+      <Field
+        title={words.options.name}
+        help={words.options.nameHelp}
+        onUse={(name) => (form.name = name)}
+        {...errorAt('name')}
+      >
         {#snippet control({ id, describedBy, invalid })}
           <input
             {id}
@@ -202,11 +231,17 @@
         {#each texts as parameter (parameter.key)}{@render setting(parameter)}{/each}
       </div>
     {/if}
-    {#each errors.others as other (other.message)}
-      <Notice kind="danger" title={other.message} text={other.fix ?? ''} />
-    {/each}
   </form>
   {#snippet actions()}
+    <!-- Errors are beside the buttons, because the form can be longer than the dialog. -->
+    {#each errors.others as other (other.message)}
+      <div class="refusal"><Notice kind="danger" urgent title={other.message} text={other.fix ?? ''} /></div>
+    {/each}
+    {#if errors.byField.size > 0}
+      <span class="grow">
+        <Button kind="danger" onclick={showMistake}>{words.options.showMistake(errors.byField.size)}</Button>
+      </span>
+    {/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
     <Button kind="primary" type="submit" form="options" busy={deploying} disabled={error !== null}>
       {checked === null ? words.home.deployButton : words.options.go(checked.name)}
@@ -231,8 +266,8 @@
     grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
     column-gap: 32px;
   }
-  .two > :global(.notice) {
-    grid-column: 1 / -1;
+  .refusal {
+    width: 100%;
   }
   .name {
     width: 100%;

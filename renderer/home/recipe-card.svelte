@@ -2,6 +2,7 @@
   import type { RecipeCard } from '../../shared/rpc.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
+  import RichText from '../parts/rich-text.svelte';
   import ImageFailure from './image-failure.svelte';
   import RecipeDrawing from './recipe-drawing.svelte';
 
@@ -24,7 +25,11 @@
   <RecipeDrawing {recipe} />
   <h2>{recipe.title}</h2>
   {#if recipe.imageError === undefined}
-    <p>{recipe.summary}</p>
+    <div class="about">
+      {#if recipe.purpose !== undefined}<p>{recipe.purpose}</p>{/if}
+      <p class="sub t12">{recipe.summary}</p>
+      {#if recipe.recreated !== undefined}<p class="recreated t12"><RichText text={recipe.recreated} /></p>{/if}
+    </div>
   {:else}
     <ImageFailure recipe={recipe.title} error={recipe.imageError} />
   {/if}
@@ -61,9 +66,15 @@
   h2 {
     padding: 12px 16px 0;
   }
-  p {
-    min-height: 42px;
+  .about {
+    display: grid;
+    align-content: start;
+    gap: 4px;
     padding: 2px 16px 0;
+  }
+  .recreated {
+    padding-left: 8px;
+    border-left: 2px solid var(--edge);
     color: var(--ink-2);
   }
   footer {

@@ -9,7 +9,7 @@
   const drawing = $derived(drawLab(recipe));
 </script>
 
-<svg class="picture" viewBox="0 0 {picture.width} {picture.height}" aria-hidden="true">
+<svg class="picture" viewBox="0 6 {picture.width} {picture.height}" aria-hidden="true">
   <path class="bus" d="M{drawing.bus.from} 24H{drawing.bus.to}" />
   {#each drawing.boxes as box, index (index)}
     {@const before = drawing.boxes[index - 1]}
@@ -36,6 +36,7 @@
       />
     {/each}
   {/each}
+  <text x={picture.width / 2} y="102">{drawing.caption}</text>
 </svg>
 
 <style>
@@ -49,6 +50,11 @@
   path {
     fill: none;
     stroke: var(--edge);
+  }
+  text {
+    fill: var(--ink-2);
+    font: 12px var(--mono);
+    text-anchor: middle;
   }
   .bus {
     stroke-width: 2;

@@ -10,13 +10,13 @@
   import RecipeCard from './recipe-card.svelte';
 
   interface Props {
-    /** While there is no engine, the one thing to press is in its notice. */
-    engineAway: boolean;
+    /** Whether the first recipe has the primary button of the page. */
+    hasPrimary: boolean;
     onOptions: (recipe: Recipe) => void;
     /** Shows an error under that title. */
     attempt: (title: string, work: () => Promise<void>) => Promise<void>;
   }
-  let { engineAway, onOptions, attempt }: Props = $props();
+  let { hasPrimary, onOptions, attempt }: Props = $props();
   const shell = getShell();
   const tasks = new LabTasks(shell);
 
@@ -48,7 +48,7 @@
       {#each stores.recipes as recipe, index (recipe.kind)}
         <RecipeCard
           {recipe}
-          primary={index === 0 && !engineAway}
+          primary={index === 0 && hasPrimary}
           enabled={shell.canDeploy && deploying === null}
           busy={deploying === recipe.kind}
           onDeploy={() => void deploy(recipe)}
@@ -64,7 +64,7 @@
     display: grid;
     grid-template-columns: repeat(var(--columns), minmax(0, 1fr));
     /* The height of a card, so that nothing moves when the recipes arrive. */
-    grid-auto-rows: minmax(232px, auto);
+    grid-auto-rows: minmax(288px, auto);
     gap: 16px;
   }
   .place {
@@ -73,7 +73,7 @@
   }
   @media (max-height: 760px) {
     .cards {
-      grid-auto-rows: minmax(122px, auto);
+      grid-auto-rows: minmax(194px, auto);
     }
   }
   @media (max-width: 1200px) {

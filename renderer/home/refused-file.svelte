@@ -5,7 +5,8 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
-  import Notice from '../parts/notice.svelte';
+  import Dialog from '../parts/dialog.svelte';
+  import Mark from '../parts/mark.svelte';
   import RichText from '../parts/rich-text.svelte';
 
   /** The mistakes of a file that was imported, each with its line and remedy. */
@@ -30,11 +31,12 @@
   }
 </script>
 
-<Notice kind="danger" urgent title={words.home.cannotImport(name)} {text}>
+<Dialog open title={words.home.cannotImport(name)} lead={text} width={760} {onClose}>
   <ol>
     {#each checked.problems as { line, column, message, fix = '' }, at (at)}
       {@const [sentence = '', ...lines] = fix.split('\n')}
       <li>
+        <Mark kind="danger" size={16} />
         <code class="place">{name}:{line}:{column}</code>
         <div>
           <RichText text={`${message} ${sentence}`} />
@@ -44,29 +46,29 @@
     {/each}
   </ol>
   {#snippet actions()}
+    <Button onclick={onClose}>{words.common.close}</Button>
     {#if recipe !== undefined}
       {@const card = recipe}
-      <Button small onclick={() => open(card)}>
+      <Button kind="primary" onclick={() => open(card)}>
         {checked.kind === null ? words.home.similarLab(card.title) : words.home.correctHere}
       </Button>
     {/if}
-    <Button small onclick={onClose}>{words.common.close}</Button>
   {/snippet}
-</Notice>
+</Dialog>
 
 <style>
   ol {
     display: grid;
     gap: 6px;
-    max-height: 40vh;
-    margin-top: 8px;
-    overflow: auto;
   }
   li {
     display: grid;
-    grid-template-columns: max-content minmax(0, 1fr);
-    gap: 0 12px;
+    grid-template-columns: 16px max-content minmax(0, 1fr);
+    gap: 0 8px;
     overflow-wrap: anywhere;
+  }
+  li > :global(svg) {
+    margin-top: 2px;
   }
   .place {
     max-width: 240px;

@@ -1,4 +1,5 @@
 import { tick } from 'svelte';
+import { keyOf, takesKeys } from '../lib/keys.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
 
@@ -18,86 +19,92 @@ export class LabKeys {
     private readonly doors: KeyDoors,
   ) {}
 
-  /** Handles keys that work everywhere on this screen, even in a terminal. Returns whether it handled the key. */
+  /** Handles a key in a terminal. Returns whether it is the page's, so that the shell does not get it. */
   takes(event: KeyboardEvent): boolean {
-    const command = event.ctrlKey || event.metaKey;
-    if (!command || event.altKey) return false;
-    if (event.code === 'KeyP' && event.shiftKey) return true;
-    if (event.code === 'KeyC' && event.shiftKey) {
-      event.preventDefault();
-      const selected = [...this.dock.sessions.values()].find((session) =>
-        session.terminal.element?.contains(document.activeElement),
-      );
-      const text = selected?.terminal.getSelection() ?? '';
-      // The browser tells the user if this is not allowed.
-      if (text !== '') void navigator.clipboard.writeText(text).catch(() => undefined);
-      return true;
+    if (keyOf('page', event) === 'palette') return true;
+    const session = this.#focused();
+    switch (keyOf('terminal', event)) {
+      case 'copy': {
+        const text = session?.terminal.getSelection() ?? '';
+        // The browser tells the user if this is not allowed.
+        if (text !== '') void navigator.clipboard.writeText(text).catch(() => undefined);
+        break;
+      }
+      case 'paste':
+        // The browser pastes, and xterm turns that into a bracketed paste.
+        return true;
+      case 'find':
+        this.dock.finding = session?.key ?? null;
+        break;
+      case 'leave':
+        document.getElementById(`tab-${this.dock.tabs.left}`)?.focus();
+        break;
+      case null:
+        return this.#takesDockKey(event);
     }
-    // The browser pastes, and xterm turns that into a bracketed paste.
-    if (event.code === 'KeyV' && (event.shiftKey || event.metaKey)) return true;
-    if (event.key === 'ArrowUp' && event.shiftKey) {
-      event.preventDefault();
-      document.getElementById(`tab-${this.dock.tabs.left}`)?.focus();
-      return true;
-    }
-    return this.#takesDockKey(event);
+    event.preventDefault();
+    return true;
   }
 
-  /** Handles keys outside of fields, menus and terminals. */
+  /** Handles keys outside of terminals. */
   onkeydown(event: KeyboardEvent): void {
-    if (event.defaultPrevented || this.#takesDockKey(event)) return;
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const { target } = event;
-    const own = 'input, textarea, select, [role="dialog"], [role="menu"], .xterm';
-    if (target instanceof HTMLElement && target.closest(own)) return;
-    if (this.#does(event.key)) event.preventDefault();
+    if (event.defaultPrevented || this.#takesDockKey(event) || takesKeys(event.target)) return;
+    if (this.#does(event)) event.preventDefault();
   }
 
-  #does(key: string): boolean {
+  #does(event: KeyboardEvent): boolean {
     const { lab, doors } = this;
-    switch (key) {
-      case 'b':
-      case 'B':
+    switch (keyOf('lab', event)) {
+      case 'break':
         doors.openBreak();
         return true;
-      case 'a':
-      case 'A':
+      case 'addNode':
         if (lab.recipe?.canResize !== true || lab.live?.runId !== null) return false;
         doors.addNode();
         return true;
-      case 'l':
-      case 'L':
+      case 'logical':
         lab.toggleLayer('logical');
         return true;
-      case '[':
-        doors.step(-1);
+      case 'event':
+        doors.step(event.key === '[' ? -1 : 1);
         return true;
-      case ']':
-        doors.step(1);
-        return true;
-      case 'Escape':
+      case 'back':
         if (lab.past.cursor === null) return lab.deselect();
         lab.past.live();
         return true;
-      default:
+      case 'undoMove': // The canvas handles it.
+      case null:
         return false;
     }
   }
 
   #takesDockKey(event: KeyboardEvent): boolean {
     const { lab, dock } = this;
-    if (event.shiftKey || event.altKey || !(event.ctrlKey || event.metaKey)) return false;
-    if (event.code === 'Backquote') {
-      lab.resize({ dockShown: !lab.sizes.dockShown });
-      if (lab.sizes.dockShown) void tick().then(() => dock.sessions.get(dock.tabs.left)?.focus());
-    } else if (/^Digit[1-9]$/.test(event.code)) {
-      const id = dock.showNth(Number(event.code.slice(5)));
-      if (id === null) return false;
-      lab.resize({ dockShown: true });
-      void tick().then(() => dock.sessions.get(id)?.focus());
-    } else return false;
+    let focused = this.#focused()?.key ?? dock.tabs.left;
+    switch (keyOf('dock', event)) {
+      case 'toggle':
+        lab.resize({ dockShown: !lab.sizes.dockShown });
+        break;
+      case 'maximise':
+        lab.maximiseDock(!lab.isDockMaximised);
+        break;
+      case 'tab': {
+        const id = dock.showNth(Number(event.code.slice('Digit'.length)));
+        if (id === null) return false;
+        lab.resize({ dockShown: true });
+        focused = id;
+        break;
+      }
+      case null:
+        return false;
+    }
+    if (lab.sizes.dockShown) void tick().then(() => dock.sessions.get(focused)?.focus());
     event.preventDefault();
     event.stopPropagation();
     return true;
+  }
+
+  #focused() {
+    return [...this.dock.sessions.values()].find(({ terminal }) => terminal.element?.contains(document.activeElement));
   }
 }

@@ -1,4 +1,5 @@
 import type { Action } from '../lib/actions.svelte.ts';
+import { keyLabel } from '../lib/keys.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import { dockWords } from './dock/words.ts';
@@ -15,14 +16,21 @@ export function labActions(
   dock: DockState,
   tasks: NodeTasks,
   flows: FlowTasks,
-  openShell: (node: string) => void,
+  open: { openShell(node: string): void; openLogs(node: string): void },
 ): readonly Action[] {
   const view = lab.live;
   if (view === null) return [];
+  const running = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
   const nodes = view.nodes.flatMap((node): readonly Action[] => {
     const name = node.name;
     return [
-      { id: `shell:${name}`, title: words.shell(name), group: name, keys: 'Enter', run: () => openShell(name) },
+      {
+        id: `shell:${name}`,
+        title: words.shell(name),
+        group: name,
+        keys: keyLabel('node', 'shell'),
+        run: () => open.openShell(name),
+      },
       {
         id: `select:${name}`,
         title: words.show(name),
@@ -32,6 +40,7 @@ export function labActions(
           lab.resize({ sideShown: true });
         },
       },
+      { id: `logs:${name}`, title: dockWords.showLogs(name), group: name, run: () => open.openLogs(name) },
       ...tasks.changes(name).map((item): Action => ({
         id: `${item.id}:${name}`,
         title: `${item.title.replace('…', '')} ${name}${item.title.endsWith('…') ? '…' : ''}`,
@@ -51,27 +60,43 @@ export function labActions(
       id: `layer:${layer}`,
       title: (lab.layers[layer] ? words.hide : words.show)(words.layer(title)),
       group: words.groups.canvas,
-      keys: 'L',
+      ...(layer === 'logical' ? { keys: keyLabel('lab', 'logical') } : {}),
       run: () => lab.toggleLayer(layer),
     })),
     {
       id: 'dock',
       title: (lab.sizes.dockShown ? words.hide : words.show)(words.dock),
       group: words.groups.dock,
-      keys: 'Ctrl+`',
+      keys: keyLabel('dock', 'toggle'),
       run: () => lab.resize({ dockShown: !lab.sizes.dockShown }),
+    },
+    {
+      id: 'dock:maximise',
+      title: lab.isDockMaximised ? dockWords.unmaximise : dockWords.maximise,
+      group: words.groups.dock,
+      keys: keyLabel('dock', 'maximise'),
+      run: () => lab.maximiseDock(!lab.isDockMaximised),
+    },
+    {
+      id: 'dock:history',
+      title: dockWords.showHistory,
+      group: words.groups.dock,
+      run: () => {
+        lab.resize({ dockShown: true });
+        dock.show('history');
+      },
     },
     {
       id: 'dock:split',
       title: dock.tabs.right === null ? words.split : words.join,
       group: words.groups.dock,
-      run: () => dock.split(),
+      run: () => dock.split(running),
     },
     {
       id: 'dock:all',
       title: dock.broadcast ? words.typeOne : words.typeAll,
       group: words.groups.dock,
-      run: () => dock.toggleBroadcast(view.nodes.filter((node) => node.state === 'running').map((node) => node.name)),
+      run: () => dock.toggleBroadcast(running),
     },
     ...dock.options.offered.map((option): Action => ({
       id: `dock:${option}`,
@@ -82,7 +107,15 @@ export function labActions(
   ];
   const grow: readonly Action[] =
     lab.recipe?.canResize === true
-      ? [{ id: 'member:add', title: words.addNode, group: view.name, keys: 'A', run: () => void tasks.addMember() }]
+      ? [
+          {
+            id: 'member:add',
+            title: words.addNode,
+            group: view.name,
+            keys: keyLabel('lab', 'addNode'),
+            run: () => void tasks.addMember(),
+          },
+        ]
       : [];
   return [...nodes, ...databases, ...flows.actions(), ...grow, ...screen];
 }

@@ -42,7 +42,12 @@
     Math.min(lab.sizes.steps ?? left?.width[isNarrow ? 'narrow' : 'wide'] ?? 0, Math.max(320, width - 480)),
   );
   const sideWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 296 : 344), Math.max(240, width - 480)));
-  const dockHeight = $derived(Math.min(lab.sizes.dock ?? (height < 760 ? 158 : 246), Math.max(80, height - 320)));
+  let aboveHeight = $state(0);
+  /** What the bars, a canvas with a logical layer, and the recorder need. That has one line in a low window, else one for each database. */
+  const needed = $derived(height < 760 ? 542 : 534 + 22 * (lab.recipe?.databases.length ?? 3) + aboveHeight);
+  /** By default the dock gets the rest, up to 24 rows of a terminal. */
+  const usualDock = $derived(Math.max(158, Math.min(444, height - needed)));
+  const dockHeight = $derived(Math.min(lab.sizes.dock ?? usualDock, Math.max(80, height - 320)));
   const columns = $derived(
     [
       left === null ? '' : `${String(leftWidth)}px 1px`,
@@ -65,18 +70,20 @@
       onSize={(steps) => lab.resize({ steps })}
     />
   {/if}
-  <div class="rows" style="--dock:{lab.sizes.dockShown ? dockHeight : 34}px">
-    <div class="above">{@render above?.()}</div>
-    {@render canvas()}
-    {@render recorder()}
-    <Splitter
-      axis="y"
-      name={words.dockHeight}
-      size={dockHeight}
-      min={80}
-      max={Math.max(120, height - 320)}
-      onSize={(dock) => lab.resize({ dock, dockShown: true })}
-    />
+  <div class="rows" class:maximised={lab.isDockMaximised} style="--dock:{lab.sizes.dockShown ? dockHeight : 34}px">
+    <div class="above" bind:clientHeight={aboveHeight}>{@render above?.()}</div>
+    {#if !lab.isDockMaximised}
+      {@render canvas()}
+      {@render recorder()}
+      <Splitter
+        axis="y"
+        name={words.dockHeight}
+        size={dockHeight}
+        min={80}
+        max={Math.max(120, height - 320)}
+        onSize={(dock) => lab.resize({ dock, dockShown: true })}
+      />
+    {/if}
     {@render dock()}
   </div>
   {#if hasSide}
@@ -105,5 +112,8 @@
     grid-template-columns: minmax(0, 1fr);
     min-width: 0;
     min-height: 0;
+  }
+  .maximised {
+    grid-template-rows: auto minmax(0, 1fr);
   }
 </style>

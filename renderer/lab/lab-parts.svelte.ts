@@ -46,7 +46,7 @@ export class LabParts {
     this.drills = new DrillTasks(shell, lab);
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
-      openLogs: (node) => this.#openLogs(node),
+      openLogs: (node) => this.openLogs(node),
       openFlows: (node) => this.menus.openFlows(node),
       hasFlows: (node) => this.flows.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),
@@ -83,7 +83,7 @@ export class LabParts {
     else this.dock.show(there.key);
   }
 
-  #openLogs(node: string): void {
+  openLogs(node: string): void {
     this.logsOf = node;
     this.lab.resize({ dockShown: true });
     this.dock.show('logs');

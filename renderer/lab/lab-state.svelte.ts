@@ -46,6 +46,7 @@ export class LabState {
     dockShown: true,
     sideShown: true,
   });
+  #isDockMaximised = $state(false);
   /** Milliseconds by which the backend's clock is ahead of this page's. */
   #skew = 0;
   readonly past: Past;
@@ -108,10 +109,6 @@ export class LabState {
   /** Set when the lab was destroyed, or if there is none with this name. */
   get end(): { readonly error: WireError | null } | null {
     return this.#end;
-  }
-  /** The last run since the backend started, for the command history. Null if there was none. */
-  get lastRun(): string | null {
-    return this.#events.findLast((event) => event.type === 'run')?.actor_id ?? null;
   }
   get recipe(): RecipeCard | undefined {
     return this.#live === null ? undefined : this.recipeOf(this.#live.request.recipe);
@@ -195,6 +192,15 @@ export class LabState {
   resize(change: Partial<Sizes>): void {
     this.#sizes = { ...this.#sizes, ...change };
     keepStored(this.storage, this.name, 'sizes', this.#sizes);
+  }
+
+  /** Whether the dock has the place of the canvas and the recorder. Not stored, so that a lab always opens with its canvas. */
+  get isDockMaximised(): boolean {
+    return this.#isDockMaximised && this.#sizes.dockShown;
+  }
+  maximiseDock(isMaximised: boolean): void {
+    this.#isDockMaximised = isMaximised;
+    this.resize({ dockShown: true });
   }
 }
 

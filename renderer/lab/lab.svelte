@@ -88,11 +88,14 @@
     if (shell.theme.shown) dock.recolour();
   });
   $effect(() =>
-    shell.actions.offer(() => [
-      ...labActions(lab, dock, tasks, flows, parts.openShell),
-      ...drills.actions(),
-      ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
-    ]),
+    shell.actions.offer(
+      () => [
+        ...labActions(lab, dock, tasks, flows, parts),
+        ...drills.actions(),
+        ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
+      ],
+      name,
+    ),
   );
 
   function showDocuments(file?: string): void {

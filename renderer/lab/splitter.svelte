@@ -1,4 +1,6 @@
 <script lang="ts">
+  import { keyOf } from '../lib/keys.ts';
+
   interface Props {
     /** `x` is between two columns, `y` between two rows. */
     axis: 'x' | 'y';
@@ -28,9 +30,10 @@
   function onkeydown(event: KeyboardEvent): void {
     const keys = axis === 'x' ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];
     const [more, less] = before ? keys.toReversed() : keys;
-    if (event.key === more) onSize(clamp(size + 16));
-    else if (event.key === less) onSize(clamp(size - 16));
-    else if (event.key === 'Enter') onSize(null);
+    const key = keyOf('splitter', event);
+    if (key === 'move' && event.key === more) onSize(clamp(size + 16));
+    else if (key === 'move' && event.key === less) onSize(clamp(size - 16));
+    else if (key === 'reset') onSize(null);
     else return;
     event.preventDefault();
   }

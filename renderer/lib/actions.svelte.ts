@@ -7,6 +7,10 @@ export interface Action {
   readonly title: string;
   /** Group in the list, e.g. `Labs`, `node-1`. */
   readonly group: string;
+  /** The lab that it is about. */
+  readonly lab?: string;
+  /** It changes its lab, so it is never the default while another one is open. */
+  readonly changes?: true;
   /** Keyboard shortcut, e.g. `B`. */
   readonly keys?: string;
   /** Why the action is not possible now. It is shown, but cannot be run. */
@@ -19,10 +23,14 @@ export class Actions {
   readonly #sources = new SvelteSet<() => readonly Action[]>();
   #wanted = $state.raw<string | null>(null);
 
-  /** Adds entries. Returns a function that removes them, for use as `$effect(() => shell.actions.offer(() => …))`. */
-  offer(source: () => readonly Action[]): () => void {
-    this.#sources.add(source);
-    return () => this.#sources.delete(source);
+  /**
+   * Adds entries. Returns a function that removes them, for use as `$effect(() => shell.actions.offer(() => …))`.
+   * @param lab the lab that all of them are about
+   */
+  offer(source: () => readonly Action[], lab?: string): () => void {
+    const entries = lab === undefined ? source : () => source().map((action) => ({ ...action, lab }));
+    this.#sources.add(entries);
+    return () => this.#sources.delete(entries);
   }
 
   get all(): readonly Action[] {

@@ -1,4 +1,4 @@
-/** A match of a query in a text. */
+/** A match of a typed word in a text. */
 export interface Match {
   /** Higher is better. */
   readonly score: number;
@@ -6,45 +6,50 @@ export interface Match {
   readonly at: readonly number[];
 }
 
+/** How well a word was found. */
+export const scores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
+
 /**
- * Finds the letters of a query in this order, ignoring case. Words of the query can be in any order. Letters at the start of a word, and
- * letters that follow each other, score higher. Null if a letter is missing. An empty query matches everything.
+ * Finds a word in lower case in a text: as a whole word, as the start of one, inside of one, as some of its letters (`dstry`), or as
+ * initials. Letters that are scattered over several words do not count, since they would find `help` in "Use the light theme".
  */
-export function fuzzy(query: string, text: string): Match | null {
+export function fuzzy(word: string, text: string): Match | null {
   const lower = text.toLowerCase();
-  const at = new Set<number>();
-  let score = 0;
-  for (const word of query.toLowerCase().split(/\s+/).filter(Boolean)) {
-    const found = bestRun(word, lower);
-    if (found === null) return null;
-    score += found.score;
-    for (const index of found.at) at.add(index);
-  }
-  // Of two equal matches, the shorter text wins.
-  return { score: score - text.length / 1000, at: [...at].sort((a, b) => a - b) };
+  return exact(word, lower) ?? abbreviated(word, lower);
 }
 
-function bestRun(word: string, text: string): Match | null {
+/** Like {@link fuzzy}, but only as whole words. */
+export function whole(word: string, text: string): Match | null {
+  const match = exact(word, text.toLowerCase());
+  return match?.score === scores.whole ? match : null;
+}
+
+const isInWord = (character: string): boolean => /[\p{L}\p{N}]/u.test(character);
+
+function exact(word: string, text: string): Match | null {
   let best: Match | null = null;
-  for (let start = text.indexOf(word.charAt(0)); start >= 0; start = text.indexOf(word.charAt(0), start + 1)) {
-    const match = runFrom(word, text, start);
-    if (match !== null && (best === null || match.score > best.score)) best = match;
+  for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
+    const [begins, ends] = [!isInWord(text.charAt(at - 1)), !isInWord(text.charAt(at + word.length))];
+    const score = !begins ? scores.inside : ends ? scores.whole : scores.start;
+    if ((begins || word.length >= 3) && score > (best?.score ?? 0))
+      best = { score, at: Array.from(word, (_letter, index) => at + index) };
   }
   return best;
 }
 
-function runFrom(word: string, text: string, start: number): Match | null {
-  const at: number[] = [];
-  let score = 0;
-  let from = start;
-  for (const letter of word) {
-    const index = text.indexOf(letter, from);
-    if (index < 0) return null;
-    if (index === 0 || /[^\p{L}\p{N}]/u.test(text.charAt(index - 1))) score += 3;
-    if (at.at(-1) === index - 1) score += 4;
-    score += 1;
-    at.push(index);
-    from = index + 1;
+function abbreviated(word: string, text: string): Match | null {
+  const parts = [...text.matchAll(/\S+/g)];
+  for (const { 0: part, index } of parts) {
+    const at: number[] = [];
+    for (const letter of word) at.push(part.indexOf(letter, (at.at(-1) ?? -1) + 1));
+    if (at[0] === 0 && !at.includes(-1)) return { score: scores.letters, at: at.map((place) => index + place) };
   }
-  return { score, at };
+  if (
+    !parts
+      .map(([part]) => part.charAt(0))
+      .join('')
+      .startsWith(word)
+  )
+    return null;
+  return { score: scores.letters, at: parts.slice(0, word.length).map(({ index }) => index) };
 }

@@ -1,3 +1,4 @@
+import type { DamagedFile } from '../../shared/damaged-file.ts';
 import type { EngineHealth } from '../../shared/engine.ts';
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabSummary } from '../../shared/lab.ts';
@@ -21,6 +22,8 @@ export class Stores {
   );
   #walkthroughs = $state.raw<readonly WalkthroughCard[]>([]);
   #recipesError = $state.raw<WireError | null>(null);
+  #damaged = $state.raw<readonly DamagedFile[] | null>(null);
+  #onDamaged: (file: DamagedFile) => void = () => undefined;
 
   constructor(private readonly client: Client) {
     client.subscribe('engine', {}, (value) => (this.#engine = value));
@@ -28,7 +31,22 @@ export class Stores {
     client.subscribe('labs', {}, (value) => (this.#labs = value));
     client.subscribe('runs', {}, (value) => (this.#runs = value));
     client.subscribe('walkthroughs', {}, (value) => (this.#walkthroughs = value));
+    client.subscribe('damaged', {}, (files) => {
+      const before = this.#damaged ?? files;
+      this.#damaged = files;
+      for (const file of files) if (!before.some(({ path }) => path === file.path)) this.#onDamaged(file);
+    });
     void this.loadRecipes();
+  }
+
+  /** Files of the state folder that were damaged, and are kept aside. */
+  get damaged(): readonly DamagedFile[] {
+    return this.#damaged ?? [];
+  }
+
+  /** Sets what happens when a file is found damaged while the page is open. */
+  onDamaged(tell: (file: DamagedFile) => void): void {
+    this.#onDamaged = tell;
   }
 
   get engine(): EngineHealth | null {

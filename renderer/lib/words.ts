@@ -1,6 +1,7 @@
 import type { ReplicaKind } from '../../shared/database.ts';
 import { documentWords } from './words/documents.ts';
 import { homeWords } from './words/home.ts';
+import { keyWords } from './words/keys.ts';
 import { pageWords } from './words/page.ts';
 import { runWords } from './words/run.ts';
 import { snapshotWords } from './words/snapshots.ts';
@@ -33,7 +34,7 @@ export const words = {
     close: 'Close',
     copy: 'Copy',
     copied: 'Copied',
-    lookAgain: 'Look again',
+    lookAgain: 'Refresh',
     more: (name: string) => `More about ${name}`,
     numberMore: (number: number) => `${number} more`,
     home: 'Home',
@@ -42,6 +43,7 @@ export const words = {
   },
 
   ...pageWords,
+  ...keyWords,
   ...homeWords,
   ...documentWords,
   ...runWords,

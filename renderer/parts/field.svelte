@@ -1,5 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { offeredValue } from '../lib/parameters.ts';
+  import Button from './button.svelte';
   import Mark from './mark.svelte';
   import RichText from './rich-text.svelte';
   import WholeWords from './whole-words.svelte';
@@ -11,13 +13,22 @@
     error?: string | undefined;
     /** How to correct the value. */
     fix?: string | undefined;
+    /** Enters the value that `fix` suggests. With this, such a fix is a button. */
+    onUse?: (value: string) => void;
     /** Puts the title above a control that needs the full width. */
     wide?: boolean | undefined;
     /** The control. The ids connect it with its title and help text. */
     control: Snippet<[{ id: string; describedBy: string; invalid: boolean }]>;
   }
-  let { title, help, error, fix, wide = false, control }: Props = $props();
+  let { title, help, error, fix, onUse, wide = false, control }: Props = $props();
   const id = $props.id();
+  const offered = $derived(onUse === undefined ? null : offeredValue(fix));
+
+  function use(value: string): void {
+    onUse?.(value);
+    // The button disappears with the error.
+    document.getElementById(id)?.focus();
+  }
 </script>
 
 <div class="field" class:wide>
@@ -27,7 +38,8 @@
     <p id="{id}-words" class="t12" class:error={error !== undefined} aria-live="polite">
       {#if error !== undefined}
         <Mark kind="danger" size={14} />
-        <span><RichText text={fix === undefined ? error : `${error} ${fix}`} /></span>
+        <span><RichText text={fix === undefined || offered !== null ? error : `${error} ${fix}`} /></span>
+        {#if offered !== null}<Button small onclick={() => use(offered)}><RichText text={fix ?? ''} /></Button>{/if}
       {:else if help}<span><RichText text={help} /></span>{/if}
     </p>
   </div>
@@ -57,6 +69,12 @@
     min-height: 16px;
     margin-top: 4px;
     color: var(--ink-3);
+  }
+  p:has(> :global(.btn)) {
+    align-items: center;
+  }
+  p > :global(.btn) {
+    margin-left: 4px;
   }
   p.error {
     color: var(--danger);

@@ -14,9 +14,17 @@
     onValue: (value: Setting) => void;
   }
   let { parameter, value, error, fix, grants = [], onValue }: Props = $props();
+  const canUse = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
 </script>
 
-<Field title={parameter.title} help={parameter.help} {error} {fix} wide={parameter.type === 'text' && parameter.lines}>
+<Field
+  title={parameter.title}
+  help={parameter.help}
+  {error}
+  {fix}
+  {...canUse ? { onUse: onValue } : {}}
+  wide={parameter.type === 'text' && parameter.lines}
+>
   {#snippet control({ id, describedBy, invalid })}
     {#if parameter.type === 'integer'}
       <input

@@ -24,10 +24,8 @@
     <dd>{license}</dd>
     <dt>{words.about.engine}</dt>
     <dd>{engine.title}{engine.facts ? ` · ${engine.facts}` : ''}</dd>
-    {#each words.about.keyList as [keys, does] (keys)}
-      <dt><kbd>{keys}</kbd></dt>
-      <dd>{does}</dd>
-    {/each}
+    <dt>{words.about.canvas}</dt>
+    <dd>{words.about.canvasLibrary}</dd>
   </dl>
   {#snippet actions()}<Button onclick={onClose}>{words.common.close}</Button>{/snippet}
 </Dialog>
@@ -45,8 +43,5 @@
   }
   dt {
     color: var(--ink-3);
-  }
-  kbd {
-    font-size: 11px;
   }
 </style>

@@ -1,11 +1,14 @@
 import type { Action } from '../lib/actions.svelte.ts';
+import { keyLabel } from '../lib/keys.ts';
 import { LabTasks } from '../lib/lab-tasks.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { themeChoices } from '../lib/theme.svelte.ts';
 import { words } from '../lib/words.ts';
 import { snapshotActions } from '../snapshots/items.ts';
+import type { LabSummary } from '../../shared/lab.ts';
 import type { RecipeCard } from '../../shared/rpc.ts';
 import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
+import { manualPages } from './manual/pages.ts';
 
 /** Opens the dialogs of the page. */
 export interface Openers {
@@ -13,34 +16,24 @@ export interface Openers {
   script(lab: string): void;
   documents(lab: string, recipe: RecipeCard): void;
   importFile(): void;
+  manual(page?: string): void;
+  keys(): void;
   about(): void;
 }
 
-/** The entries of the palette on all screens: labs, recipes, and the page itself. Screens add their own. */
-export function pageActions(shell: Shell, open: Openers): readonly Action[] {
+const { groups } = words.palette;
+
+/**
+ * The entries of the palette on all screens: labs, recipes, and the page itself. Screens add their own. Of two equal matches, the earlier wins.
+ * @param shown the lab whose screen is shown, which has its own entries for its nodes
+ */
+export function pageActions(shell: Shell, open: Openers, shown: string | null): readonly Action[] {
   const tasks = new LabTasks(shell);
-  const { groups } = words.palette;
   const labs = shell.stores.labs ?? [];
   const away = shell.canDeploy ? {} : { unavailable: words.engine.none };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
-    ...labs.map((lab) => ({
-      id: `open:${lab.name}`,
-      group: groups.go,
-      title: words.palette.openLab(lab.name),
-      run: () => shell.router.go({ page: 'lab', lab: lab.name }),
-    })),
-    ...labs.flatMap((lab) =>
-      lab.nodes.map((node) => ({
-        id: `node:${lab.name}:${node.name}`,
-        group: groups.go,
-        title: words.palette.showNode(node.name, lab.name),
-        run: () => {
-          shell.actions.want(`select:${node.name}`);
-          shell.router.go({ page: 'lab', lab: lab.name });
-        },
-      })),
-    ),
+    ...labs.filter(({ name }) => name !== shown).flatMap((lab) => waysTo(shell, lab)),
     ...(shell.stores.recipes ?? []).flatMap((recipe) => [
       {
         id: `deploy:${recipe.kind}`,
@@ -57,60 +50,33 @@ export function pageActions(shell: Shell, open: Openers): readonly Action[] {
         run: () => open.options(recipe),
       },
     ]),
-    ...new WalkthroughTasks(shell).actions(shell.stores.walkthroughs),
     { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => open.importFile() },
-    ...labs.flatMap((lab): readonly Action[] => {
-      const saving = shell.stores.savingOf(lab.name) === undefined ? {} : { unavailable: words.snapshots.busy };
-      return [
-        ...(lab.state === 'incomplete'
-          ? [
-              {
-                id: `finish:${lab.name}`,
-                group: groups.labs,
-                title: words.palette.finishLab(lab.name),
-                run: () => void tasks.finish(lab.name),
-              },
-            ]
-          : []),
-        {
-          id: `start:${lab.name}`,
-          group: groups.labs,
-          title: words.palette.startLab(lab.name),
-          ...saving,
-          run: () => void tasks.act(lab.name, 'start'),
-        },
-        {
-          id: `stop:${lab.name}`,
-          group: groups.labs,
-          title: words.palette.stopLab(lab.name),
-          ...saving,
-          run: () => void tasks.act(lab.name, 'stop'),
-        },
-        {
-          id: `script:${lab.name}`,
-          group: groups.labs,
-          title: words.palette.scriptLab(lab.name),
-          run: () => open.script(lab.name),
-        },
-        ...snapshotActions(shell, lab.name),
-        ...withDocuments(shell, lab.recipe).map((recipe) => ({
-          id: `documents:${lab.name}`,
-          group: groups.labs,
-          title: words.documents.open(recipe.documents?.title ?? '', lab.name),
-          run: () => open.documents(lab.name, recipe),
-        })),
-        {
-          id: `destroy:${lab.name}`,
-          group: groups.labs,
-          title: words.palette.destroyLab(lab.name),
-          run: () => void tasks.destroy(lab.name),
-        },
-      ];
-    }),
+    ...labs.flatMap((lab) => tasksOf(shell, lab, open).map((action) => ({ ...action, lab: lab.name }))),
+    ...new WalkthroughTasks(shell).actions(shell.stores.walkthroughs),
+    {
+      id: 'manual',
+      group: groups.help,
+      title: words.manual.title,
+      keys: keyLabel('page', 'manual'),
+      run: () => open.manual(),
+    },
+    {
+      id: 'keys',
+      group: groups.help,
+      title: words.palette.keys,
+      keys: keyLabel('page', 'keys'),
+      run: () => open.keys(),
+    },
+    ...manualPages.map(({ path, title }) => ({
+      id: `manual:${path}`,
+      group: groups.help,
+      title: words.manual.page(title),
+      run: () => open.manual(path),
+    })),
     {
       id: 'look',
       group: groups.page,
-      title: words.common.lookAgain,
+      title: words.palette.refresh,
       run: () => void shell.attempt(shell.stores.lookAgain()),
     },
     ...themeChoices.map((choice) => ({
@@ -120,6 +86,54 @@ export function pageActions(shell: Shell, open: Openers): readonly Action[] {
       run: () => shell.theme.choose(choice),
     })),
     { id: 'about', group: groups.page, title: words.top.about, run: () => open.about() },
+  ];
+}
+
+function waysTo(shell: Shell, { name: lab, nodes }: LabSummary): readonly Action[] {
+  const go = () => shell.router.go({ page: 'lab', lab });
+  return [
+    { id: `open:${lab}`, lab, group: groups.go, title: words.palette.openLab(lab), run: go },
+    ...nodes.map(({ name }) => ({
+      id: `node:${lab}:${name}`,
+      lab,
+      group: groups.go,
+      title: words.palette.showNode(name, lab),
+      run: () => {
+        shell.actions.want(`select:${name}`);
+        go();
+      },
+    })),
+  ];
+}
+
+function tasksOf(shell: Shell, { name: lab, state, recipe: kind }: LabSummary, open: Openers): readonly Action[] {
+  const tasks = new LabTasks(shell);
+  const group = groups.labs;
+  const saving = shell.stores.savingOf(lab) === undefined ? {} : { unavailable: words.snapshots.busy };
+  const changes: readonly Action[] = [
+    ...(state === 'incomplete'
+      ? [{ id: `finish:${lab}`, group, title: words.palette.finishLab(lab), run: () => void tasks.finish(lab) }]
+      : []),
+    {
+      id: `start:${lab}`,
+      group,
+      title: words.palette.startLab(lab),
+      ...saving,
+      run: () => void tasks.act(lab, 'start'),
+    },
+    { id: `stop:${lab}`, group, title: words.palette.stopLab(lab), ...saving, run: () => void tasks.act(lab, 'stop') },
+    ...snapshotActions(shell, lab),
+    { id: `destroy:${lab}`, group, title: words.palette.destroyLab(lab), run: () => void tasks.destroy(lab) },
+  ];
+  return [
+    { id: `script:${lab}`, group, title: words.palette.scriptLab(lab), run: () => open.script(lab) },
+    ...withDocuments(shell, kind).map((recipe) => ({
+      id: `documents:${lab}`,
+      group,
+      title: words.documents.open(recipe.documents?.title ?? '', lab),
+      run: () => open.documents(lab, recipe),
+    })),
+    ...changes.map((action): Action => ({ ...action, changes: true })),
   ];
 }
 

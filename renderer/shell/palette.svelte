@@ -1,36 +1,32 @@
 <script lang="ts">
   import Search from '@lucide/svelte/icons/search';
   import type { Action } from '../lib/actions.svelte.ts';
-  import { fuzzy } from '../lib/fuzzy.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Dialog from '../parts/dialog.svelte';
   import Icon from '../parts/icon.svelte';
+  import { defaultOf, findActions } from './find-actions.ts';
 
   interface Props {
+    /** The open lab, or null. */
+    lab: string | null;
     onClose: () => void;
   }
-  let { onClose }: Props = $props();
+  let { lab, onClose }: Props = $props();
   const shell = getShell();
   const id = $props.id();
 
   let query = $state('');
-  let chosen = $state(0);
+  /** Id of the entry that the user has selected. Its place can change, because entries follow the state of the labs. */
+  let selected = $state<string | null>(null);
   let field = $state<HTMLInputElement | null>(null);
 
-  interface Found {
-    readonly action: Action;
-    readonly at: readonly number[];
-    readonly score: number;
-  }
-  const found = $derived.by((): readonly Found[] => {
-    const all = shell.actions.all.flatMap((action): readonly Found[] => {
-      const match = fuzzy(query, action.title) ?? fuzzy(query, `${action.title} ${action.group}`);
-      return match === null ? [] : [{ action, at: match.at, score: match.score }];
-    });
-    return query.trim() === '' ? all : all.sort((a, b) => b.score - a.score);
-  });
-  const current = $derived(found[Math.min(chosen, found.length - 1)]);
+  const found = $derived(findActions(shell.actions.all, query, lab));
+  /** Index of the entry that Enter runs; -1 if there is none. */
+  const chosen = $derived(
+    selected === null ? (defaultOf(found, lab) ?? -1) : found.findIndex(({ action }) => action.id === selected),
+  );
+  const current = $derived(found[chosen]);
 
   function run(action: Action): void {
     if (action.unavailable !== undefined) return;
@@ -49,7 +45,7 @@
     const next = moves[event.key];
     if (next !== undefined) {
       event.preventDefault();
-      chosen = Math.max(0, next);
+      selected = found[next]?.action.id ?? null;
       document.getElementById(`${id}-${chosen}`)?.scrollIntoView({ block: 'nearest' });
     } else if (event.key === 'Enter' && !event.isComposing && current !== undefined) {
       event.preventDefault();
@@ -65,12 +61,12 @@
       <input
         bind:this={field}
         bind:value={query}
-        oninput={() => (chosen = 0)}
+        oninput={() => (selected = null)}
         {onkeydown}
         role="combobox"
         aria-expanded="true"
         aria-controls="{id}-list"
-        aria-activedescendant={current === undefined ? undefined : `${id}-${found.indexOf(current)}`}
+        aria-activedescendant={current === undefined ? undefined : `${id}-${chosen}`}
         aria-autocomplete="list"
         aria-label={words.palette.placeholder}
         placeholder={words.palette.placeholder}
@@ -88,9 +84,9 @@
           aria-selected={index === chosen}
           aria-disabled={action.unavailable !== undefined}
           onclick={() => run(action)}
-          onpointermove={() => (chosen = index)}
+          onpointermove={() => (selected = action.id)}
         >
-          <span class="grow cut"
+          <span class="grow cut" title={action.title}
             >{#each action.title as letter, place (place)}{#if at.includes(place)}<b>{letter}</b
                 >{:else}{letter}{/if}{/each}</span
           >
@@ -102,7 +98,9 @@
     </ul>
     {#if found.length === 0}<p class="none dim">{words.palette.none(query)}</p>{/if}
     <p class="hint dim t11">
-      {words.palette.hint}<span class="unseen" role="status">{words.palette.count(found.length)}</span>
+      {current === undefined && found.length > 0 && selected === null
+        ? words.palette.otherLab
+        : words.palette.hint}<span class="unseen" role="status">{words.palette.count(found.length)}</span>
     </p>
   </div>
 </Dialog>

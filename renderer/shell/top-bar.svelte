@@ -1,4 +1,5 @@
 <script lang="ts">
+  import BookOpen from '@lucide/svelte/icons/book-open';
   import Info from '@lucide/svelte/icons/info';
   import Monitor from '@lucide/svelte/icons/monitor';
   import Moon from '@lucide/svelte/icons/moon';
@@ -21,9 +22,10 @@
     /** Only shown on Home. */
     engine?: EngineHealth | null;
     onFind: () => void;
+    onManual: () => void;
     onAbout: () => void;
   }
-  let { crumb, chip, engine, onFind, onAbout }: Props = $props();
+  let { crumb, chip, engine, onFind, onManual, onAbout }: Props = $props();
   const shell = getShell();
 
   const backendAway = $derived(shell.client.state === 'away' || shell.client.state === 'refused');
@@ -71,6 +73,7 @@
     name={words.top.theme[shell.theme.choice]}
     onclick={nextTheme}
   />
+  <Button kind="quiet" icon={BookOpen} name={words.manual.title} onclick={onManual} />
   <Button kind="quiet" icon={Info} name={words.top.about} onclick={onAbout} />
 </header>
 

@@ -46,9 +46,9 @@ test('Home says that there is no engine and what to do, and does not claim that 
   await expect(page.getByRole('button', { name: 'Deploy MicroOVN', exact: true })).toBeDisabled();
 });
 
-test('"Look again" finds a new engine, and Home notices when it stops', async ({ page }) => {
+test('"Refresh" finds a new engine, and Home notices when it stops', async ({ page }) => {
   await app.open(page);
-  const again = page.getByRole('button', { name: 'Look again' });
+  const again = page.getByRole('button', { name: 'Refresh' });
   await expect(again).toBeVisible();
   await openEngine();
   await again.click();

@@ -16,7 +16,7 @@ test('a link opens a question before anything runs, and disappears from the addr
   expect(await objectsOf(name)).toEqual([]);
   await page.reload();
   await loaded(page);
-  await expect(page.getByRole('heading', { name: 'Your labs' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Deploy a cluster' })).toBeVisible();
   await expect(form).toHaveCount(0);
 });
 
@@ -38,7 +38,7 @@ test('a lab file fills in the form without creating anything, and an error in th
   expect(await objectsOf(name)).toEqual([]);
 
   await picker.setInputFiles(file(`recipe: microovn\nname: ${name}\nnodes: 77\n`));
-  const notice = page.getByRole('alert', { name: 'Cannot import mine.quorate.yaml' });
+  const notice = page.getByRole('dialog', { name: 'Cannot import mine.quorate.yaml' });
   await expect(notice).toContainText(/mine\.quorate\.yaml:3/);
   await expect(notice).toContainText('nodes');
   await picker.setInputFiles(file('recipe: [microovn\n'));
@@ -56,7 +56,7 @@ test('the flows of a lab file are shown before the deploy, and run once the lab 
   const picker = page.locator('input[type="file"]');
   await expect(page.getByRole('button', { name: 'Import…' })).toBeEnabled();
   await picker.setInputFiles(file('  - do: evacuate\n    on: node-2\n'));
-  const notice = page.getByRole('alert', { name: 'Cannot import then.quorate.yaml' });
+  const notice = page.getByRole('dialog', { name: 'Cannot import then.quorate.yaml' });
   await expect(notice).toContainText('then.quorate.yaml:8:9 There is no node "node-2".');
 
   await picker.setInputFiles(file(''));

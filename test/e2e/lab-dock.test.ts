@@ -1,6 +1,7 @@
-import { expect, test } from '@playwright/test';
+import { expect, test, type Page } from '@playwright/test';
 import { terminalCredit } from '../../shared/rpc.ts';
-import { nodeOn, openScreen, typed } from './lab/screen.ts';
+import { history } from './lab/history.ts';
+import { healthy, nodeOn, openScreen, typed } from './lab/screen.ts';
 
 test('shells survive tab switches and a reload, and input goes to one or to all of them', async ({ page }) => {
   const door = await openScreen(page);
@@ -102,4 +103,78 @@ test('on a Mac, Option types characters until the user wants Meta; screen reader
   await expect(page.locator('.xterm-accessibility')).toContainText('root@node-1');
   await page.reload();
   await expect(page.locator('.xterm-accessibility')).toContainText('root@node-1');
+});
+
+const openShell = (page: Page, node: string) => nodeOn(page, node).locator('b').first().dblclick();
+const shownPanes = (page: Page) =>
+  page.locator('.pane:not(.away)').evaluateAll((panes) => panes.map((pane) => pane.getAttribute('aria-label')));
+
+test('a terminal is split with a terminal, and "Type in all" shows the nodes in their order', async ({ page }) => {
+  await openScreen(page);
+  await openShell(page, 'node-3');
+  await page.getByRole('button', { name: 'Split' }).click();
+  await expect.poll(() => shownPanes(page)).toEqual(['node-3', 'node-1']);
+  await page.getByRole('button', { name: 'Unsplit' }).click();
+  await page.getByRole('button', { name: 'Type in all terminals' }).click();
+  await expect.poll(() => shownPanes(page)).toEqual(['node-1', 'node-2', 'node-3']);
+});
+
+test('the dock has room for a table, and can take the place of the canvas', async ({ page }) => {
+  await openScreen(page);
+  await openShell(page, 'node-1');
+  const rows = () => page.locator('.pane.left .xterm-rows > div').count();
+  await expect.poll(rows).toBeGreaterThanOrEqual(15);
+  await page.getByRole('button', { name: 'Maximise the dock' }).click();
+  await expect.poll(rows).toBeGreaterThan(40);
+  await page.locator('.xterm-helper-textarea').press('Control+Shift+Enter');
+  await expect(nodeOn(page, 'node-1')).toBeInViewport();
+  await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
+});
+
+test('search counts and highlights its matches', async ({ page }) => {
+  const door = await openScreen(page);
+  await openShell(page, 'node-1');
+  await expect(page.locator('.pane.left')).toContainText('root@node-1');
+  door.print('t1', '\r\nvoter\r\nspare\r\nvoter\r\nvoter\r\n');
+  await expect(page.locator('.pane.left')).toContainText('spare');
+  await page.keyboard.press('Control+Shift+F');
+  const result = page.getByRole('search').getByRole('status');
+  await page.getByRole('searchbox').fill('voter');
+  await expect(result).toHaveText('1 of 3');
+  await expect(page.locator('.xterm-find-result-decoration')).not.toHaveCount(0);
+  await page.keyboard.press('Enter');
+  await expect(result).toHaveText('2 of 3');
+  await page.getByRole('searchbox').fill('leader');
+  await expect(result).toHaveText('not found');
+  expect(typed(door)).toEqual([]);
+});
+
+test('in a narrow dock every tab is whole, and the other terminals are in a menu', async ({ page }) => {
+  await page.setViewportSize({ width: 1024, height: 700 });
+  await openScreen(page, { ...healthy, nodes: 9 });
+  const all = page.getByRole('button', { name: 'Type in all terminals' });
+  await all.click();
+  await all.click();
+  await page.getByRole('button', { name: /more terminals/ }).click();
+  await page.getByRole('menuitem', { name: 'node-9' }).click();
+  await expect(page.getByRole('tab', { name: 'node-9' })).toHaveAttribute('aria-selected', 'true');
+  for (const tab of await page.getByRole('tab').all()) {
+    await tab.click();
+    const isWhole = (one: Element) =>
+      [one, ...one.querySelectorAll('.cut')].every((part) => part.scrollWidth <= part.clientWidth);
+    expect(await tab.evaluate(isWhole)).toBe(true);
+    await expect(tab).toBeInViewport({ ratio: 1 });
+  }
+});
+
+test('the command history shows the newest change, and each command has its own time', async ({ page }) => {
+  const door = await openScreen(page);
+  await expect(page.getByRole('tabpanel')).toContainText('No changes were recorded');
+  door.history = history;
+  await page.reload();
+  const entries = page.getByRole('tabpanel').getByRole('listitem');
+  await expect(page.getByText('The address is in use.')).toBeInViewport();
+  await expect(entries.first().locator('.command .took').first()).toHaveText('0.41 s');
+  await expect(entries.first().locator('.command .took').last()).toHaveText('1.50 s');
+  await expect(entries.nth(1).locator('.took')).toHaveText(/^0\.78 s\s*for all 3$/);
 });

@@ -83,7 +83,7 @@ test('Home without an engine @browser', async ({ page }) => {
   const backend = await startBackend({ DOCKER_HOST: 'unix:///nowhere/docker.sock' });
   await page.goto(backend.address('/'));
   await loaded(page);
-  await expect(page.getByRole('button', { name: 'Look again' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Refresh' })).toBeVisible();
   await look(page, 'home-no-engine');
   await backend.close();
   await expect(page.getByText('The Quorate backend is not responding.')).toBeVisible();
@@ -107,7 +107,7 @@ test('a lab: nothing selected, a node, a database, the dock', async ({ page }) =
   await shell.says('Port_Binding');
   await lab.dock.getByRole('button', { name: 'Split' }).click();
   await look(page, 'lab-terminal');
-  await lab.dock.getByRole('button', { name: 'Join' }).click();
+  await lab.dock.getByRole('button', { name: 'Unsplit' }).click();
   await lab.dock.getByRole('tab', { name: 'Logs' }).click();
   await expect(lab.dock.getByLabel('Log of node-1')).toContainText(/\d\d:\d\d:\d\d.*\|INFO\|/);
   await look(page, 'lab-logs');

@@ -3,7 +3,7 @@ import { expect, test, useApp } from './app.ts';
 
 const app = useApp();
 
-/** Positions of the recipe cards or their placeholders, and of the heading below them, in a large window and in the smallest one. */
+/** Positions of the recipe cards or their placeholders in their section, in a large window and in the smallest one. */
 async function placesOf(page: Page): Promise<readonly unknown[]> {
   await page.setViewportSize({ width: 1024, height: 700 });
   const small = await boxesOf(page);
@@ -12,10 +12,10 @@ async function placesOf(page: Page): Promise<readonly unknown[]> {
 }
 
 function boxesOf(page: Page): Promise<readonly unknown[]> {
-  return page.locator('.cards > *, #labs-title').evaluateAll((elements) =>
+  return page.locator('.cards > *').evaluateAll((elements) =>
     elements.map((element) => {
       const { x, y, width, height } = element.getBoundingClientRect();
-      return { x, y, width, height };
+      return { x, y: y - (element.closest('section')?.getBoundingClientRect().y ?? 0), width, height };
     }),
   );
 }

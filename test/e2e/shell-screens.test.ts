@@ -44,7 +44,8 @@ test('Home explains why a deploy was refused, and what to do', async ({ page, sh
   const refusal = new LabError('engine/subnet-taken', 'The network 172.28.31.0/24 is taken.', { fix: 'Remove it.' });
   await show({ calls: { 'lab.deploy': () => Promise.reject(refusal) } });
   await page.getByRole('button', { name: 'Deploy OVN on Raft' }).click();
-  await expect(page.getByRole('alert')).toContainText('The network 172.28.31.0/24 is taken. Remove it.');
+  await expect(page.getByRole('alert')).toContainText('The network 172.28.31.0/24 is taken.');
+  await expect(page.getByRole('alert')).toContainText('Remove it.');
 });
 
 test('the options mark all invalid values at once', async ({ page, show }) => {
@@ -74,7 +75,7 @@ test('an imported file is sent as it is, and its mistakes are shown with a way t
   } as const;
   await show({ labs, calls: { 'file.check': (input) => Promise.resolve((sent.push(input), checked)) } });
   await chooseFile('mine.yaml')(page);
-  const notice = page.getByRole('alert', { name: 'Cannot import mine.yaml' });
+  const notice = page.getByRole('dialog', { name: 'Cannot import mine.yaml' });
   await expect(notice.getByRole('listitem')).toHaveText('mine.yaml:3:8 Too many nodes. Use 9');
   expect(sent).toEqual([{ content: Buffer.from('a: 1\n').toString('base64'), fileName: 'mine.yaml' }]);
   await notice.getByRole('button', { name: 'Correct it here…' }).click();
@@ -181,9 +182,9 @@ test('recipes are requested again if they could not be loaded', async ({ page, s
   };
   await show({ labs: [], calls: { 'recipe.list': refuse } });
   await expect(page.getByRole('group', { name: 'Cannot load the recipes' })).toContainText('cannot be read');
-  await expect(page.getByText('Deploy one of the recipes above.')).toBeVisible();
+  await expect(page.getByText('Deploy one of the recipes below.')).toBeVisible();
   const before = asked;
-  await page.getByRole('button', { name: 'Look again' }).click();
+  await page.getByRole('button', { name: 'Refresh' }).click();
   await expect.poll(() => asked).toBe(before + 1);
 });
 

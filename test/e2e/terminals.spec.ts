@@ -34,7 +34,7 @@ test('terminals on two nodes can be shown side by side, and list the same three 
   const first = lab.shell('node-1');
   await first.type('clear; microovn.ovn-sbctl show | grep Chassis');
   await first.says(/Chassis.*Chassis.*Chassis/);
-  await lab.dock.getByRole('button', { name: 'Join' }).click();
+  await lab.dock.getByRole('button', { name: 'Unsplit' }).click();
   await expect(lab.dock.getByRole('tabpanel')).toHaveCount(1);
 });
 

@@ -1,3 +1,4 @@
+import { keyOf } from '../../lib/keys.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import type { CanvasState } from './canvas-state.svelte.ts';
 import { nearestNode, type Direction } from './nearest.ts';
@@ -33,7 +34,7 @@ export class CanvasKeys {
   ) {}
 
   onkeydown(event: KeyboardEvent): void {
-    if (event.ctrlKey || event.metaKey || event.altKey || !(event.target instanceof HTMLElement)) return;
+    if (!(event.target instanceof HTMLElement)) return;
     const name = event.target.dataset['node'];
     if (name === undefined || !this.#does(event, name, event.target)) return;
     event.preventDefault();
@@ -42,44 +43,37 @@ export class CanvasKeys {
 
   /** Ctrl/Cmd+Z undoes the last move of a node, except in fields and terminals. */
   onWindowKeydown(event: KeyboardEvent): void {
-    const isUndo = (event.ctrlKey || event.metaKey) && !event.shiftKey && !event.altKey && event.key === 'z';
-    if (event.defaultPrevented || !isUndo) return;
+    if (event.defaultPrevented || keyOf('lab', event) !== 'undoMove') return;
     if (event.target instanceof Element && event.target.closest('input, textarea, select, [role="dialog"]')) return;
     if (this.canvas.undo()) event.preventDefault();
   }
 
   #does(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
-    const way = ways[event.key];
-    if (way !== undefined)
-      return event.shiftKey ? this.#pan(way) : this.#goTo(nearestNode(this.canvas.places, name, way));
+    const way = ways[event.key] ?? 'left';
     const { lab, doors } = this;
-    switch (event.key) {
-      case 'Home':
-        return this.#goTo(lab.cards.keys().next().value);
-      case 'End':
-        return this.#goTo([...lab.cards.keys()].at(-1));
-      case 'Enter':
+    switch (keyOf('node', event)) {
+      case 'neighbour':
+        return this.#goTo(nearestNode(this.canvas.places, name, way));
+      case 'pan':
+        return this.#pan(way);
+      case 'ends':
+        return this.#goTo([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));
+      case 'shell':
         doors.openShell(name);
         return true;
-      case ' ':
+      case 'select':
         lab.selectNode(name);
         lab.resize({ sideShown: true });
         return true;
-      case '+':
-      case '=':
-        doors.zoomBy(1.25);
+      case 'zoom':
+        doors.zoomBy(event.key === '-' ? 0.8 : 1.25);
         return true;
-      case '-':
-        doors.zoomBy(0.8);
-        return true;
-      case '0':
+      case 'fit':
         doors.fit();
         return true;
-      case 'F10':
-        return event.shiftKey && this.#openMenu(name, target);
-      case 'ContextMenu':
+      case 'menu':
         return this.#openMenu(name, target);
-      default:
+      case null:
         return false;
     }
   }

@@ -59,6 +59,20 @@ const names = [
   'brightWhite',
 ] as const;
 
+const matches = (others: string, current: string, border: string) => ({
+  matchBackground: others,
+  matchOverviewRuler: others,
+  activeMatchBackground: current,
+  activeMatchBorder: border,
+  activeMatchColorOverviewRuler: current,
+});
+
+/** The highlights of a search. xterm only takes `#RRGGBB` here. */
+export const matchColours = {
+  light: matches('#ffe066', '#ffab40', '#875000'),
+  dark: matches('#6b5300', '#a85400', '#f0b350'),
+} as const;
+
 /** Colours of a terminal in the page's theme. Background and text are the tokens `--term-*`. */
 export function terminalTheme(theme: 'light' | 'dark', styles: CSSStyleDeclaration): ITheme {
   const token = (name: string): string => styles.getPropertyValue(name).trim();

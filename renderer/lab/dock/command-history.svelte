@@ -1,33 +1,23 @@
 <script lang="ts">
   import Copy from '@lucide/svelte/icons/copy';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
-  import type { RunView } from '../../../shared/run.ts';
-  import { took } from '../../lib/format.ts';
+  import type { LabHistory } from '../../../shared/history.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
-  import Mark, { type MarkKind } from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
+  import HistoryEntry from './history-entry.svelte';
   import { dockWords } from './words.ts';
 
   const words = dockWords.commands;
   const lab = getLab();
   const shell = getShell();
 
-  let run = $state.raw<RunView | null>(null);
+  let history = $state.raw<LabHistory | null>(null);
   let script = $state.raw<string | null>(null);
   let error = $state.raw<WireError | null>(null);
   let copied = $state(false);
 
-  $effect(() => {
-    const runId = lab.lastRun;
-    if (runId === null) return;
-    return lab.client.subscribe(
-      'run',
-      { runId },
-      (value) => (run = value),
-      () => (run = null),
-    );
-  });
+  $effect(() => lab.client.subscribe('history', { lab: lab.name }, (value) => (history = value)));
   const nodes = $derived(lab.live?.nodes.length ?? 0);
   $effect(() => {
     // The script changes when a node is added or removed.
@@ -51,45 +41,46 @@
     else shell.toasts.show({ mark: 'warn', title: words.noCopy });
   }
 
-  const marks: Readonly<Record<string, MarkKind>> = {
-    todo: 'todo',
-    running: 'run',
-    done: 'ok',
-    skipped: 'todo',
-    failed: 'danger',
-    cancelled: 'stopped',
-    undone: 'stopped',
-  };
-  const rows = $derived(
-    (run?.steps ?? []).flatMap((step) =>
-      step.commands.map((command, index) => ({ id: `${step.id} ${String(index)}`, step: step.title, ...command })),
-    ),
-  );
-  const title = $derived(rows.length > 0 ? words.run(run?.title ?? '') : words.lab);
+  const entries = $derived(history?.entries ?? []);
+  const title = $derived.by(() => {
+    if (history === null) return '';
+    if (entries.length === 0) return words.lab;
+    return entries.some(({ kind }) => kind === 'deploy') ? words.all : words.withoutDeploy;
+  });
+
+  /** Shows the newest entry, unless the user has scrolled away from it. */
+  function followEnd(list: HTMLElement): () => void {
+    let seen = { top: 0, isAtEnd: true };
+    const note = () => {
+      // A list that has grown since it was scrolled is no longer at its end, although the user did nothing.
+      const isAtEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 8;
+      seen = { top: list.scrollTop, isAtEnd: isAtEnd || (seen.isAtEnd && list.scrollTop >= seen.top) };
+    };
+    const observer = new ResizeObserver(() => seen.isAtEnd && list.scrollTo({ top: list.scrollHeight }));
+    for (const part of [list, ...list.children]) observer.observe(part);
+    list.addEventListener('scroll', note);
+    return () => observer.disconnect();
+  }
 </script>
 
 <div class="history">
   <header>
-    <span class="sub t12">{title}</span>
+    <span class="sub t12 cut" {title}>{title}</span>
     <span class="right"
       ><Button small icon={Copy} disabled={script === null} onclick={() => void copy()}
         >{copied ? words.copied : words.copy}</Button
       ></span
     >
   </header>
-  {#if rows.length > 0}
+  {#if history?.error !== undefined}<p class="pad t12 c-danger" role="alert">{history.error.message}</p>{/if}
+  {#if entries.length > 0}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <ol tabindex="0" aria-label={title}>
-      {#each rows as row (row.id)}
-        <li>
-          <Mark kind={marks[row.state] ?? 'todo'} size={14} name={row.state} />
-          <span class="on">{row.on}</span>
-          <code title={row.line}>{row.line}</code>
-          <time>{row.startedAt !== null && row.endedAt !== null ? took(row.endedAt - row.startedAt) : ''}</time>
-        </li>
-      {/each}
-    </ol>
-  {:else if script !== null}
+    <div class="entries" role="group" tabindex="0" aria-label={title} {@attach followEnd}>
+      <ol>
+        {#each entries as entry (entry.id)}<HistoryEntry {entry} />{/each}
+      </ol>
+    </div>
+  {:else if history !== null && script !== null}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <pre tabindex="0" aria-label={words.script}>{script}</pre>
   {:else}
@@ -111,7 +102,7 @@
     padding: 4px 16px;
     border-bottom: 1px solid var(--line);
   }
-  ol,
+  .entries,
   pre {
     flex: 1;
     min-height: 0;
@@ -126,30 +117,5 @@
   pre {
     font: 12px/18px var(--mono);
     color: var(--term-ink);
-  }
-  li {
-    display: grid;
-    grid-template-columns: 16px 72px minmax(0, 1fr) auto;
-    gap: 8px;
-    align-items: center;
-    min-height: 26px;
-    padding: 3px 16px;
-    border-bottom: 1px solid var(--line);
-  }
-  .on {
-    color: var(--ink-2);
-    font: var(--t-12) var(--sans);
-    white-space: nowrap;
-    overflow: hidden;
-    text-overflow: ellipsis;
-  }
-  code {
-    white-space: nowrap;
-    overflow: hidden;
-    text-overflow: ellipsis;
-  }
-  time {
-    color: var(--ink-3);
-    font: 12px/16px var(--mono);
   }
 </style>

@@ -12,6 +12,7 @@ import {
   moveShell,
   noTabs,
   showTab,
+  sortShells,
   tabIds,
   tabsSchema,
   toggleSplit,
@@ -24,6 +25,8 @@ import { dockWords } from './words.ts';
 export class DockState {
   #tabs = $state.raw<Tabs>(noTabs);
   #broadcast = $state(false);
+  /** Key of the shell with the search bar. */
+  finding = $state<string | null>(null);
   readonly sessions = new SvelteMap<string, Session>();
   private readonly client: Client;
   /** Name of the lab. */
@@ -110,6 +113,12 @@ export class DockState {
     return session;
   }
 
+  #addQuietly(node: string): void {
+    const key = crypto.randomUUID();
+    this.#session(key, node);
+    this.#keep(addShell(this.#tabs, key, node, true));
+  }
+
   show(id: string): void {
     // Nobody types in terminals that are hidden.
     if (!this.sessions.has(id)) this.#broadcast = false;
@@ -121,7 +130,11 @@ export class DockState {
     if (id !== null) this.show(id);
     return id;
   }
-  split(): void {
+  /** Splits or unsplits the dock. A single shell gets a second one beside it. @param nodes those that are running */
+  split(nodes: readonly string[]): void {
+    const [only, ...others] = this.#tabs.shells;
+    if (this.#tabs.right === null && only?.key === this.#tabs.left && others.length === 0)
+      this.#addQuietly(nodes[(nodes.indexOf(only.node) + 1) % nodes.length] ?? only.node);
     this.#keep(toggleSplit(this.#tabs));
   }
   move(key: string, by: -1 | 1): void {
@@ -161,13 +174,8 @@ export class DockState {
   toggleBroadcast(nodes: readonly string[]): void {
     this.#broadcast = !this.#broadcast;
     if (!this.#broadcast) return;
-    for (const node of nodes) {
-      if (this.#tabs.shells.some((shell) => shell.node === node)) continue;
-      const key = crypto.randomUUID();
-      this.#session(key, node);
-      const first = this.#tabs.shells.length === 0;
-      this.#keep(addShell(this.#tabs, key, node, !first));
-    }
+    for (const node of nodes) if (!this.#tabs.shells.some((shell) => shell.node === node)) this.#addQuietly(node);
+    this.#keep(sortShells(this.#tabs));
     // The next keys are meant for the shells, not for shortcuts of the lab.
     const { left, shells } = this.#tabs;
     const key = this.sessions.has(left) ? left : shells[0]?.key;

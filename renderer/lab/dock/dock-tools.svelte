@@ -3,6 +3,8 @@
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
   import Columns2 from '@lucide/svelte/icons/columns-2';
   import Keyboard from '@lucide/svelte/icons/keyboard';
+  import Maximize2 from '@lucide/svelte/icons/maximize-2';
+  import Minimize2 from '@lucide/svelte/icons/minimize-2';
   import Search from '@lucide/svelte/icons/search';
   import Button from '../../parts/button.svelte';
   import Icon from '../../parts/icon.svelte';
@@ -12,9 +14,8 @@
 
   interface Props {
     dock: DockState;
-    onFind: () => void;
   }
-  let { dock, onFind }: Props = $props();
+  let { dock }: Props = $props();
 
   const lab = getLab();
   const shown = $derived(lab.sizes.dockShown);
@@ -41,16 +42,23 @@
     icon={Search}
     name={words.search}
     disabled={!dock.sessions.has(dock.tabs.left)}
-    onclick={onFind}
+    onclick={() => (dock.finding = dock.tabs.left)}
   />
   <Button
     kind="quiet"
     small
     icon={Columns2}
-    name={split ? words.join : words.split}
+    name={split ? words.unsplit : words.split}
     aria-pressed={split}
     disabled={dock.broadcast}
-    onclick={() => dock.split()}
+    onclick={() => dock.split(running)}
+  />
+  <Button
+    kind="quiet"
+    small
+    icon={lab.isDockMaximised ? Minimize2 : Maximize2}
+    name={lab.isDockMaximised ? words.unmaximise : words.maximise}
+    onclick={() => lab.maximiseDock(!lab.isDockMaximised)}
   />
   <Button
     kind="quiet"
@@ -102,7 +110,7 @@
     color: var(--warn);
     font-weight: var(--strong);
   }
-  @media (max-width: 1200px) {
+  @container dock-bar (max-width: 1000px) {
     .hide-s {
       display: none;
     }

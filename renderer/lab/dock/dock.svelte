@@ -24,8 +24,6 @@
 
   const lab = getLab();
 
-  /** Key of the shell with the search bar. */
-  let finding = $state<string | null>(null);
   let menu = $state.raw<MenuOf | null>(null);
 
   const shown = $derived(lab.sizes.dockShown);
@@ -59,11 +57,12 @@
 
 <section class="dock" class:hidden={!shown} data-region="dock" aria-label={words.name}>
   <div class="tabs">
-    <TabBar {dock} isShown={(id) => placeOf(id) !== null} onShow={show} />
-    <Menu items={newShells} name={words.newTerminal} align="start">
-      {#snippet trigger()}<Icon icon={Plus} size={14} />{/snippet}
-    </Menu>
-    <DockTools {dock} onFind={() => (finding = tabs.left)} />
+    <TabBar {dock} isShown={(id) => placeOf(id) !== null} onShow={show}>
+      <Menu items={newShells} name={words.newTerminal} align="start">
+        {#snippet trigger()}<Icon icon={Plus} size={14} />{/snippet}
+      </Menu>
+    </TabBar>
+    <DockTools {dock} />
   </div>
   <div class="panes" class:split={tabs.right !== null} class:together={dock.broadcast} style="--columns:{columns}">
     {#each tabIds(tabs) as id (id)}
@@ -74,7 +73,7 @@
         class="pane {place ?? 'away'}"
         class:broadcast={dock.broadcast && session !== undefined}
         role="tabpanel"
-        aria-labelledby="tab-{id}"
+        aria-label={tabTitle(tabs, id)}
         inert={place === null}
       >
         {#if session !== undefined}
@@ -87,12 +86,11 @@
               void dock.close(id).then(() => dock.newShell(session.node));
             }}
           />
-          {#if finding === id && place !== null}
+          {#if dock.finding === id && place !== null}
             <FindBar
               {session}
               onClose={() => {
-                finding = null;
-                session.search.clearDecorations();
+                dock.finding = null;
                 session.focus();
               }}
             />
@@ -107,7 +105,7 @@
 <TerminalMenu
   {dock}
   of={menu}
-  onFind={(session) => (finding = session.key)}
+  onFind={(session) => (dock.finding = session.key)}
   onEnd={(session) => void dock.close(session.key)}
   onClose={() => (menu = null)}
 />
@@ -125,6 +123,7 @@
     visibility: hidden;
   }
   .tabs {
+    container: dock-bar / inline-size;
     display: flex;
     align-items: stretch;
     gap: 4px;

@@ -3,8 +3,11 @@
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
   import X from '@lucide/svelte/icons/x';
   import { onMount } from 'svelte';
+  import { keyOf } from '../../lib/keys.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
-  import type { Session } from './session.svelte.ts';
+  import { matchColours } from './colours.ts';
+  import { highlightLimit, type Session } from './session.svelte.ts';
   import { dockWords } from './words.ts';
 
   interface Props {
@@ -14,22 +17,37 @@
   let { session, onClose }: Props = $props();
 
   const words = dockWords.find;
+  const shell = getShell();
   let text = $state('');
   let field = $state<HTMLInputElement | null>(null);
-  let found = $state<boolean | null>(null);
+  /** `index` is -1 if the selected match is not among the first {@link highlightLimit}. */
+  let found = $state.raw<{ readonly index: number; readonly count: number } | null>(null);
+  const result = $derived.by(() => {
+    if (found === null || text === '') return '';
+    if (found.count === 0) return words.none;
+    return found.count >= highlightLimit ? words.many(highlightLimit) : words.count(found.index + 1, found.count);
+  });
 
-  onMount(() => field?.focus());
-  function find(way: 'next' | 'previous', incremental = false): void {
-    if (text === '') {
+  onMount(() => {
+    field?.focus();
+    const results = session.search.onDidChangeResults(({ resultIndex: index, resultCount: count }) => {
+      found = { index, count };
+    });
+    return () => {
+      results.dispose();
       session.search.clearDecorations();
-      found = null;
-      return;
-    }
-    found = way === 'next' ? session.search.findNext(text, { incremental }) : session.search.findPrevious(text);
+    };
+  });
+  function find(way: 'next' | 'previous', incremental = false): void {
+    if (text === '') return session.search.clearDecorations();
+    const options = { decorations: matchColours[shell.theme.shown], incremental };
+    if (way === 'next') session.search.findNext(text, options);
+    else session.search.findPrevious(text, options);
   }
   function onkeydown(event: KeyboardEvent): void {
-    if (event.key === 'Escape') onClose();
-    else if (event.key === 'Enter') find(event.shiftKey ? 'previous' : 'next');
+    const key = keyOf('search', event);
+    if (key === 'close') onClose();
+    else if (key === 'match') find(event.shiftKey ? 'previous' : 'next');
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -46,7 +64,7 @@
     oninput={() => find('next', true)}
     {onkeydown}
   />
-  <span class="dim t12" role="status">{found === false ? words.none : ''}</span>
+  <span class="dim t12" role="status">{result}</span>
   <Button kind="quiet" small icon={ChevronUp} name={words.previous} onclick={() => find('previous')} />
   <Button kind="quiet" small icon={ChevronDown} name={words.next} onclick={() => find('next')} />
   <Button kind="quiet" small icon={X} name={words.close} onclick={onClose} />
@@ -57,6 +75,7 @@
     position: absolute;
     right: 16px;
     top: 8px;
+    max-width: calc(100% - 24px);
     z-index: 5;
     display: flex;
     align-items: center;
@@ -67,7 +86,13 @@
     background: var(--surface);
     box-shadow: var(--e-2);
   }
+  span {
+    min-width: 56px;
+    text-align: center;
+    white-space: nowrap;
+  }
   input {
+    min-width: 0;
     width: 180px;
     height: 24px;
     padding: 0 8px;

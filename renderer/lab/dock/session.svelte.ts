@@ -21,13 +21,16 @@ export interface SessionDoors {
 
 const scrollback = 10_000;
 
+/** A search counts and highlights at most this many matches. */
+export const highlightLimit = 1000;
+
 /**
  * A shell of the dock: its terminal and its stream. It exists as long as its tab, shown or not. After a reload of the page, a session with the
  * same key is connected to the same shell.
  */
 export class Session {
   readonly terminal: Terminal;
-  readonly search = new SearchAddon();
+  readonly search = new SearchAddon({ highlightLimit });
   readonly #fit = new FitAddon();
   #state = $state.raw<SessionState>('opening');
   #error = $state.raw<WireError | null>(null);

@@ -2,11 +2,14 @@
   import FileText from '@lucide/svelte/icons/file-text';
   import List from '@lucide/svelte/icons/list';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
+  import Unplug from '@lucide/svelte/icons/unplug';
   import X from '@lucide/svelte/icons/x';
-  import { tick } from 'svelte';
+  import { tick, type Snippet } from 'svelte';
+  import { keyOf } from '../../lib/keys.ts';
   import Icon from '../../parts/icon.svelte';
+  import Menu from '../../parts/menu.svelte';
   import type { DockState } from './dock-state.svelte.ts';
-  import { tabIds, tabTitle } from './tabs.ts';
+  import { fittingShells, fixedTabs, tabIds, tabTitle } from './tabs.ts';
   import { dockWords as words } from './words.ts';
 
   interface Props {
@@ -14,89 +17,126 @@
     isShown: (id: string) => boolean;
     /** Shows a tab. With `focus`, its shell gets the keyboard. */
     onShow: (id: string, focus?: boolean) => void;
+    /** A button after the tabs. */
+    children: Snippet;
   }
-  let { dock, isShown, onShow }: Props = $props();
+  let { dock, isShown, onShow, children }: Props = $props();
+
+  /** CSS pixels that each part needs in a wide font. `named` and `icons` are the two fixed tabs, with and without their titles. */
+  const needs = { shell: 112, named: 260, icons: 80, button: 28, more: 48 } as const;
+  let width = $state(Infinity);
 
   const tabs = $derived(dock.tabs);
   const ids = $derived(tabIds(tabs));
+  /** If room is short, first the fixed tabs lose their titles, then shells move to a menu. */
+  const isNamed = $derived(tabs.shells.length * needs.shell + needs.named + needs.button <= width);
+  const room = $derived(width - needs.icons - needs.button);
+  const fitting = $derived(
+    fittingShells(
+      tabs,
+      Math.floor((tabs.shells.length * needs.shell <= room ? room : room - needs.more) / needs.shell),
+    ),
+  );
+  const others = $derived(
+    tabs.shells
+      .filter(({ key }) => !fitting.includes(key))
+      .map(({ key }) => ({ id: key, title: tabTitle(tabs, key), icon: SquareTerminal, run: () => onShow(key, true) })),
+  );
 
-  function neighbour(key: string, at: number): string | undefined {
-    switch (key) {
-      case 'ArrowRight':
-        return ids[(at + 1) % ids.length];
-      case 'ArrowLeft':
-        return ids[(at + ids.length - 1) % ids.length];
-      case 'Home':
-        return ids[0];
-      case 'End':
-        return ids.at(-1);
-      default:
-        return undefined;
-    }
+  function goTo(id: string | undefined): void {
+    if (id === undefined) return;
+    onShow(id);
+    void tick().then(() => document.getElementById(`tab-${id}`)?.focus());
   }
 
   function onkeydown(event: KeyboardEvent, id: string): void {
-    const { key } = event;
-    const to = neighbour(key, ids.indexOf(id));
-    if (event.altKey && (key === 'ArrowLeft' || key === 'ArrowRight')) dock.move(id, key === 'ArrowRight' ? 1 : -1);
-    else if (to !== undefined) {
-      onShow(to);
-      void tick().then(() => document.getElementById(`tab-${to}`)?.focus());
-    } else if (key === 'Delete' && dock.sessions.has(id)) void dock.close(id);
-    else if (key === 'Enter' || key === ' ' || key === 'ArrowDown') onShow(id, true);
+    const key = keyOf('tab', event);
+    const way = event.key === 'ArrowRight' ? 1 : -1;
+    if (key === 'move') dock.move(id, way);
+    else if (key === 'neighbour') goTo(ids.at((ids.indexOf(id) + way) % ids.length));
+    else if (key === 'ends') goTo(ids.at(event.key === 'Home' ? 0 : -1));
+    else if (key === 'close' && dock.sessions.has(id)) void dock.close(id);
+    else if (key === 'enter') onShow(id, true);
     else return;
     event.preventDefault();
     event.stopPropagation();
   }
 </script>
 
-<div class="list" role="tablist" aria-label={words.name}>
-  {#each ids as id (id)}
-    {@const session = dock.sessions.get(id)}
-    {@const shown = isShown(id)}
-    <div class="tab" class:on={shown} class:broadcast={dock.broadcast && session !== undefined} role="presentation">
-      <button
-        id="tab-{id}"
-        role="tab"
-        aria-selected={id === tabs.left}
-        aria-controls="panel-{id}"
-        tabindex={id === tabs.left ? 0 : -1}
-        title={session?.title && session.title !== session.node ? session.title : undefined}
-        onclick={() => onShow(id, true)}
-        onauxclick={(event) => event.button === 1 && session !== undefined && void dock.close(id)}
-        onkeydown={(event) => onkeydown(event, id)}
+<div class="bar" bind:clientWidth={width}>
+  <div class="list" role="tablist" aria-label={words.name}>
+    {#each [...fitting, ...fixedTabs] as id (id)}
+      {@const session = dock.sessions.get(id)}
+      {@const shown = isShown(id)}
+      {@const title = tabTitle(tabs, id)}
+      {@const state =
+        session === undefined || session.state === 'open' || session.state === 'opening' ? '' : session.state}
+      <div
+        class="tab"
+        class:shell={session !== undefined}
+        class:on={shown}
+        class:broadcast={dock.broadcast && session !== undefined}
+        role="presentation"
       >
-        <Icon icon={session !== undefined ? SquareTerminal : id === 'history' ? List : FileText} size={14} />
-        {tabTitle(tabs, id)}
-        {#if session?.unseen}<i class="dot"></i><span class="unseen">{words.newOutput}</span>{/if}
-        {#if session !== undefined && session.state !== 'open' && session.state !== 'opening'}<span class="dim t11"
-            >{session.state}</span
-          >{/if}
-      </button>
-      {#if session !== undefined && shown}
         <button
-          class="close"
-          tabindex="-1"
-          aria-hidden="true"
-          title={words.close(tabTitle(tabs, id))}
-          onclick={() => void dock.close(id)}><Icon icon={X} size={14} /></button
+          id="tab-{id}"
+          role="tab"
+          aria-selected={id === tabs.left}
+          aria-controls="panel-{id}"
+          tabindex={id === tabs.left ? 0 : -1}
+          title={[title, state, session?.title === session?.node ? '' : session?.title].filter(Boolean).join(' · ')}
+          onclick={() => onShow(id, true)}
+          onauxclick={(event) => event.button === 1 && session !== undefined && void dock.close(id)}
+          onkeydown={(event) => onkeydown(event, id)}
         >
-      {/if}
-    </div>
-  {/each}
+          <Icon
+            icon={session !== undefined ? (state === '' ? SquareTerminal : Unplug) : id === 'history' ? List : FileText}
+            size={14}
+          />
+          <span class={session !== undefined || isNamed ? 'cut' : 'unseen'} class:dim={state !== ''}>{title}</span>
+          {#if session?.unseen}<i class="dot"></i><span class="unseen">{words.newOutput}</span>{/if}
+          {#if state !== ''}<span class="unseen">{state}</span>{/if}
+        </button>
+        {#if session !== undefined && shown}
+          <button
+            class="close"
+            tabindex="-1"
+            aria-hidden="true"
+            title={words.close(title)}
+            onclick={() => void dock.close(id)}><Icon icon={X} size={14} /></button
+          >
+        {/if}
+      </div>
+    {/each}
+  </div>
+  {#if others.length > 0}
+    <Menu items={others} name={words.moreShells(others.length)} align="start">
+      {#snippet trigger()}+{others.length}{/snippet}
+    </Menu>
+  {/if}
+  {@render children()}
 </div>
 
 <style>
+  .bar {
+    display: flex;
+    flex: 1;
+    gap: 4px;
+    min-width: 0;
+  }
   .list {
     display: flex;
     min-width: 0;
-    overflow-x: auto;
-    scrollbar-width: none;
   }
   .tab {
+    position: relative;
     display: flex;
     align-items: center;
     flex: none;
+  }
+  .tab.shell {
+    flex: 0 1 auto;
+    min-width: 0;
   }
   .tab.on {
     margin-bottom: -1px;
@@ -113,8 +153,9 @@
     display: flex;
     align-items: center;
     gap: 6px;
+    min-width: 0;
     height: 100%;
-    padding: 0 12px;
+    padding: 0 10px;
     border: 0;
     background: none;
     color: var(--ink-2);
@@ -129,14 +170,16 @@
     outline-offset: -3px;
   }
   .tab .close {
-    margin-left: -8px;
-    padding: 0 8px 0 0;
+    flex: none;
+    margin-left: -4px;
+    padding: 0 6px 0 0;
     color: var(--ink-3);
   }
   .tab .close:hover {
     color: var(--ink);
   }
   .dot {
+    flex: none;
     width: 7px;
     height: 7px;
     border-radius: 50%;

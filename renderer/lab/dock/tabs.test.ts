@@ -1,5 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { addShell, closeShell, moveShell, noTabs, showTab, sideOf, tabIds, tabTitle, toggleSplit } from './tabs.ts';
+import {
+  addShell,
+  closeShell,
+  fittingShells,
+  moveShell,
+  noTabs,
+  showTab,
+  sideOf,
+  tabIds,
+  tabTitle,
+  toggleSplit,
+} from './tabs.ts';
 
 const two = addShell(addShell(noTabs, 'a', 'node-1'), 'b', 'node-2');
 
@@ -30,6 +41,16 @@ describe('tabs of the dock', () => {
     expect(closeShell(split, 'a')).toMatchObject({ left: 'history', right: 'b' });
     expect(closeShell(split, 'b').right).toBeNull();
     expect(toggleSplit(split).right).toBeNull();
+  });
+
+  it('splits a shell with a shell, whichever is shown', () => {
+    expect(['a', 'b', 'history'].map((id) => toggleSplit(showTab(two, id)).right)).toEqual(['b', 'a', 'a']);
+    expect(toggleSplit(noTabs).right).toBe('logs');
+  });
+
+  it('gives the shells that are shown a tab first', () => {
+    const three = addShell(two, 'c', 'node-3');
+    expect([0, 2, 3].map((room) => fittingShells(three, room))).toEqual([['c'], ['a', 'c'], ['a', 'b', 'c']]);
   });
 
   it('moves a tab within its kind', () => {

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { compareNames } from '../../../shared/name-order.ts';
 import { dockWords } from './words.ts';
 
 /** The tabs of the dock as plain data, stored so that a reloaded page finds its running shells by their keys. */
@@ -11,7 +12,7 @@ export interface Tabs {
   readonly right: string | null;
 }
 
-const fixedTabs = ['history', 'logs'] as const;
+export const fixedTabs = ['history', 'logs'] as const;
 
 export const noTabs: Tabs = { shells: [], left: 'history', right: null };
 
@@ -64,12 +65,26 @@ export function closeShell(tabs: Tabs, key: string): Tabs {
   return { shells, left, right };
 }
 
-/** Splits the dock and shows the next tab at the right, or joins it again. */
+/** Splits the dock and shows the next shell at the right, or unsplits it. The right half only gets another kind of tab if there is no shell for it. */
 export function toggleSplit(tabs: Tabs): Tabs {
   if (tabs.right !== null) return { ...tabs, right: null };
-  const ids = tabIds(tabs);
-  const next = ids[(ids.indexOf(tabs.left) + 1) % ids.length];
-  return { ...tabs, right: next ?? 'logs' };
+  const keys = tabs.shells.map(({ key }) => key);
+  const at = keys.indexOf(tabs.left);
+  const right = [keys[at + 1], keys[at - 1], ...fixedTabs].find((id) => id !== undefined && id !== tabs.left);
+  return { ...tabs, right: right ?? null };
+}
+
+/** Puts the shells in the order of their nodes. */
+export function sortShells(tabs: Tabs): Tabs {
+  return { ...tabs, shells: tabs.shells.toSorted((a, b) => compareNames(a.node, b.node)) };
+}
+
+/** The keys of the shells that get a tab if there is room for `room` of them: those that are shown, and the first others. In their order. */
+export function fittingShells(tabs: Tabs, room: number): readonly string[] {
+  const keys = tabs.shells.map(({ key }) => key);
+  const wanted = [...new Set([tabs.left, tabs.right, ...keys])].filter((id) => id !== null && keys.includes(id));
+  const chosen = wanted.slice(0, Math.max(1, room));
+  return keys.filter((key) => chosen.includes(key));
 }
 
 /** Moves a shell's tab by one place. */

@@ -9,6 +9,7 @@
 </script>
 
 <script lang="ts">
+  import { keyLabel } from '../../lib/keys.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import type { MenuItem } from '../../parts/menu.svelte';
   import PointMenu from '../breaking/point-menu.svelte';
@@ -45,13 +46,13 @@
     {
       id: 'copy',
       title: words.copy,
-      keys: 'Ctrl+Shift+C',
+      keys: keyLabel('terminal', 'copy'),
       disabled: !session.terminal.hasSelection(),
       run: () => void copy(session),
     },
-    { id: 'paste', title: words.paste, keys: 'Ctrl+Shift+V', run: () => void paste(session) },
+    { id: 'paste', title: words.paste, keys: keyLabel('terminal', 'paste'), run: () => void paste(session) },
     { id: 'all', title: words.selectAll, separator: true, run: () => session.terminal.selectAll() },
-    { id: 'find', title: words.search, run: () => onFind(session) },
+    { id: 'find', title: words.search, keys: keyLabel('terminal', 'find'), run: () => onFind(session) },
     { id: 'clear', title: words.clear, run: () => session.terminal.clear() },
     ...dock.options.offered.map((option, index) => ({
       id: option,

@@ -1,3 +1,4 @@
+import type { HistoryState } from '../../../shared/history.ts';
 import { count } from '../../lib/format.ts';
 
 /** Texts of the dock. */
@@ -13,7 +14,12 @@ export const dockWords = {
   typeInAll: 'Type in all terminals',
   search: 'Search in the terminal',
   split: 'Split',
-  join: 'Join',
+  unsplit: 'Unsplit',
+  maximise: 'Maximise the dock',
+  unmaximise: 'Show the canvas again',
+  moreShells: (shells: number) => count(shells, 'more terminal'),
+  showLogs: (node: string) => `Show the logs of ${node}`,
+  showHistory: 'Show the command history',
   hide: 'Hide the dock',
   show: 'Show the dock',
 
@@ -39,6 +45,8 @@ export const dockWords = {
     in: (node: string) => `Search in the shell on ${node}`,
     placeholder: 'Search',
     none: 'not found',
+    count: (at: number, all: number) => `${at} of ${all}`,
+    many: (limit: number) => `${limit} or more`,
     previous: 'Previous match',
     next: 'Next match',
     close: 'Close search',
@@ -59,11 +67,21 @@ export const dockWords = {
   },
 
   commands: {
-    run: (title: string) => `Commands of "${title}"`,
-    lab: 'Commands that create this lab',
+    all: 'Every change of this lab, from the app and the command line',
+    withoutDeploy: 'Changes of this lab. Its deploy was not recorded',
+    lab: 'No changes were recorded. These commands create this lab',
     loading: 'Loading the commands…',
+    together: (lines: number) => `for all ${lines}`,
+    state: {
+      running: 'running',
+      done: 'done',
+      failed: 'failed',
+      cancelled: 'cancelled',
+      undone: 'undone',
+      interrupted: 'interrupted: Quorate ended before it did',
+    } satisfies Record<HistoryState, string>,
     script: 'Script',
-    copy: 'Copy as script',
+    copy: 'Copy the deploy as a script',
     copied: 'Copied',
     noCopy: 'The browser does not allow this page to write to the clipboard. Select the text instead.',
   },

@@ -3,6 +3,7 @@
   import type { DrillView } from '../../../shared/drill.ts';
   import type { LabEvent } from '../../../shared/event.ts';
   import { clockTime } from '../../lib/format.ts';
+  import { keyOf } from '../../lib/keys.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { axisWords, type Mark } from './axis.ts';
@@ -57,10 +58,9 @@
     view.zoom(event.deltaY > 0);
   }
   function onkeydown(event: KeyboardEvent): void {
-    const ways: Readonly<Record<string, -1 | 1>> = { ArrowLeft: -1, ArrowRight: 1, '[': -1, ']': 1 };
-    const way = ways[event.key];
-    if (way !== undefined) step(way);
-    else if (event.key === 'End' || event.key === 'Escape') lab.past.live();
+    const key = keyOf('recorder', event);
+    if (key === 'event') step(event.key === 'ArrowLeft' ? -1 : 1);
+    else if (key === 'live') lab.past.live();
     else return;
     event.preventDefault();
     event.stopPropagation();

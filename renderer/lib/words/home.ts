@@ -7,7 +7,7 @@ const areOrIs = (isPlural: boolean) => (isPlural ? 'are' : 'is');
 export const homeWords = {
   home: {
     deploy: 'Deploy a cluster',
-    deployNote: 'Real software in local containers. One click.',
+    deployNote: 'One click starts real nodes in containers on this machine.',
     deployButton: 'Deploy',
     deployName: (recipe: string) => `Deploy ${recipe}`,
     options: 'Options…',
@@ -19,6 +19,14 @@ export const homeWords = {
     imageFailedOf: (recipe: string) => `Image build of ${recipe} failed`,
     imageOutput: 'Show output…',
     labs: 'Your labs',
+    first: 'Start here',
+    firstNote: 'No labs yet. Begin with this walkthrough, or deploy a cluster below.',
+    toLearn: 'All walkthroughs',
+    legend: {
+      name: 'Legend of the drawings',
+      copy: 'Each box is a node, with its role in each database:',
+      tunnel: 'Geneve tunnel',
+    },
     running: (number: number) => `${number} running`,
     needsAttention: (number: number) => `${number} ${number === 1 ? 'needs' : 'need'} attention`,
     stopped: (number: number) => `${number} stopped`,
@@ -26,7 +34,7 @@ export const homeWords = {
     importFile: 'Import…',
     noLabs: 'No labs yet',
     noLabsText: (recipe: string | null) =>
-      `Deploy one of the recipes above${recipe === null ? '' : `, for example ${recipe}`}. If you destroy a lab, everything it created is removed.`,
+      `Deploy one of the recipes below${recipe === null ? '' : `, for example ${recipe}`}. If you destroy a lab, everything it created is removed.`,
     unknownLabs: 'Labs unknown',
     unknownLabsText: 'Quorate cannot list labs until a container engine responds.',
     loadingLabs: 'Looking for labs…',
@@ -115,7 +123,8 @@ export const homeWords = {
     nodes: 'Nodes',
     nodesHelp: (min: number, max: number) => `${min} to ${max}`,
     memory: 'Memory per node',
-    memoryHelp: 'A limit, not a reservation.',
+    memoryHelp: (usual: number) => `Default: ${usual} MiB. A limit, not a reservation.`,
+    showMistake: (fields: number) => (fields === 1 ? 'Show the mistake' : `Show the first of ${fields} mistakes`),
     mib: 'MiB',
     afterDeploy: 'After the deploy:',
     nextFlow: (title: string, node: string | undefined, settings: Readonly<Record<string, unknown>>) =>

@@ -38,6 +38,9 @@ export const pageWords = {
     none: (text: string) => `No results for "${text}"`,
     count: (number: number) => count(number, 'match', 'matches'),
     hint: '↑ ↓ to select, Enter to run, Esc to close',
+    otherLab: 'These change another lab. Select one with ↓, then press Enter.',
+    keys: 'Show the keyboard shortcuts',
+    refresh: 'Refresh the status of the container engine',
     goHome: 'Go to Home',
     deploy: (recipe: string) => `Deploy ${recipe}`,
     deployOptions: (recipe: string) => `Deploy ${recipe} with options…`,
@@ -49,8 +52,25 @@ export const pageWords = {
     destroyLab: (lab: string) => `Destroy ${lab}…`,
     scriptLab: (lab: string) => `Show ${lab} as a script…`,
     theme: { system: 'Use the system theme', light: 'Use the light theme', dark: 'Use the dark theme' },
-    groups: { go: 'Go to', deploy: 'Deploy', labs: 'Labs', page: 'Page' },
+    groups: { go: 'Go to', deploy: 'Deploy', labs: 'Labs', help: 'Help', page: 'Page' },
     importFile: 'Import a lab file…',
+  },
+
+  manual: {
+    title: 'Manual',
+    page: (title: string) => `Manual: ${title}`,
+    pages: 'Pages of the manual',
+    keys: 'Keyboard shortcuts',
+  },
+
+  damaged: {
+    title: (name: string) => `${name} was damaged`,
+    text: (path: string) => `Quorate continues with what it could read. The damaged file is kept as \`${path}\`.`,
+    remove: 'Delete the damaged file…',
+    question: (name: string) => `Delete the damaged copy of ${name}?`,
+    questionLead: 'What Quorate could not read from it is then lost.',
+    file: 'File',
+    go: 'Delete the file',
   },
 
   about: {
@@ -62,10 +82,7 @@ export const pageWords = {
     version: 'Version',
     licence: 'Licence',
     engine: 'Engine',
-    keyList: [
-      ['Ctrl/Cmd+Shift+P', 'every action, node and lab'],
-      ['F6, Shift+F6', 'next, previous region'],
-      ['Esc', 'back one level'],
-    ] as const,
+    canvas: 'Canvas',
+    canvasLibrary: 'Svelte Flow (MIT)',
   },
 } as const;

@@ -4,6 +4,7 @@ import type { Page, WebSocketRoute } from '@playwright/test';
 import type { WireError } from '../../../shared/errors.ts';
 import type { StoredDrill } from '../../../shared/drill.ts';
 import type { LabEvent } from '../../../shared/event.ts';
+import type { LabHistory } from '../../../shared/history.ts';
 import type { LabView, PastView } from '../../../shared/lab.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/frames.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
@@ -31,6 +32,8 @@ export class Door {
   past: (at: number) => PastView = () => ({ view: null, from: null, until: Date.now() });
   /** Responses defined by a test, by the name of the call. An error they throw is returned to the page. */
   readonly answers: Record<string, (input: unknown) => unknown> = {};
+  /** What a page gets when it opens the command history. */
+  history: LabHistory = { entries: [] };
   /** Stored results of drills. */
   #drills: readonly StoredDrill[] = [];
   #walkthrough: WalkthroughView | null = null;
@@ -163,6 +166,7 @@ export class Door {
       value(this.#events);
     } else if (name === 'engine') value(ready);
     else if (name === 'runs') value([]);
+    else if (name === 'history') value(this.history);
     else if (name === 'labs') value([]);
     else if (name === 'walkthroughs') {
       this.#cardTopics.add(id);

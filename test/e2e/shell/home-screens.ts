@@ -1,5 +1,6 @@
 import type { CheckedFile } from '../../../shared/checked-file.ts';
 import { LabError } from '../../../shared/errors.ts';
+import { firstCard, realRecipes } from './real-cards.ts';
 import { button, chooseFile, fromMenu, labs, type Screen } from './screen.ts';
 import { lab, missing, ready } from './stage.ts';
 
@@ -38,6 +39,16 @@ export const homeScreens: readonly Screen[] = [
   { name: 'home', scene: { labs }, says: 'a-lab-whose-name-is-thirty-two-c' },
   { name: 'home-looking', scene: { mute: true }, says: 'Looking for labs…' },
   { name: 'home-empty', scene: { labs: [] }, says: 'No labs yet' },
+  {
+    name: 'home-first-start',
+    scene: { walkthroughs: [firstCard()], calls: { 'recipe.list': () => Promise.resolve(realRecipes) } },
+    says: 'Start here',
+  },
+  {
+    name: 'home-damaged',
+    scene: { labs, damaged: [{ name: 'drills.jsonl', path: `/home/${'user/'.repeat(30)}drills.jsonl.damaged-1f2e` }] },
+    says: 'drills.jsonl was damaged',
+  },
   { name: 'home-missing', scene: { labs: [], engine: missing }, says: 'until a container engine responds' },
   {
     name: 'home-stopped',
@@ -167,7 +178,9 @@ export const homeScreens: readonly Screen[] = [
     },
     says: 'No results for "zzz"',
   },
-  { name: 'about', scene: { labs }, act: button('About Quorate'), says: 'F6, Shift+F6' },
+  { name: 'about', scene: { labs }, act: button('About Quorate'), says: 'Licence' },
+  { name: 'keys', scene: { labs }, act: (page) => page.keyboard.press('?'), says: 'F6, Shift+F6' },
+  { name: 'manual', scene: { labs }, act: button('Manual'), says: 'Home lists your labs first' },
   { name: 'script', scene: { labs }, act: fromMenu('Show as script…'), says: 'docker network create a-mgmt' },
   { name: 'destroy', scene: { labs }, act: fromMenu('Destroy…'), says: 'a-node-1, -node-2, -node-3' },
   {

@@ -1,0 +1,58 @@
+import type { KeyName, KeyScope } from '../keys.ts';
+
+/** The list of keyboard shortcuts. It does not compile unless each shortcut has a line. */
+export const keyWords = {
+  keys: {
+    title: 'Keyboard shortcuts',
+    lead: 'On a Mac, Cmd works in place of Ctrl. Single keys are off in fields and terminals.',
+    scopes: {
+      page: 'On every screen',
+      lab: 'In a lab',
+      node: 'On a node of the canvas',
+      recorder: 'In the flight recorder',
+      dock: 'Dock',
+      terminal: 'In a terminal',
+      search: 'In the search of a terminal',
+      tab: 'On a tab of the dock',
+      splitter: 'On a splitter',
+    } satisfies Record<KeyScope, string>,
+    does: {
+      page: {
+        palette: 'Search, or run a command',
+        keys: 'This list',
+        manual: 'Manual',
+        region: 'Next, previous region',
+      },
+      lab: {
+        break: 'Break a node',
+        addNode: 'Add a node',
+        logical: 'Show or hide the logical layer',
+        event: 'Previous, next event',
+        back: 'Back to live, or deselect',
+        undoMove: 'Undo the move of a node',
+      },
+      node: {
+        neighbour: 'Nearest node',
+        ends: 'First, last node',
+        shell: 'Open a shell',
+        select: 'Show its panel',
+        menu: 'Open its menu',
+        zoom: 'Zoom in, out',
+        fit: 'Show everything',
+        pan: 'Move the view',
+      },
+      recorder: { event: 'Previous, next event', live: 'Back to live' },
+      dock: { toggle: 'Show or hide', maximise: 'Maximise or restore', tab: 'Show that tab' },
+      terminal: { copy: 'Copy', paste: 'Paste', find: 'Search', leave: 'Leave the terminal' },
+      search: { match: 'Next, previous match', close: 'Close the search' },
+      tab: {
+        neighbour: 'Previous, next tab',
+        ends: 'First, last tab',
+        enter: 'Type in its terminal',
+        move: 'Move the tab',
+        close: 'Close the shell',
+      },
+      splitter: { move: 'Resize', reset: 'Default size' },
+    } satisfies { [S in KeyScope]: Record<KeyName<S>, string> },
+  },
+} as const;

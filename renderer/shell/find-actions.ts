@@ -1,0 +1,58 @@
+import type { Action } from '../lib/actions.svelte.ts';
+import { fuzzy, scores, whole, type Match } from '../lib/fuzzy.ts';
+import { synonyms } from './synonyms.ts';
+
+/** An entry of the palette that matches. */
+export interface Found {
+  readonly action: Action;
+  /** Indices of the matched characters of its title. */
+  readonly at: readonly number[];
+}
+
+/** Points for an entry of the open lab: more than a synonym costs, less than a word that is only found inside of another. */
+const ownBonus = 4.5;
+
+/**
+ * The entries with all words of a query, in any order, the best first. Those of other labs come after all others.
+ * @param lab the open lab, or null
+ */
+export function findActions(actions: readonly Action[], query: string, lab: string | null): readonly Found[] {
+  const typed = query.toLowerCase().split(/\s+/).filter(Boolean);
+  return actions
+    .flatMap((action) => {
+      const matches = typed.map((word) => bestMatch(word, action));
+      if (!matches.every((match) => match !== null)) return [];
+      const score = matches.reduce((sum, match) => sum + match.score, action.lab === lab ? ownBonus : 0);
+      return [{ action, score, at: matches.flatMap(({ at }) => at) }];
+    })
+    .toSorted((a, b) => Number(isForeign(a.action, lab)) - Number(isForeign(b.action, lab)) || b.score - a.score);
+}
+
+/** The index of the entry that Enter runs until the user selects one. Null if that would change another lab than the open one. */
+export function defaultOf([first]: readonly Found[], lab: string | null): number | null {
+  return first === undefined || (isForeign(first.action, lab) && first.action.changes === true) ? null : 0;
+}
+
+const isForeign = (action: Action, lab: string | null): boolean =>
+  lab !== null && action.lab !== undefined && action.lab !== lab;
+
+function bestMatch(word: string, { title, group }: Action): Match | null {
+  const meant = synonyms.flatMap(([typed, words]) => {
+    const isWhole = typed.includes(word);
+    if (!isWhole && (word.length < 3 || !typed.some((one) => one.startsWith(word)))) return [];
+    // Finds the shell for "terminal" before an entry that only has "terminals".
+    return words.map((one, index) => [one, (isWhole ? scores.whole : scores.start) - 1 - index / 2] as const);
+  });
+  const inGroup = fuzzy(word, group);
+  const matches = [
+    fuzzy(word, title),
+    inGroup !== null && inGroup.score >= scores.start ? { score: inGroup.score - 2, at: [] } : null,
+    ...meant.map(([one, score]) => {
+      const match = whole(one, title);
+      return match === null ? null : { score, at: match.at };
+    }),
+  ].filter((match) => match !== null);
+  const [best] = matches.toSorted((a, b) => b.score - a.score);
+  // An entry that begins with the word is about it: "Restore a snapshot" for "restore".
+  return best === undefined ? null : { ...best, score: best.score + (best.at[0] === 0 ? 0.25 : 0) };
+}

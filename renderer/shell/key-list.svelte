@@ -1,0 +1,59 @@
+<script lang="ts">
+  import { keyLabel, keyTable, type KeyName, type KeyScope } from '../lib/keys.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Dialog from '../parts/dialog.svelte';
+
+  interface Props {
+    onClose: () => void;
+  }
+  let { onClose }: Props = $props();
+
+  let close = $state<HTMLButtonElement | null>(null);
+  const scopes = Object.keys(keyTable) as KeyScope[];
+  const linesOf = <S extends KeyScope>(scope: S) =>
+    Object.entries<string>(words.keys.does[scope]).map(([name, does]) => [keyLabel(scope, name as KeyName<S>), does]);
+</script>
+
+<Dialog open title={words.keys.title} lead={words.keys.lead} width={992} {onClose} focus={() => close}>
+  <!-- A region that scrolls must be reachable by keyboard. -->
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <div class="scopes" role="group" tabindex="0" aria-label={words.keys.title}>
+    {#each scopes as scope (scope)}
+      <section>
+        <h3>{words.keys.scopes[scope]}</h3>
+        <dl>
+          {#each linesOf(scope) as [keys, does] (keys)}
+            <dt><kbd>{keys}</kbd></dt>
+            <dd>{does}</dd>
+          {/each}
+        </dl>
+      </section>
+    {/each}
+  </div>
+  {#snippet actions()}<Button bind:element={close} onclick={onClose}>{words.common.close}</Button>{/snippet}
+</Dialog>
+
+<style>
+  .scopes {
+    columns: 3;
+    column-gap: 24px;
+  }
+  section {
+    padding-bottom: 12px;
+    break-inside: avoid;
+  }
+  dl {
+    display: grid;
+    grid-template-columns: 128px minmax(0, 1fr);
+    gap: 4px 8px;
+    margin-top: 4px;
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  dd {
+    color: var(--ink-2);
+  }
+  kbd {
+    font-size: 11px;
+  }
+</style>

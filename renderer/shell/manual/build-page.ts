@@ -1,0 +1,70 @@
+import type { Nodes } from 'mdast';
+import { fromMarkdown } from 'mdast-util-from-markdown';
+import { gfmFromMarkdown } from 'mdast-util-gfm';
+import { gfm } from 'micromark-extension-gfm';
+import type { BuiltPage, Piece, Tag } from './tree.ts';
+
+const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
+  paragraph: 'p',
+  strong: 'strong',
+  emphasis: 'em',
+  delete: 'del',
+  blockquote: 'blockquote',
+  listItem: 'li',
+  break: 'br',
+  thematicBreak: 'hr',
+};
+
+/** Converts a page of the manual. Only the build runs this, so the app needs no parser. Pictures are left out: they show the app itself. */
+export function buildPage(markdown: string): BuiltPage {
+  const pieces = piecesOf(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
+  const tags = tagsIn(pieces);
+  const [title = ''] = textOf(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
+  const listed = tagsIn(tags.filter(({ tag }) => tag === 'td')).flatMap(({ url }) => url ?? []);
+  return { title, listed, json: JSON.stringify(pieces) };
+}
+
+/** All elements, at any depth. */
+export const tagsIn = (pieces: readonly Piece[]): readonly Tag[] =>
+  pieces.flatMap((piece) => (typeof piece === 'string' ? [] : [piece, ...tagsIn(piece.children)]));
+
+const textOf = (piece: Piece): string => (typeof piece === 'string' ? piece : piece.children.map(textOf).join(''));
+
+function piecesOf(node: Nodes): readonly Piece[] {
+  const inside = () => ('children' in node ? node.children.flatMap(piecesOf) : []);
+  switch (node.type) {
+    case 'text':
+    case 'html':
+      return [node.value];
+    case 'inlineCode':
+      return [{ tag: 'code', children: [node.value] }];
+    case 'code':
+      return [{ tag: 'pre', children: [node.value] }];
+    case 'link':
+      return [{ tag: 'a', url: node.url, children: inside() }];
+    case 'list':
+      return [{ tag: node.ordered === true ? 'ol' : 'ul', children: inside() }];
+    case 'heading': {
+      // As GitHub names headings. The dialog's own title is the second level.
+      const anchor = inside()
+        .map(textOf)
+        .join('')
+        .toLowerCase()
+        .replace(/[^\p{L}\p{N} _-]/gu, '')
+        .replaceAll(' ', '-');
+      return [{ tag: `h${Math.min(6, node.depth + 2)}`, anchor, children: inside() }];
+    }
+    case 'table': {
+      const rows = node.children.map(({ children: cells }, index) => ({
+        tag: 'tr',
+        children: cells.map((cell) => ({ tag: index === 0 ? 'th' : 'td', children: piecesOf(cell) })),
+      }));
+      const shown = rows.filter((row) => textOf(row) !== '');
+      return [{ tag: 'table', children: [{ tag: 'tbody', children: shown }] }];
+    }
+    default: {
+      const tag = plainTags[node.type];
+      return tag === undefined ? inside() : [{ tag, children: inside() }];
+    }
+  }
+}

@@ -1,0 +1,82 @@
+<script lang="ts">
+  import { tick } from 'svelte';
+  import { words } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
+  import Dialog from '../../parts/dialog.svelte';
+  import PageText from './page-text.svelte';
+  import { manualPages, pageAt } from './pages.ts';
+
+  interface Props {
+    /** Path of the page that is shown. */
+    page: string;
+    onKeys: () => void;
+    onClose: () => void;
+  }
+  let { page = $bindable(), onKeys, onClose }: Props = $props();
+
+  let text = $state<HTMLElement | null>(null);
+  const shown = $derived(pageAt(page));
+
+  async function go(path: string, anchor = ''): Promise<void> {
+    page = path;
+    await tick();
+    text?.scrollTo({ top: 0 });
+    text?.querySelector(`[data-anchor="${CSS.escape(anchor)}"]`)?.scrollIntoView();
+    text?.focus();
+  }
+</script>
+
+<Dialog open title={words.manual.title} width={1120} {onClose} focus={() => text}>
+  <div class="manual">
+    <nav aria-label={words.manual.pages}>
+      {#each manualPages as { path, title } (path)}
+        <button aria-current={path === page ? 'page' : undefined} onclick={() => void go(path)}>{title}</button>
+      {/each}
+    </nav>
+    <!-- A region that scrolls must be reachable by keyboard. -->
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <article bind:this={text} tabindex="0" aria-label={shown?.title}>
+      {#if shown !== undefined}{#key page}<PageText page={shown} onGo={go} />{/key}{/if}
+    </article>
+  </div>
+  {#snippet actions()}
+    <Button onclick={onKeys}>{words.manual.keys}</Button>
+    <Button onclick={onClose}>{words.common.close}</Button>
+  {/snippet}
+</Dialog>
+
+<style>
+  .manual {
+    display: grid;
+    grid-template-columns: 208px minmax(0, 1fr);
+    gap: 16px;
+    height: calc(100vh - 176px);
+  }
+  nav,
+  article {
+    overflow: auto;
+  }
+  article {
+    padding: 8px 16px;
+    border-left: 1px solid var(--line);
+    outline-offset: -2px;
+  }
+  button {
+    display: block;
+    width: 100%;
+    padding: 4px 8px;
+    border: 0;
+    border-radius: var(--r-4);
+    outline-offset: -2px;
+    background: none;
+    text-align: left;
+    cursor: pointer;
+  }
+  button:hover {
+    background: var(--hover);
+  }
+  button[aria-current] {
+    background: var(--accent-soft);
+    font-weight: var(--strong);
+  }
+</style>

@@ -1,0 +1,94 @@
+<script lang="ts">
+  import { openLink } from '../../lib/open-link.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
+  import { pageAt, type ManualPage } from './pages.ts';
+  import { targetOf, type Piece } from './tree.ts';
+
+  interface Props {
+    page: ManualPage;
+    onGo: (path: string, anchor: string) => unknown;
+  }
+  let { page, onGo }: Props = $props();
+  const shell = getShell();
+  const pieces = $derived(JSON.parse(page.json) as readonly Piece[]);
+
+  /** Whether it leads to the web or to a page. Other files of the project are not part of the app. */
+  function canFollow(url: string): boolean {
+    const target = targetOf(url, page.path);
+    return target === null || pageAt(target.path) !== undefined;
+  }
+
+  function follow(event: MouseEvent, url: string): void {
+    event.preventDefault();
+    const target = targetOf(url, page.path);
+    if (target === null) void openLink(shell, url);
+    else onGo(target.path, target.anchor);
+  }
+</script>
+
+<!-- One line, because space between the pieces would be shown. -->
+<!-- prettier-ignore -->
+{#snippet show(all: readonly Piece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}{piece}{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
+
+<div class="text">{@render show(pieces)}</div>
+
+<style>
+  .text {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 10px;
+    overflow-wrap: break-word;
+  }
+  .text :global {
+    h3 {
+      font-size: 20px;
+      line-height: 24px;
+    }
+    h4 {
+      margin-top: 12px;
+      font-size: 15px;
+    }
+    h5,
+    h6 {
+      margin: 8px 0 0;
+      font-size: 13px;
+    }
+    ul,
+    ol {
+      padding-left: 24px;
+      list-style: revert;
+    }
+    li + li {
+      margin-top: 4px;
+    }
+    pre {
+      padding: 8px 12px;
+      border: 1px solid var(--line);
+      border-radius: var(--r-4);
+      background: var(--term-bg);
+      color: var(--term-ink);
+      font: 12px/16px var(--mono);
+      white-space: pre-wrap;
+    }
+    code {
+      padding: 0 2px;
+      border-radius: 3px;
+      background: var(--hover);
+      overflow-wrap: anywhere;
+    }
+    table {
+      border-collapse: collapse;
+    }
+    th,
+    td {
+      min-width: 72px;
+      padding: 4px 12px 4px 0;
+      border-bottom: 1px solid var(--line);
+      text-align: left;
+      vertical-align: top;
+    }
+    th {
+      font-weight: var(--strong);
+    }
+  }
+</style>

@@ -1,0 +1,31 @@
+/** A piece of a manual's page: a text, or an HTML element. */
+export type Piece = string | Tag;
+
+export interface Tag {
+  readonly tag: string;
+  readonly children: readonly Piece[];
+  /** Of a heading: the name that links use after `#`. */
+  readonly anchor?: string;
+  /** Of a link, as it is written. */
+  readonly url?: string;
+}
+
+/** A Markdown file as the build puts it into the page. */
+export interface BuiltPage {
+  /** The first heading, up to a colon. */
+  readonly title: string;
+  /** Where its table rows link to, in their order. */
+  readonly listed: readonly string[];
+  /** Its {@link Piece}s as JSON, which costs nothing until the page is opened. */
+  readonly json: string;
+}
+
+/**
+ * The file and heading that a link leads to. Null for a link to the web.
+ * @param from path of the page with the link, from the root of the project
+ */
+export function targetOf(url: string, from: string): { readonly path: string; readonly anchor: string } | null {
+  if (URL.canParse(url)) return null;
+  const { pathname, hash } = new URL(url, `file:///${from}`);
+  return { path: pathname.slice(1), anchor: decodeURIComponent(hash.slice(1)) };
+}

@@ -1,0 +1,51 @@
+/** What people type, and the words that the palette's entries have for it, the best one first. */
+export const synonyms: readonly (readonly [typed: readonly string[], meant: readonly string[]])[] = [
+  [['terminal', 'console', 'ssh', 'bash', 'exec', 'login', 'attach'], ['shell']],
+  [
+    ['delete', 'rm', 'erase', 'teardown', 'remove'],
+    ['destroy', 'remove'],
+  ],
+  [
+    ['failover', 'switchover', 'takeover', 'election'],
+    ['drill', 'promote', 'leader'],
+  ],
+  [
+    ['partition', 'isolate', 'netsplit', 'unplug', 'cut'],
+    ['disconnect', 'cut'],
+  ],
+  [['heal', 'plug', 'connect'], ['reconnect']],
+  [['crash', 'poweroff', 'break', 'fail'], ['kill']],
+  [['freeze', 'suspend', 'hang'], ['pause']],
+  [['unpause', 'unfreeze', 'thaw'], ['resume']],
+  [['shutdown', 'halt'], ['stop']],
+  [['boot'], ['start']],
+  [['reboot'], ['restart']],
+  [
+    ['repair', 'fix'],
+    ['recover', 'start', 'promote'],
+  ],
+  [['backup', 'save', 'checkpoint'], ['snapshot']],
+  [['rollback', 'revert', 'reset'], ['restore']],
+  [
+    ['new', 'create', 'launch'],
+    ['deploy', 'add'],
+  ],
+  [['scale', 'grow'], ['add']],
+  [['shrink'], ['remove']],
+  [['export'], ['script']],
+  [['yaml', 'load'], ['import']],
+  [['journal', 'syslog', 'tail'], ['logs']],
+  [
+    ['primary', 'master'],
+    ['leader', 'promote'],
+  ],
+  [
+    ['help', 'docs', 'documentation', 'guide'],
+    ['manual', 'shortcuts'],
+  ],
+  [['keys', 'hotkeys', 'keybindings'], ['shortcuts']],
+  [['tutorial', 'learn', 'course', 'lesson'], ['walkthrough']],
+  [['maximize', 'fullscreen', 'enlarge'], ['maximise']],
+  [['broadcast'], ['type in all']],
+  [['version'], ['about']],
+];

@@ -1,0 +1,101 @@
+import { expect, test as base, type Page } from '@playwright/test';
+import { labView } from './lab/views.ts';
+import { realRecipes } from './shell/real-cards.ts';
+import { lab, setScene } from './shell/stage.ts';
+
+const running = ['running', 'running', 'running'] as const;
+
+/** The screen of `this-lab`, beside a lab that is listed first and has a shorter name. `changes` are the calls that would change a lab. */
+const test = base.extend<{ changes: unknown[] }>({
+  changes: [
+    async ({ page }, use) => {
+      const changes: unknown[] = [];
+      const view = labView({ name: 'this-lab', nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 } });
+      const door = await setScene({
+        labs: [lab('other', running), lab('this-lab', running)],
+        view,
+        calls: {
+          'recipe.list': () => Promise.resolve(realRecipes),
+          'lab.act': (input) => Promise.resolve(void changes.push(input)),
+        },
+      });
+      await page.goto(`${door.url}&/lab/this-lab`);
+      await expect(page.locator('[data-node]').first()).toBeVisible();
+      await use(changes);
+      await door.close();
+    },
+    { auto: true },
+  ],
+});
+
+const selected = (page: Page) => page.getByRole('option', { selected: true });
+
+test('the palette selects what is meant, in this lab', async ({ page }) => {
+  await page.keyboard.press('Control+Shift+P');
+  for (const [query, title] of [
+    ['', /^Open a shell on node-1/],
+    ['destroy', /^Destroy this-lab…/],
+    ['delete', /^Destroy this-lab…/],
+    ['snapshot', /^Take a snapshot of this-lab/],
+    ['stop all', /^Stop all nodes of this-lab…/],
+    ['restore', /^Restore.* this-lab/],
+    ['terminal node-3', /^Open a shell on node-3/],
+    ['terminal', /^Open a shell on node-1/],
+    ['failover', /^Drill/],
+    ['partition', /^(Disconnect|Cut network) node-1…/],
+    ['logs', /^Show the logs of node-1/],
+    ['help', /^Manual /],
+    ['keys', /^Show the keyboard shortcuts/],
+    ['other', /^Open other/],
+  ] as const) {
+    await page.getByRole('combobox').fill(query);
+    await expect.soft(selected(page), `"${query}"`).toHaveText(title, { timeout: 5000 });
+  }
+});
+
+test('Enter does not change another lab until its entry is selected', async ({ page, changes }) => {
+  await page.keyboard.press('Control+Shift+P');
+  for (const query of ['destroy other', 'snapshot other', 'stop other', 'restore other', 'start other']) {
+    await page.getByRole('combobox').fill(query);
+    await expect(page.getByRole('option').first()).toContainText('other');
+    await expect(selected(page)).toHaveCount(0);
+    await page.keyboard.press('Enter');
+    await expect(page.getByText('These change another lab')).toBeVisible();
+  }
+  await page.keyboard.press('ArrowDown');
+  await page.keyboard.press('Enter');
+  await expect.poll(() => changes).toEqual([{ lab: 'other', action: 'start' }]);
+});
+
+test('? lists every key, but is a character in a field', async ({ page }) => {
+  const list = page.getByRole('dialog', { name: 'Keyboard shortcuts' });
+  await page.keyboard.press('Control+Shift+P');
+  await page.getByRole('combobox').press('?');
+  await expect(page.getByRole('combobox')).toHaveValue('?');
+  await expect(list).toHaveCount(0);
+  await page.keyboard.press('Escape');
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+  await page.keyboard.press('?');
+  await expect(list.locator('kbd')).toContainText([
+    'Ctrl+Shift+P',
+    'B',
+    'Shift+F10',
+    'Ctrl+1…9',
+    'Ctrl+Shift+F',
+    'Delete',
+  ]);
+});
+
+test('the manual opens with one click, and follows its links, without any request', async ({ page }) => {
+  const requests: string[] = [];
+  page.on('request', (request) => requests.push(request.url()));
+  await page.getByRole('button', { name: 'Manual' }).click();
+  const manual = page.getByRole('dialog', { name: 'Manual' });
+  await expect(manual.getByRole('heading', { name: 'Command history' })).toBeAttached();
+  await manual.getByRole('button', { name: 'Quorate', exact: true }).click();
+  await manual.locator('a[title="docs/what-is-real.md#tested-on"]').click();
+  await expect(manual.getByRole('button', { name: 'What is real' })).toHaveAttribute('aria-current', 'page');
+  await expect(manual.getByRole('heading', { name: 'Tested on' })).toBeInViewport();
+  await expect(page).toHaveURL(/#\/lab\/this-lab$/);
+  expect(requests).toEqual([]);
+});
