@@ -85,11 +85,11 @@ it.each<[NodeAction, NodeState, string[]]>([
 });
 
 it.each<[NodeAction, NodeState, string, string]>([
-  ['start', 'paused', 'n is paused.', 'Run `quorate resume a n` first.'],
-  ['restart', 'paused', 'n is paused.', 'Run `quorate resume a n` first.'],
-  ['pause', 'stopped', 'n is not running.', 'Run `quorate start a n` first.'],
-  ['resume', 'stopped', 'n is not running.', 'Run `quorate start a n` first.'],
-  ['pause', 'created', 'n is not running.', 'Run `quorate start a n` first.'],
+  ['start', 'paused', 'n is paused.', 'First: `quorate resume a n`'],
+  ['restart', 'paused', 'n is paused.', 'First: `quorate resume a n`'],
+  ['pause', 'stopped', 'n is not running.', 'First: `quorate start a n`'],
+  ['resume', 'stopped', 'n is not running.', 'First: `quorate start a n`'],
+  ['pause', 'created', 'n is not running.', 'First: `quorate start a n`'],
 ])('refuses to %s a %s node and says what to do first', async (action, state, message, fix) => {
   const acting = actOnNode(deps(node('n', state)), 'a', 'n', action);
   await expect(acting).rejects.toMatchObject({ code: 'input/invalid', message, fix, field: 'action' });

@@ -1,5 +1,6 @@
 import { assertNever, LabError } from '../shared/errors.ts';
 import { graceSeconds } from '../shared/node-lines.ts';
+import { quoted } from '../shared/remedy.ts';
 import type { NodeAction } from '../shared/rpc.ts';
 import type { Engine, Found, FoundNode } from './engines/engine.ts';
 import { label } from './engines/labels.ts';
@@ -106,9 +107,9 @@ function addressesOf(node: FoundNode): Record<string, string> {
   );
 }
 
-function refusal(node: FoundNode, state: string, remedy: NodeAction): LabError {
+function refusal(node: FoundNode, state: string, remedy: 'start' | 'resume'): LabError {
   return new LabError('input/invalid', `${node.node} ${state}.`, {
     field: 'action',
-    fix: `Run \`quorate ${remedy} ${node.lab} ${node.node}\` first.`,
+    fix: `First: ${quoted(node.lab, { do: remedy, nodes: [node.node] })}`,
   });
 }

@@ -14,6 +14,10 @@ export interface CopyWords {
   readonly none: string;
   /** What a database lacks then: `active copy`, `primary` */
   readonly missing: string;
+  /** `the active server`, `the primary` */
+  readonly theActive: string;
+  /** `backup`, `standby` */
+  readonly backup: string;
 }
 
 const postgres: CopyWords = {
@@ -22,6 +26,8 @@ const postgres: CopyWords = {
   areActive: (nodes) => `${listed(nodes)} ${plural(nodes.length, 'is the primary', 'are primaries')}`,
   none: 'no primary',
   missing: 'primary',
+  theActive: 'the primary',
+  backup: 'standby',
 };
 
 const usual: CopyWords = {
@@ -30,6 +36,8 @@ const usual: CopyWords = {
   areActive: (nodes) => `${listed(nodes)} ${plural(nodes.length, 'is', 'are')} active`,
   none: 'none active',
   missing: 'active copy',
+  theActive: 'the active server',
+  backup: 'backup',
 };
 
 export const copyWords = (protocol: Protocol): CopyWords => (protocol === 'postgres-stream' ? postgres : usual);

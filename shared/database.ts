@@ -1,4 +1,5 @@
 import type { Observed } from './lab.ts';
+import type { Advice } from './remedy.ts';
 
 /**
  * How the copies of a database agree. `corosync` is not a database but the membership of a cluster, which has
@@ -40,12 +41,10 @@ export type ReplicaKind =
  * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product.
  * `damaged`: its server cannot start.
  */
-export interface Impairment {
+export interface Impairment extends Advice {
   readonly cause: 'unreachable' | 'behind' | 'cannot-write' | 'offline' | 'blocked' | 'damaged';
   /** One sentence without a full stop, e.g. `node-2 cannot write: disk full`. */
   readonly message: string;
-  /** The command or action that repairs it. */
-  readonly fix?: string;
   /** Set if nothing is broken and the server only waits, e.g. for `the upgrade of node-3`. */
   readonly waitsFor?: string;
 }

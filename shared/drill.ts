@@ -182,6 +182,8 @@ export const storedDrill = v.object({
   /** Milliseconds after the fault until the new leader, and until the first good write. Null if there was none. */
   leader: millis,
   write: millis,
+  /** Longest time between two acknowledged writes, in milliseconds. Missing in results of earlier versions. */
+  gap: v.exactOptional(millis),
   /** Number of lost writes. Null if they could not be checked. */
   lost: millis,
 });
@@ -206,6 +208,7 @@ export function storedResult(drill: DrillView): StoredDrill | null {
     outcome,
     leader: ms('leader'),
     write: ms('first-write'),
+    gap: writes.longestGap,
     lost: writes.lost?.length ?? null,
   };
 }

@@ -1,4 +1,5 @@
 import type { DatabaseView } from './database.ts';
+import type { Advice } from './remedy.ts';
 import type { LabRequest } from './request.ts';
 
 /** A time in milliseconds since 1970, by the clock of the backend. */
@@ -47,6 +48,8 @@ export interface NodeView {
   readonly aside?: string;
   /** It belongs to the cluster even without a database server, e.g. as a chassis. */
   readonly client?: true;
+  /** The product reports that this node is not a member: it has not joined yet, or was removed. */
+  readonly outside?: true;
   /** Engine id of the container. */
   readonly id: string;
   /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
@@ -117,6 +120,8 @@ export interface MemberView extends Observed {
   readonly role: string;
   /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
   readonly status: string | null;
+  /** The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a snapshot. */
+  readonly outdated?: true;
   /** The product's description of the status, e.g. LXD's `Fully operational`. Missing if there is none. */
   readonly message?: string;
   /** Further details, e.g. `Failure domain`: `rack-1`. */
@@ -189,11 +194,10 @@ export interface LogicalView {
 }
 
 /** A warning for the user. `node` and `database` say where to show it. */
-export interface Warning {
+export interface Warning extends Advice {
   /** Never changes, e.g. `node/not-a-member`. */
   readonly code: string;
   readonly message: string;
-  readonly fix?: string;
   readonly node?: string;
   readonly database?: string;
 }
@@ -256,6 +260,8 @@ export interface LabSummary {
     readonly cut: boolean;
     /** See `NodeView.aside`. */
     readonly aside?: string;
+    /** See `NodeView.outside`. */
+    readonly outside?: true;
     /** See `NodeView.host`. */
     readonly host?: string;
   }[];

@@ -86,6 +86,10 @@ export interface FlowInfo {
   readonly group: string;
   /** Whether it applies to the whole lab or to one node. */
   readonly on: 'lab' | 'node';
+  /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
+  readonly whichNode?: string;
+  /** Set for the flow that starts a stopped server, and for the one that makes an old primary a standby. */
+  readonly repairs?: 'server' | 'old primary';
   readonly parameters: readonly Parameter[];
   /** The data that will be lost, for the question before it runs. Missing if none will. */
   readonly loses?: string;

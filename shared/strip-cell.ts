@@ -33,6 +33,11 @@ export function hasNoCopies({ replicas }: DatabaseView): boolean {
   return replicas.length > 0 && replicas.every(({ answers, kind }) => answers && kind === 'none');
 }
 
+/** Whether every voter votes, or without votes every copy responds. */
+export function isWhole({ quorum }: StripCell): boolean {
+  return quorum.answering === (quorum.votes ? quorum.voters : quorum.members.length);
+}
+
 /** @param isUnformed a run is still forming the database, so that its missing votes are not a problem */
 export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
   const quorum = quorumOf(database);
@@ -68,7 +73,7 @@ export function stopsWrites({ withoutQuorum }: Partial<Pick<StripCell, 'withoutQ
 
 /** Describes a database in two parts, e.g. `3 of 3 voting · can lose 1`, `1 active, 2 backups · promotion by hand`. */
 export function databaseWords(database: DatabaseView): string {
-  if (hasNoCopies(database)) return 'no members · not formed';
+  if (hasNoCopies(database)) return 'no members · not formed yet';
   const quorum = quorumOf(database);
   const reason = quorum.state === 'lost' ? waitsFor(database) : null;
   if (reason !== null) return `waiting for ${reason}`;

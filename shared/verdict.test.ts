@@ -31,8 +31,13 @@ describe('the verdict of a lab', () => {
   test('distinguishes a cluster that was not formed from one that does not respond', () => {
     const fresh = [1, 2].map((n) => replica(n, { kind: 'none', votes: null, servers: [] }));
     const verdict = verdictOf(lab([database(fresh, { protocol: 'dqlite' })], 2), 0);
-    expect(verdict).toMatchObject({ text: 'Not formed', detail: 'No node is a member', ground: 'none', mark: 'todo' });
-    expect(verdict.cells[0]?.words).toBe('no members · not formed');
+    expect(verdict).toMatchObject({
+      text: 'Not formed yet',
+      detail: 'No node is a member',
+      ground: 'none',
+      mark: 'todo',
+    });
+    expect(verdict.cells[0]?.words).toBe('no members · not formed yet');
     const silent = fresh.map((one) => ({ ...one, answers: false }));
     expect(verdictOf(lab([database(silent, { protocol: 'dqlite' })], 2), 0).text).toBe('No response');
   });

@@ -1,11 +1,12 @@
 import { activityProblem, manualPromotionNote } from './activity-words.ts';
 import type { DatabaseView } from './database.ts';
+import { withState } from './half-formed.ts';
 import { hostMargin } from './host-margin.ts';
-import type { LabState, Millis, NodeState } from './lab.ts';
+import type { LabState, Millis, NodeState, Warning } from './lab.ts';
 import { leftoverWords } from './leftovers.ts';
 import { quorumOf, type Quorum } from './quorum.ts';
 import { listed, plural } from './sentences.ts';
-import { cellOf, hasNoCopies, stopsWrites, waitsFor, type Ground, type StripCell } from './strip-cell.ts';
+import { cellOf, hasNoCopies, isWhole, stopsWrites, waitsFor, type Ground, type StripCell } from './strip-cell.ts';
 
 /** Shape of the mark: check, triangle, octagon, arc, dot, square. */
 export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
@@ -33,12 +34,15 @@ export interface Judged {
     readonly state: NodeState;
     readonly cut?: boolean;
     readonly aside?: string;
+    /** See `NodeView.outside`. */
+    readonly outside?: true;
     /** See `NodeView.host`. */
     readonly host?: string;
     /** See `NodeView.answers`. Missing in a LabSummary. */
     readonly answers?: { readonly answers: boolean; readonly asking?: true };
   }[];
   readonly databases: readonly DatabaseView[];
+  readonly warnings?: readonly Warning[];
 }
 
 /**
@@ -52,7 +56,13 @@ export function verdictOf(lab: Judged, now: Millis): Verdict {
   const unformed = isChanging ? lab.databases.filter(isUnformed) : [];
   const cells = lab.databases.map((database) => cellOf(database, now, unformed.includes(database)));
   const judged = judge(lab, cells, unformed);
-  return { ...judged, ...(isChanging && judged.mark === 'todo' ? { mark: 'run' as const } : {}), cells };
+  if (isChanging) return { ...judged, mark: judged.mark === 'todo' ? 'run' : judged.mark, cells };
+  return withState(lab, { ...judged, cells });
+}
+
+/** The colour of a lab, on every screen. During an election no node can be lost, so that is a warning, too. */
+export function severityOf({ mark, ground }: Pick<Verdict, 'mark' | 'ground'>): Ground {
+  return ground === 'none' && mark === 'warn' ? 'warn' : ground;
 }
 
 /** Whether a database has never had a leader or an active copy, or clients could never write to it. */
@@ -110,7 +120,7 @@ function judge(lab: Judged, cells: readonly StripCell[], unformed: readonly Data
   }
   if (
     cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1) &&
-    (lab.nodes.length === 1 || lab.state === 'forming')
+    (lab.nodes.filter(({ outside }) => outside !== true).length === 1 || lab.state === 'forming')
   )
     return { text: 'Single node, no redundancy', detail: '', mark: 'ok', ground: 'none', expendable };
   const detail =
@@ -127,10 +137,7 @@ function judge(lab: Judged, cells: readonly StripCell[], unformed: readonly Data
   // During a deploy, a node that has not joined yet could be lost, but saying so would not help.
   if (expendable.length > 0 && lab.state !== 'forming')
     return { text: onlySome(expendable), detail, mark: 'ok', ground: 'none', expendable };
-  const isWhole = cells.every(
-    ({ quorum }) => quorum.answering === (quorum.votes ? quorum.voters : quorum.members.length),
-  );
-  const text = isWhole ? 'Cannot lose a node' : 'Cannot lose another node';
+  const text = cells.every(isWhole) ? 'Cannot lose a node' : 'Cannot lose another node';
   return { text, detail, mark: 'warn', ground: 'warn', expendable };
 }
 
@@ -154,7 +161,7 @@ function standbyNote(lab: Judged): string {
 
 function notKnown(lab: Judged, silent: readonly StripCell[]): Judgement {
   if (lab.databases.length > 0 && lab.databases.every(hasNoCopies))
-    return { text: 'Not formed', detail: 'No node is a member', mark: 'todo', ground: 'none', expendable: [] };
+    return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo', ground: 'none', expendable: [] };
   const running = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
   if (!running && lab.nodes.length > 0)
     return { text: 'Unknown', detail: 'No node is running', mark: 'stopped', ground: 'none', expendable: [] };
@@ -237,7 +244,7 @@ function expendableNodes(lab: Judged, cells: readonly StripCell[]): readonly str
     members: new Set(cell.quorum.members),
   }));
   return lab.nodes
-    .filter(({ state, aside }) => state === 'running' && aside === undefined)
+    .filter(({ state, aside, outside }) => state === 'running' && aside === undefined && outside !== true)
     .map((node) => node.name)
     .filter((name) => lab.databases.every(({ commitsNeed }) => commitsNeed?.includes(name) !== true))
     .filter((name) =>

@@ -43,6 +43,8 @@ export class CanaryConnections {
   /** The newest connections to each address. More than one only until one of them responds. */
   readonly #links = new Map<Remote, Connection[]>();
   readonly #dialled = new Map<Remote, Millis>();
+  /** The server without a cluster that accepted the last write. */
+  #accepting: Remote | null = null;
   #led = new Set<Connection>();
   #closed = false;
 
@@ -91,6 +93,11 @@ export class CanaryConnections {
     return [...made, ...candidates];
   }
 
+  /** Remembers that a server has accepted a write. */
+  accepted({ remote, isClustered }: Connection): void {
+    this.#accepting = isClustered ? null : remote;
+  }
+
   close(): void {
     this.#closed = true;
     for (const link of this.all()) link.close();
@@ -128,11 +135,11 @@ export class CanaryConnections {
   }
 
   /**
-   * Whether a newer connection can replace this one. A member of a cluster that is only waiting for a leader
-   * can still respond.
+   * Whether a newer connection can replace this one. A node that is only slow, or waits for a leader, can still
+   * respond, and closing its connection would fail the writes on it. An address that has moved cannot.
    */
   #isDead(link: Connection): boolean {
-    return !link.open || (link.isClustered ? link.silent : this.#hangs(link));
+    return !link.open || (link.isClustered || link.remote.node !== null ? link.silent : this.#hangs(link));
   }
 
   /** Whether a request has had no response for longer than `after` ms. */
@@ -142,14 +149,16 @@ export class CanaryConnections {
 
   /**
    * The servers to write to, best first: the newest leader, then those that refused recently, then those that
-   * do not respond.
+   * do not respond. Among equals the one that accepted the last write comes first: otherwise a promoted
+   * server that is slow for a moment would lose its writes to the old one, which is frozen.
    */
   #candidates(): readonly Connection[] {
     const now = this.options.now();
     const rank = (link: Connection) =>
       (link.refusedAt !== null && now - link.refusedAt < refusalTime ? 1 : 0) + (this.#hangs(link, slowAfter) ? 2 : 0);
+    const accepts = (link: Connection) => Number(link.remote === this.#accepting);
     return this.all()
       .filter(({ leadsSince }) => leadsSince !== null)
-      .toSorted((a, b) => rank(a) - rank(b) || (b.leadsSince ?? 0) - (a.leadsSince ?? 0));
+      .toSorted((a, b) => rank(a) - rank(b) || accepts(b) - accepts(a) || (b.leadsSince ?? 0) - (a.leadsSince ?? 0));
   }
 }

@@ -8,11 +8,8 @@ let servers: TestServers;
 let canary: Canary;
 const dialled: string[] = [];
 
-/** Writes to a cluster of three nodes for a second. node-1 leads. */
-beforeEach(async () => {
-  vi.useFakeTimers();
-  servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  canary = new Canary({
+function openCanary(): Canary {
+  const opened = new Canary({
     drill: 'd1',
     remotes: servers.all.map(({ name }) => ({ address: name, node: name })),
     protocol: ovsdbProtocol('OVN_Northbound', ({ address }) => {
@@ -23,7 +20,15 @@ beforeEach(async () => {
     onChange: () => {},
     onServer: () => {},
   });
-  canary.open();
+  opened.open();
+  return opened;
+}
+
+/** Writes to a cluster of three nodes for a second. node-1 leads. */
+beforeEach(async () => {
+  vi.useFakeTimers();
+  servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
+  canary = openCanary();
   await pass(200);
   await canary.mark();
   canary.write();
@@ -58,4 +63,25 @@ test('does not give up the writes of a slow leader for a newer connection', asyn
   await pass(200);
   expect(canary.attempts.filter(({ ok }) => ok === false)).toEqual([]);
   expect(canary.attempts.length).toBeGreaterThan(10);
+});
+
+test('after a promotion, a server that is slow for a moment keeps its writes, and none goes to the frozen one', async () => {
+  canary.close();
+  servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
+  const [frozen, promoted] = [servers.of('node-1'), servers.of('node-2')];
+  promoted.readOnly = true;
+  canary = openCanary();
+  await pass(200);
+  await canary.mark();
+  canary.write();
+  await pass(1000);
+  frozen.silent = true;
+  promoted.readOnly = false;
+  await pass(3000);
+  const since = Date.now();
+  promoted.hold();
+  await pass(1200);
+  promoted.release();
+  await pass(3000);
+  expect(canary.attempts.filter(({ ok, sentAt }) => sentAt >= since && ok === false)).toEqual([]);
 });

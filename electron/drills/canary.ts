@@ -2,6 +2,7 @@ import { LabError, toWireError } from '../../shared/errors.ts';
 import type { ReadState } from '../../shared/drill.ts';
 import type { Millis } from '../../shared/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
+import { listed, plural } from '../../shared/sentences.ts';
 import { CanaryConnections, canaryPace } from './canary-connections.ts';
 import type { Answer, Remote } from './canary-link.ts';
 import type { CanaryProtocol, Connection } from './canary-protocol.ts';
@@ -145,20 +146,34 @@ export class Canary {
    */
   async #transact(operations: readonly Json[], isWrite = false): Promise<Answer> {
     let failure = new LabError('source/silent', this.#noServer());
+    const refusing = new Set<Remote>();
     for (const link of this.#connections.targets()) {
       try {
         const answer = await this.#markAndTransact(link, operations);
         link.refusedAt = null;
+        this.#connections.accepted(link);
         if (!link.isClustered) this.options.onServer('wrote', link.remote, answer.at);
         return answer;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         failure = error;
-        if (error.code === 'source/unreadable') link.refusedAt = this.options.now();
-        else if (isWrite || error.code !== 'source/silent') throw error;
+        if (error.code === 'source/unreadable') {
+          link.refusedAt = this.options.now();
+          if (!link.isClustered) refusing.add(link.remote);
+        } else if (isWrite || error.code !== 'source/silent') throw error;
       }
     }
-    throw failure;
+    throw this.#explained(failure, refusing);
+  }
+
+  /** That a standby refuses writes is normal. The cause is the server that did not respond. */
+  #explained(failure: LabError, refusing: ReadonlySet<Remote>): LabError {
+    const silent = this.options.remotes.filter((remote) => !refusing.has(remote));
+    if (refusing.size === 0 || silent.length === 0) return failure;
+    const names = (remotes: Iterable<Remote>) =>
+      listed([...remotes].map(({ node, address }) => node ?? address).toSorted());
+    const message = `${names(silent)} ${plural(silent.length, 'does', 'do')} not respond, and ${names(refusing)} ${plural(refusing.size, 'accepts', 'accept')} no writes.`;
+    return new LabError('source/silent', message, { cause: failure, detail: failure.message });
   }
 
   /** Inserts the mark again if it is missing, e.g. on a copy that was promoted before it had all rows. */

@@ -84,7 +84,7 @@ test('reports each acknowledged write that the promoted copy never received as l
   const measuring = drill.measure(task);
   see(pairView(null));
   await pass(1000);
-  expect(drill.view().writes.why).toContain('read only mode');
+  expect(drill.view().writes.why).toBe('node-1 does not respond, and node-2 accepts no writes.');
   backup.readOnly = false;
   see(pairView(2));
   await finish(measuring);

@@ -101,22 +101,7 @@ export class Drill {
     );
     this.#canary.open();
     this.#path = deps.path?.(() => this.#changes.notify()) ?? null;
-    let last = 'No server has responded yet.';
-    await this.#changes.until(
-      task,
-      limits.baseline,
-      () => `The canary could not start: ${last}`,
-      async () => {
-        try {
-          await this.#rows.begin();
-          return true;
-        } catch (error) {
-          if (!(error instanceof LabError) || error.code === 'lab/busy') throw error;
-          last = error.message;
-          return false;
-        }
-      },
-    );
+    await this.#beforeFault(task, () => this.#rows.begin());
     this.#canary.write();
     const why = () => this.#canary.attempts.findLast(({ ok }) => ok === false)?.why ?? 'no response';
     await this.#changes.until(
@@ -128,12 +113,32 @@ export class Drill {
         return this.#latest !== null && writesContinue(this.#canary.attempts, startedAt);
       },
     );
-    await refuseOthers(this.#canary, deps.id, this.subject.lab);
+    await this.#beforeFault(task, () => refuseOthers(this.#canary, deps.id, this.subject.lab));
     // Breaks the node right after an acknowledged write, so that the last good write is as close to the fault
     // as possible.
     const asked = deps.now();
     const isFresh = () => this.#canary.attempts.some(({ ok, sentAt }) => ok === true && sentAt >= asked);
     await this.#changes.until(task, limits.baseline, () => `The canary's writes do not succeed: ${why()}`, isFresh);
+  }
+
+  /** Repeats a request of the canary, because a server on a busy machine can respond late. @throws LabError 'step/timeout' | 'lab/busy' */
+  async #beforeFault(task: Task, request: () => Promise<void>): Promise<void> {
+    let last = 'No server has responded yet.';
+    await this.#changes.until(
+      task,
+      limits.baseline,
+      () => `The canary could not start: ${last}`,
+      async () => {
+        try {
+          await request();
+          return true;
+        } catch (error) {
+          if (!(error instanceof LabError) || error.code === 'lab/busy') throw error;
+          last = error.message;
+          return false;
+        }
+      },
+    );
   }
 
   async breakNode(task: Task): Promise<void> {
@@ -149,9 +154,9 @@ export class Drill {
     task.changed();
   }
 
-  /** To be called before the commands that promote another server by hand. */
+  /** To be called before the commands that promote another server, as an operator would. */
   promotionStarted(): void {
-    this.#laps?.add('promote', 'Promotion started', this.deps.now());
+    this.#laps?.add('promote', 'The drill starts the promotion', this.deps.now());
   }
 
   /**

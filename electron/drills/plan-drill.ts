@@ -176,7 +176,7 @@ export function planDrill(
     ...(promotion.length === 0
       ? []
       : [
-          work('promote', 'Promote by hand', promote, {
+          work('promote', 'Promote another server, as an operator would', promote, {
             lines: linesOf(promotion),
           }),
         ]),

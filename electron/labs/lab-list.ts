@@ -31,6 +31,7 @@ export function labSummary(
       return {
         ...{ name: node.node, state: node.state, cut: isCut(node) },
         ...(aside === null ? {} : { aside }),
+        ...(lastSeen?.outside?.includes(node.node) === true ? { outside: true as const } : {}),
         ...(node.host === undefined ? {} : { host: node.host }),
       };
     }),

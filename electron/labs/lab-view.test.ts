@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { FoundNode } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
-import { hostWarnings, labState } from './lab-view.ts';
+import { hostWarnings, labState, labView, type ViewParts } from './lab-view.ts';
 import type { Observations } from '../observe/observer.ts';
+import { Endings } from './endings.ts';
 
 const node = (name: string, state: FoundNode['state'], labels = {}) => ({ node: name, state, labels }) as FoundNode;
 const members = (...names: string[]) =>
@@ -47,4 +48,41 @@ it('warns of a host that does not respond, and names its nodes', () => {
   ]);
   // The whole engine does not respond.
   expect(hostWarnings([node('node-1', 'unreachable')])).toEqual([]);
+});
+
+describe('a lab in which node-2 is not a member', () => {
+  const warnings = ['port/unbound', 'database/even-voters'].map((code) => ({ code, message: '' }));
+  const viewOf = (more: Partial<ViewParts>) =>
+    labView({
+      lab: 'a',
+      found: {
+        nodes: ['node-1', 'node-2'].map((name) => ({ ...node(name, 'running'), attached: [], since: 0 })),
+        networks: [],
+        missing: [],
+      },
+      request: { name: 'a', recipe: 'microovn', nodes: 2, memoryMiB: 256, settings: {} },
+      recipeTitle: '',
+      networkTitles: new Map(),
+      forms: true,
+      runId: null,
+      observations: { ...members('node-1'), services: new Map(), answers: new Map(), warnings },
+      usage: new Map(),
+      endings: new Endings(),
+      now: 60_000,
+      ...more,
+    });
+  const codes = (more: Partial<ViewParts>) => viewOf(more).warnings.map(({ code }) => code);
+
+  it('says so', () => {
+    expect(viewOf({}).nodes.map(({ outside }) => outside)).toEqual([undefined, true]);
+    expect(codes({})).toEqual(['node/not-a-member', 'port/unbound', 'database/even-voters']);
+  });
+
+  it('has no warning while a run or the user forms it', () => {
+    expect([codes({ forms: false }), codes({ runId: 'run-1' })]).toEqual([[], []]);
+  });
+
+  it('does not warn about a node that the user has removed', () => {
+    expect(codes({ wereMembers: new Set(['node-2']) })).not.toContain('node/not-a-member');
+  });
 });

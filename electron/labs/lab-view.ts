@@ -15,7 +15,7 @@ import type { Found, FoundNetwork, FoundNode, PlaceInUse } from '../engines/engi
 import { auxiliaryRole, label } from '../engines/labels.ts';
 import { detachedAddresses, labelledAddresses } from '../observe/addresses.ts';
 import type { Observations } from '../observe/observer.ts';
-import { memberNodes, nonMemberWarnings } from './member-nodes.ts';
+import { memberNodes, nonMemberWarnings, outsideNodes } from './member-nodes.ts';
 
 export interface ViewParts {
   readonly lab: string;
@@ -29,6 +29,8 @@ export interface ViewParts {
   readonly runId: string | null;
   /** Null while nothing watches the lab. */
   readonly observations: Observations | null;
+  /** Nodes that were members at some time. */
+  readonly wereMembers?: ReadonlySet<string>;
   readonly usage: ReadonlyMap<string, NodeUsage>;
   readonly endings: Endings;
   readonly now: Millis;
@@ -40,6 +42,7 @@ const notObserved: Observed = { source: '', observedAt: null, answers: false };
 export function labView(parts: ViewParts): LabView {
   const { lab, found, request, observations, runId, now } = parts;
   const place = placeOf(found);
+  const outside = outsideNodes(found.nodes, observations);
   return {
     name: lab,
     request,
@@ -48,7 +51,7 @@ export function labView(parts: ViewParts): LabView {
     state: labState(found.nodes, observations, runId, parts.forms),
     runId,
     observed: observations !== null,
-    nodes: found.nodes.map((node) => nodeView(node, parts)),
+    nodes: found.nodes.map((node) => nodeView(node, parts, outside.has(node.node))),
     networks: found.networks.map((network) => networkView(network, parts.networkTitles)),
     tunnels: observations?.tunnels ?? [],
     members: observations?.members ?? [],
@@ -66,15 +69,24 @@ export function labView(parts: ViewParts): LabView {
     warnings: [
       ...nodeWarnings(found.nodes, parts.endings),
       ...hostWarnings(found.nodes),
-      // A run lets them join just now.
-      ...(observations === null || runId !== null || !parts.forms
-        ? []
-        : nonMemberWarnings(lab, found.nodes, observations, now)),
+      ...(observations === null ? [] : nonMemberWarnings(lab, found.nodes, observations, now)),
       ...(observations?.warnings ?? []),
-    ],
+    ].filter((warning) => !isIntended(warning, parts, outside)),
     at: now,
     ...(place === undefined ? {} : { place: place.name, cli: place.cli }),
   };
+}
+
+/** Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken out of it. */
+function isIntended(
+  { code, node = '' }: Warning,
+  { runId, forms, wereMembers }: ViewParts,
+  outside: ReadonlySet<string>,
+): boolean {
+  const isForming = runId !== null || !forms;
+  if (code === 'node/not-a-member') return isForming || wereMembers?.has(node) === true;
+  if (code === 'database/even-voters') return isForming && outside.size > 0;
+  return code === 'port/unbound' && isForming;
 }
 
 /** Where a lab runs, if several engines are in use. */
@@ -111,7 +123,7 @@ export function labState(
   return counts.every(({ node }) => isFormed(node)) ? 'complete' : 'incomplete';
 }
 
-function nodeView(node: FoundNode, parts: ViewParts): NodeView {
+function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeView {
   const { observations, endings } = parts;
   const attached = new Set(node.attached.map(({ network }) => network));
   const addresses = [...labelledAddresses(node)].map(([network, address]) => ({
@@ -124,6 +136,7 @@ function nodeView(node: FoundNode, parts: ViewParts): NodeView {
     name: node.node,
     ...(aside === null ? {} : { aside }),
     ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
+    ...(isOutside ? { outside: true as const } : {}),
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
     state: node.state,

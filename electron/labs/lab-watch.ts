@@ -8,6 +8,7 @@ import { labelledRequest, labView } from './lab-view.ts';
 import { withLostContainers } from './lost-containers.ts';
 import type { Observations, Observer } from '../observe/observer.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { FormerMembers } from './former-members.ts';
 import type { Recorder } from './recorder.ts';
 import { subnetsOf } from './subnets.ts';
 import { UsagePoll } from './usage-poll.ts';
@@ -35,6 +36,8 @@ export interface LastSeen {
   readonly state: LabState;
   readonly databases: readonly DatabaseView[];
   readonly warnings: readonly Warning[];
+  /** See `NodeView.outside`. */
+  readonly outside?: readonly string[];
 }
 
 /** Milliseconds, one frame of a screen. The first of several changes is sent immediately, the others together after this time. */
@@ -54,6 +57,7 @@ export class LabWatch {
   #usage: UsagePoll | null = null;
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
+  #formerMembers = new FormerMembers();
   #timer: NodeJS.Timeout | null = null;
   #closeTimer: NodeJS.Timeout | null = null;
   /** The earliest time for the next view. */
@@ -120,6 +124,7 @@ export class LabWatch {
     const request = labelledRequest(lab, this.#found);
     const recipe = recipes.get(request.recipe);
     const networks = recipe?.networks(request) ?? [];
+    const observations = this.#observations();
     const view = labView({
       lab,
       found: { ...this.#found, nodes: this.#all() },
@@ -128,7 +133,8 @@ export class LabWatch {
       networkTitles: new Map(networks.map(({ role, title }) => [role, title])),
       forms: recipe?.formsCluster?.(request) ?? true,
       runId: this.#runId,
-      observations: this.#observations(),
+      observations,
+      wereMembers: this.#formerMembers.of(observations, this.#runId !== null),
       usage: this.#usage?.usage ?? new Map(),
       endings,
       now: now(),
@@ -145,6 +151,7 @@ export class LabWatch {
     this.#watchers.clear();
     this.#lostNodes = [];
     this.#firstWrites = new FirstWrites();
+    this.#formerMembers = new FormerMembers();
     this.#closeObservers();
     for (const watcher of watchers) watcher.onEnd(error);
   }
@@ -208,7 +215,8 @@ export class LabWatch {
     if (view === null) return;
     if (view.observed) {
       this.parts.recorder.view(view);
-      this.#lastSeen = { state: view.state, databases: view.databases, warnings: view.warnings };
+      const outside = view.nodes.filter((node) => node.outside).map(({ name }) => name);
+      this.#lastSeen = { state: view.state, databases: view.databases, warnings: view.warnings, outside };
       this.parts.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);

@@ -18,7 +18,8 @@ it('warns about a running node that is not a member, with the command that lets 
     {
       code: 'node/not-a-member',
       message: 'node-4 is running but is not a member.',
-      fix: 'Let it join with `quorate finish a`, or remove node-4.',
+      fix: 'To let it join: `quorate finish a`. Otherwise: `quorate member remove a node-4`',
+      remedies: [{ do: 'finish' }],
       node: 'node-4',
     },
   ]);

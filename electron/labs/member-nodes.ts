@@ -2,7 +2,9 @@ import type { Millis, Warning } from '../../shared/lab.ts';
 import { quorumOf } from '../../shared/quorum.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { auxiliaryRole } from '../engines/labels.ts';
+import { labelledAddresses } from '../observe/addresses.ts';
 import type { Observations } from '../observe/observer.ts';
+import { joinAdvice } from '../observe/quorum-remedies.ts';
 
 /**
  * Milliseconds after its start in which a node may still be joining, maybe by another process. A join takes a
@@ -23,6 +25,23 @@ export function memberNodes({ members, databases, clients = [] }: Observations):
   const quorums = databases.map(quorumOf);
   if (members.length > 0 || quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown')) return null;
   return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients]);
+}
+
+/**
+ * The nodes that are known not to be members. Also compares addresses, because users can choose any member
+ * names when they form a cluster by hand.
+ */
+export function outsideNodes(nodes: readonly FoundNode[], observations: Observations | null): ReadonlySet<string> {
+  const members = observations === null ? null : memberNodes(observations);
+  if (observations === null || members === null) return new Set();
+  const isListed = (node: FoundNode) =>
+    observations.members.some(
+      (member) =>
+        (member.node ?? member.name) === node.node ||
+        [...labelledAddresses(node).values()].some((address) => member.address.startsWith(`${address}:`)),
+    );
+  const outside = nodes.filter((one) => auxiliaryRole(one.labels) === null && !members.has(one.node) && !isListed(one));
+  return new Set(outside.map(({ node }) => node));
 }
 
 /**
@@ -50,7 +69,7 @@ export function nonMemberWarnings(
     .map(({ node }) => ({
       code: 'node/not-a-member',
       message: `${node} is running but is not a member.`,
-      fix: `Let it join with \`quorate finish ${lab}\`, or remove ${node}.`,
+      ...joinAdvice(lab, node),
       node,
     }));
 }

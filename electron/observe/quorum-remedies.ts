@@ -1,6 +1,7 @@
 import type { DatabaseView } from '../../shared/database.ts';
 import type { Warning } from '../../shared/lab.ts';
 import { quorumOf, type Quorum } from '../../shared/quorum.ts';
+import { quoted, type Advice } from '../../shared/remedy.ts';
 import type { Lasting } from './lasting.ts';
 
 /** Milliseconds that a disagreement must last, since followers do not learn about a new leader at the same time. */
@@ -17,11 +18,19 @@ export function disagreement(database: DatabaseView, lasting: Lasting): readonly
 export function impairments({ id, replicas }: DatabaseView): readonly Warning[] {
   return replicas.flatMap(({ node, impaired }) => {
     if (impaired === undefined) return [];
-    const { cause, message, fix } = impaired;
-    return [
-      { code: `replica/${cause}`, message: `${message}.`, ...(fix === undefined ? {} : { fix }), node, database: id },
-    ];
+    const { cause, message, fix, remedies } = impaired;
+    const advice = { ...(fix === undefined ? {} : { fix }), ...(remedies === undefined ? {} : { remedies }) };
+    return [{ code: `replica/${cause}`, message: `${message}.`, ...advice, node, database: id }];
   });
+}
+
+/** The advice for a running node that is not a member. */
+export function joinAdvice(lab: string, node: string): Required<Advice> {
+  const remove = quoted(lab, { do: 'remove-member', node });
+  return {
+    fix: `To let it join: ${quoted(lab, { do: 'finish' })}. Otherwise: ${remove}`,
+    remedies: [{ do: 'finish' }],
+  };
 }
 
 /** How to bring back the missing voters, e.g. `Start node-2 · Resume node-3`; empty if there are none. */

@@ -1,5 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
+import { quoted } from '../../shared/remedy.ts';
 import type { Parameter } from '../../shared/request.ts';
 import { listed, plural } from '../../shared/sentences.ts';
 import type { Operator, Step } from '../flows/step.ts';
@@ -10,7 +11,7 @@ import type { FlowRequest } from './recipe.ts';
 export const forceParameter: Parameter = {
   key: 'force',
   title: 'Force',
-  help: 'Go on even if writes are lost. Otherwise the action is refused, and says how much would be lost.',
+  help: 'Continue even if writes are lost. Otherwise the action is refused, and says how much would be lost.',
   type: 'boolean',
   default: false,
 };
@@ -22,20 +23,19 @@ export interface Consent {
   readonly howToForce: string;
 }
 
-/** The consent for an action with {@link forceParameter}. @param settings that its command needs, e.g. `how=copy` */
-export function consentTo(flow: string, asked: FlowRequest, ...settings: readonly string[]): Consent {
-  const sets = [...settings, 'force=true'];
-  const words = ['quorate do', asked.request.name, flow, ...(asked.node === null ? [] : [asked.node])];
+/** The consent for an action with {@link forceParameter}. @param settings that its command needs */
+export function consentTo(flow: string, asked: FlowRequest, settings: FlowRequest['settings'] = {}): Consent {
+  const on = asked.node === null ? {} : { node: asked.node };
   return {
     force: asked.settings[forceParameter.key] === true,
-    howToForce: `\`${[...words, ...sets.map((set) => `--set ${set}`)].join(' ')}\``,
+    howToForce: quoted(asked.request.name, { do: 'flow', flow, ...on, settings: { ...settings, force: true } }),
   };
 }
 
 /** The consent for removing a node. */
 export const consentToRemove = (lab: string, node: string, force: boolean): Consent => ({
   force,
-  howToForce: `\`quorate member remove ${lab} ${node} --force\``,
+  howToForce: quoted(lab, { do: 'remove-member', node, force: true }),
 });
 
 /**

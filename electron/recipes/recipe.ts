@@ -99,7 +99,13 @@ export interface RecipeFlow {
   plan(asked: FlowRequest): readonly Step[];
   /** E.g. to start a daemon that is running, or to delete an instance if there is none. Menus leave it out then, but it can still be started. */
   hasNothingToDo?(asked: FlowRequest): boolean;
+  /** Id of a database. Menus leave the flow out while that has no quorum or no active copy, because its commands would fail or hang. */
+  readonly needs?: string;
 }
+
+/** These flows with {@link RecipeFlow.needs}. */
+export const needing = (database: string, flows: readonly RecipeFlow[]): readonly RecipeFlow[] =>
+  flows.map((flow) => ({ ...flow, needs: database }));
 
 /** A flow that was started on a lab. */
 export interface FlowRequest extends Lab {

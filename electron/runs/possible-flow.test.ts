@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
+import { activeBackup, cluster } from '../../shared/fakes/replicas.ts';
+import type { LabView } from '../../shared/lab.ts';
 import type { Parameter, Setting } from '../../shared/request.ts';
 import type { FlowRequest, RecipeFlow } from '../recipes/recipe.ts';
 import { isPossible } from './possible-flow.ts';
@@ -45,4 +47,20 @@ it('does not mistake a defect in a plan for a refusal', () => {
     throw new TypeError('defect');
   });
   expect(() => isPossible(broken, asked)).toThrow('defect');
+});
+
+it.each([
+  ['has a quorum', cluster(['up', 'up', 'silent']), true],
+  ['elects a leader', cluster(['up', 'up', 'up'], false), true],
+  ['has no quorum', cluster(['up', 'silent', 'silent'], false), false],
+  ['has no active copy', activeBackup(['dead', 'backup']), false],
+])('a flow that needs a database which %s', (_what, needed, possible) => {
+  const lab = { ...asked, view: { databases: [needed] } as unknown as LabView };
+  expect(isPossible({ ...flow(() => null), needs: needed.id }, lab)).toBe(possible);
+  expect(
+    isPossible(
+      flow(() => null),
+      lab,
+    ),
+  ).toBe(true);
 });

@@ -1,5 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
+import { quorumOf } from '../../shared/quorum.ts';
 import type { Parameter, Setting } from '../../shared/request.ts';
+import { hasNoCopies, stopsWrites } from '../../shared/strip-cell.ts';
 import type { FlowRequest, RecipeFlow } from '../recipes/recipe.ts';
 
 type Settings = Readonly<Record<string, Setting>>;
@@ -10,6 +12,7 @@ type Settings = Readonly<Record<string, Setting>>;
  * about a setting does not count.
  */
 export function isPossible(flow: RecipeFlow, asked: Omit<FlowRequest, 'settings'>): boolean {
+  if (lacksDatabase(flow, asked)) return false;
   return settingsToTry(flow.info.parameters).some((settings) => {
     try {
       flow.check?.({ request: asked.request, settings });
@@ -20,6 +23,14 @@ export function isPossible(flow: RecipeFlow, asked: Omit<FlowRequest, 'settings'
       return error.field?.startsWith('settings.') === true;
     }
   });
+}
+
+function lacksDatabase({ needs }: RecipeFlow, { view }: Pick<FlowRequest, 'view'>): boolean {
+  const database = view?.databases.find(({ id }) => id === needs);
+  if (database === undefined) return needs !== undefined && view === null;
+  const quorum = quorumOf(database);
+  // An election ends by itself within seconds.
+  return quorum.votes ? stopsWrites(database, quorum) || hasNoCopies(database) : quorum.leaders.length === 0;
 }
 
 function settingsToTry(parameters: readonly Parameter[]): readonly Settings[] {

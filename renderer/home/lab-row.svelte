@@ -46,7 +46,15 @@
   const run = $derived(shell.stores.runs?.find((candidate) => candidate.lab === name));
   const engineAnswers = $derived(shell.stores.engine === null || shell.stores.engine.state === 'ready');
   const row = $derived(
-    rowContent(lab, { run, databases: view?.databases ?? lab.databases, engineAnswers, isWatched: watched, restoring }),
+    rowContent(lab, {
+      run,
+      databases: view?.databases ?? lab.databases,
+      engineAnswers,
+      nodes: view?.nodes,
+      flows: shell.stores.recipe(lab.recipe)?.flows,
+      isWatched: watched,
+      restoring,
+    }),
   );
   const owner = $derived(foreignOwner(lab));
   const about = $derived(
@@ -68,9 +76,8 @@
     if (wanted.do === 'open') return shell.router.go({ page: 'lab', lab: name });
     busy = true;
     if (wanted.do === 'finish-restore') await new SnapshotTasks(shell).finishRestore(name);
-    else if (wanted.do === 'finish') await tasks.finish(name);
     else if (wanted.do === 'start-all') await tasks.act(name, 'start');
-    else await shell.attempt(shell.client.call('node.act', { lab: name, node: wanted.node, action: wanted.action }));
+    else await shell.remedies.apply(name, wanted.remedy);
     busy = false;
   }
 

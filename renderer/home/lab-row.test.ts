@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { cluster, replica } from '../../shared/fakes/replicas.ts';
+import { activeBackup, cluster, replica } from '../../shared/fakes/replicas.ts';
 import type { LabSummary, NodeState } from '../../shared/lab.ts';
 import type { RunView } from '../../shared/run.ts';
+import { severityOf, verdictOf } from '../../shared/verdict.ts';
 import { progressOf } from '../lib/progress.ts';
 import { words } from '../lib/words.ts';
 import { countLabs, rowContent, type RowFacts } from './lab-row.ts';
@@ -39,7 +40,7 @@ test('with one stopped node, the row names it and offers to start it', () => {
     databases: [northbound([true, true, false])],
   });
   expect([row.mark, row.tone, row.headline]).toEqual(['warn', 'warn', 'node-3 is stopped.']);
-  expect(row.help).toMatchObject({ do: 'node', node: 'node-3', action: 'start', title: 'Start node-3' });
+  expect(row.help).toMatchObject({ remedy: { do: 'start', nodes: ['node-3'] }, title: 'Start node-3' });
 });
 
 test('with two of three nodes stopped, the row reports the lost quorum and offers to start both', () => {
@@ -48,7 +49,26 @@ test('with two of three nodes stopped, the row reports the lost quorum and offer
     databases: [northbound([true, false, false])],
   });
   expect([row.mark, row.headline]).toEqual(['danger', 'OVN NB has no quorum.']);
-  expect(row.help).toEqual({ do: 'start-all', title: 'Start 2 nodes' });
+  expect(row.help).toMatchObject({ remedy: { do: 'start', nodes: ['node-2', 'node-3'] } });
+});
+
+test.each([
+  ['no active copy', ['stopped', 'running', 'running'], activeBackup(['dead', 'backup', 'backup']), 'danger'],
+  ['a split', ['running', 'running'], activeBackup(['active', 'active']), 'danger'],
+  ['no reserve', ['running', 'running', 'stopped'], cluster(['up', 'up', 'silent']), 'warn'],
+  ['an election', ['running', 'running', 'running'], cluster(['up', 'up', 'up'], false), 'warn'],
+  [
+    'a reserve',
+    ['running', 'running', 'running', 'running', 'stopped'],
+    cluster(['up', 'up', 'up', 'up', 'silent']),
+    'ok',
+  ],
+] as const)('a lab with %s has the same mark and colour as its strip', (_what, states, database, mark) => {
+  const summary = lab(states, { databases: [database] });
+  const verdict = verdictOf(summary, 0);
+  const row = rowContent(summary, { ...healthy, databases: [database] });
+  expect([row.mark, verdict.mark]).toEqual([mark, mark]);
+  expect(row.tone === 'plain' ? 'none' : row.tone).toBe(severityOf(verdict));
 });
 
 test('a lab with only stopped nodes counts as stopped, not as broken', () => {
@@ -58,22 +78,22 @@ test('a lab with only stopped nodes counts as stopped, not as broken', () => {
 
 test('the row offers to resume a paused node, and to reconnect a disconnected one', () => {
   const paused = rowContent(lab(['running', 'paused', 'running']), healthy);
-  expect(paused.help).toMatchObject({ action: 'resume', node: 'node-2' });
+  expect(paused.help).toMatchObject({ title: 'Resume node-2' });
   const summary = lab(['running', 'running', 'running']);
   const cut = { ...summary, nodes: summary.nodes.map((node, index) => ({ ...node, cut: index === 1 })) };
-  expect(rowContent(cut, healthy).help).toMatchObject({ action: 'restore', node: 'node-2' });
+  expect(rowContent(cut, healthy).help).toMatchObject({ title: 'Reconnect node-2' });
 });
 
 test('if a node was never started, the row offers to finish the deploy', () => {
-  expect(rowContent(lab(['created', 'created'], { state: 'incomplete' }), healthy).help.do).toBe('finish');
+  expect(rowContent(lab(['created', 'created'], { state: 'incomplete' }), healthy).help.title).toBe('Finish deploy');
 });
 
 test('the row of an incomplete lab offers to finish the deploy', () => {
   const row = rowContent(lab(['running', 'running'], { state: 'incomplete' }), healthy);
-  expect([row.headline, row.note, row.help.do]).toEqual([
+  expect([row.headline, row.note, row.help.title]).toEqual([
     'The lab is incomplete.',
     'Its deploy was interrupted, or another Quorate process is still working on it.',
-    'finish',
+    'Finish deploy',
   ]);
 });
 

@@ -1,26 +1,26 @@
 import { followers } from '../../shared/activity.ts';
+import { copyWords } from '../../shared/copy-words.ts';
 import type { DatabaseView } from '../../shared/database.ts';
-import type { LabSummary, NodeState } from '../../shared/lab.ts';
+import type { LabSummary } from '../../shared/lab.ts';
 import { quorumOf, type Quorum } from '../../shared/quorum.ts';
+import type { FlowInfo } from '../../shared/recipe.ts';
+import type { Remedy } from '../../shared/remedy.ts';
+import { repairsOf } from '../../shared/repairs.ts';
 import type { RunView } from '../../shared/run.ts';
 import { listed } from '../../shared/sentences.ts';
-import { stopsWrites, waitsFor } from '../../shared/strip-cell.ts';
+import { hasNoCopies } from '../../shared/strip-cell.ts';
+import { severityOf, verdictOf, type Judged } from '../../shared/verdict.ts';
 import { progressOf } from '../lib/progress.ts';
+import { remedyTitle } from '../lib/remedy-title.ts';
 import { words } from '../lib/words.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 
 /** The one button that helps. */
 export type Help =
   | { readonly do: 'open'; readonly title: string }
-  | { readonly do: 'finish'; readonly title: string }
   | { readonly do: 'finish-restore'; readonly title: string }
   | { readonly do: 'start-all'; readonly title: string }
-  | {
-      readonly do: 'node';
-      readonly title: string;
-      readonly node: string;
-      readonly action: 'start' | 'resume' | 'restore';
-    };
+  | { readonly do: 'remedy'; readonly title: string; readonly remedy: Remedy };
 
 export interface Meter {
   readonly short: string;
@@ -53,6 +53,10 @@ export interface RowFacts {
   readonly run: RunView | undefined;
   /** The current observation, or else the last one. Empty if the lab was never observed. */
   readonly databases: readonly DatabaseView[];
+  /** The nodes of the current observation, which also say whether they respond. */
+  readonly nodes?: Judged['nodes'] | undefined;
+  /** Of the recipe. */
+  readonly flows?: readonly FlowInfo[] | undefined;
   readonly engineAnswers: boolean;
   /** Whether this row observes its lab now. If not, a missing answer stays missing. */
   readonly isWatched: boolean;
@@ -61,8 +65,8 @@ export interface RowFacts {
 }
 
 /**
- * The worst problem comes first: no engine, a run that waits for the user, an interrupted restore, a database without quorum, nodes that are
- * down, an incomplete lab.
+ * The worst problem comes first: no engine, a run that waits for the user, an interrupted restore, then what the lab's own
+ * screen shows, with the same colour and the same first repair.
  */
 export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
   const { run, databases, engineAnswers, isWatched, restoring } = facts;
@@ -83,35 +87,40 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
       help: { do: 'finish-restore', title: words.run.finishRestore },
     };
 
+  const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
+  const verdict = verdictOf(judged, 0);
+  const severity = severityOf(verdict);
+  const flows = facts.flows ?? [];
+  const [remedy] = repairsOf(judged, flows);
+  const help: Help = remedy === undefined ? open : { do: 'remedy', title: remedyTitle(remedy, flows), remedy };
   const meters = databases.map((database) => meterOf(database, isWatched));
-  const lost = meters.find(
-    ({ quorum }, index) => stopsWrites(databases[index] ?? {}, quorum) || quorum.state === 'split',
-  );
   const down = nodesDown(lab);
-  if (running > 0 && lost !== undefined)
-    return {
-      ...base,
-      ...lostContent(lost, databases[meters.indexOf(lost)]),
-      mark: 'danger',
-      tone: 'danger',
-      help: down?.help ?? open,
-    };
-  // Starting a node does not help if it was never started before, because it never joined.
-  if (lab.state === 'incomplete' && lab.nodes.some((node) => node.state === 'created'))
+  if (running > 0 && severity === 'danger') {
+    const note = `${verdict.detail}.`;
+    return { ...base, ...needsAttention, mark: 'danger', tone: 'danger', headline: `${verdict.text}.`, note, help };
+  }
+  const isKnown = meters.some(({ quorum }) => quorum.state !== 'unknown');
+  if (lab.state === 'incomplete' && (lab.nodes.some(({ state }) => state === 'created') || (down === null && !isKnown)))
     return { ...base, ...incomplete(lab) };
   if (running === 0 && down !== null && down.isAtRest) {
-    const help: Help = { do: 'start-all', title: words.row.start };
-    return { ...base, mark: 'stopped', group: 'stopped', note: words.row.allStopped, help };
+    const start: Help = { do: 'start-all', title: words.row.start };
+    return { ...base, mark: 'stopped', group: 'stopped', note: words.row.allStopped, help: start };
   }
-  const isUnknown = lab.nodes.every(({ state }) => state === 'unreachable');
-  if (down !== null)
+  if (down !== null) {
+    const isUnknown = lab.nodes.every(({ state }) => state === 'unreachable');
+    const note = isKnown ? `${verdict.text}.` : isUnknown ? words.row.mayRun : words.row.others(running, all);
+    const isFine = isKnown && verdict.mark === 'ok';
     return {
       ...base,
-      ...needsAttention,
-      ...{ headline: down.headline, help: down.help },
-      note: isUnknown ? words.row.mayRun : words.row.others(running, all),
+      ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
+      headline: down.headline,
+      note,
+      help,
     };
-  if (lab.state === 'incomplete') return { ...base, ...incomplete(lab) };
+  }
+  if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incomplete(lab) };
+  if (databases.length > 0 && databases.every(hasNoCopies))
+    return { ...base, mark: 'todo', group: 'running', note: `${verdict.text}.` };
   if (meters.length === 0) {
     const note = lab.warnings[0]?.message ?? (isWatched ? words.row.checkingNodes : words.row.neverChecked);
     return { ...base, mark: lab.warnings.length > 0 ? 'warn' : isWatched ? 'run' : 'todo', group: 'running', note };
@@ -120,7 +129,8 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
     const note = isWatched ? words.row.noResponseYet : words.row.noResponse;
     return { ...base, mark: isWatched ? 'run' : 'todo', group: 'running', note };
   }
-  return { ...base, mark: markOf(meters, isWatched), group: 'running', meters };
+  if (severity === 'warn') return { ...base, ...needsAttention, meters, help };
+  return { ...base, mark: verdict.mark === 'run' && !isWatched ? 'todo' : verdict.mark, group: 'running', meters };
 }
 
 /** Beside the heading, e.g. `2 running, 1 needs attention`. @param restoring the snapshot that a lab is only partly restored to */
@@ -154,20 +164,8 @@ function incomplete({ warnings: [warning] }: LabSummary): Omit<RowContent, 'node
     ...needsAttention,
     headline: words.row.incomplete,
     note: warning?.message ?? words.row.notOurs,
-    help: { do: 'finish', title: words.row.finish },
+    help: { do: 'remedy', title: words.row.finish, remedy: { do: 'finish' } },
   };
-}
-
-function lostContent(
-  { short, quorum }: Meter,
-  database: DatabaseView | undefined,
-): Pick<RowContent, 'group' | 'headline' | 'note'> {
-  const { state, leaders, answering, voters, needed } = quorum;
-  const group = 'needs attention';
-  if (state === 'split') return { group, headline: words.row.split(short), note: words.row.splitNote(leaders) };
-  const reason = database === undefined ? null : waitsFor(database);
-  if (reason !== null) return { group, headline: words.row.waits(reason), note: words.row.waitsNote };
-  return { group, headline: words.row.noQuorum(short), note: words.row.noQuorumNote(answering, voters, needed) };
 }
 
 function meterOf(database: DatabaseView, isWatched: boolean): Meter {
@@ -179,17 +177,10 @@ function meterOf(database: DatabaseView, isWatched: boolean): Meter {
 function marginOf(database: DatabaseView, quorum: Quorum, isWatched: boolean): string {
   if (quorum.asking && isWatched) return words.row.checking;
   if (quorum.asking || quorum.state === 'unknown') return words.row.unknown;
+  const copy = copyWords(database.protocol);
   if (!quorum.votes)
-    return quorum.state === 'no-leader' ? words.row.noneActive : words.row.canTakeOver(followers(database).length);
+    return quorum.state === 'no-leader' ? copy.none : words.row.canTakeOver(copy.backups(followers(database).length));
   return quorum.state === 'no-leader' ? words.row.noLeader : words.row.canLose(quorum.canLose);
-}
-
-function markOf(meters: readonly Meter[], isWatched: boolean): MarkKind {
-  const known = meters.filter(({ quorum }) => quorum.state !== 'unknown' && !quorum.asking);
-  if (known.some(({ quorum }) => quorum.state === 'no-leader' || (quorum.voters > 1 && quorum.canLose === 0)))
-    return 'warn';
-  if (known.length === meters.length) return 'ok';
-  return isWatched ? 'run' : 'todo';
 }
 
 function runContent(run: RunView): Pick<RowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {
@@ -203,30 +194,14 @@ function runContent(run: RunView): Pick<RowContent, 'mark' | 'group' | 'tone' | 
   return { mark: 'run', group: 'changing', tone: 'plain', headline: words.row.step(at, all), note, help };
 }
 
-/** The worst state that nodes are in, and what helps. Null if all nodes are running and connected. */
-function nodesDown(lab: LabSummary): { headline: string; help: Help; isAtRest: boolean } | null {
-  const open: Help = { do: 'open', title: words.row.open };
-  const cut = lab.nodes.filter((node) => node.state === 'running' && node.cut);
-  const worstFirst: readonly NodeState[] = ['unreachable', 'gone', 'stopped', 'created', 'paused'];
+/** The worst state that nodes are in. Null if all nodes are running and connected. */
+function nodesDown(lab: LabSummary): { headline: string; isAtRest: boolean } | null {
+  const worstFirst = ['unreachable', 'gone', 'stopped', 'created', 'paused'] as const;
   const state = worstFirst.find((wanted) => lab.nodes.some((node) => node.state === wanted));
-  if (state === undefined || state === 'running') {
-    const [first] = cut;
-    if (first === undefined) return null;
-    const headline = words.row.nodeIs.cut(listed(cut.map(({ name }) => name)), cut.length > 1);
-    const restore: Help = {
-      ...{ do: 'node', node: first.name, action: 'restore' },
-      title: words.row.restoreNode(first.name),
-    };
-    return { headline, help: cut.length === 1 ? restore : open, isAtRest: false };
-  }
-  const names = lab.nodes.filter((node) => node.state === state).map(({ name }) => name);
-  const [node = ''] = names;
-  const isAtRest = state === 'stopped' || state === 'created';
-  const headline = words.row.nodeIs[state](listed(names), names.length > 1);
-  if (state === 'gone' || state === 'unreachable') return { headline, help: open, isAtRest };
-  if (names.length > 1)
-    return { headline, help: { do: 'start-all', title: words.row.startNodes(names.length) }, isAtRest };
-  if (state === 'paused')
-    return { headline, help: { do: 'node', node, action: 'resume', title: words.row.resumeNode(node) }, isAtRest };
-  return { headline, help: { do: 'node', node, action: 'start', title: words.row.startNode(node) }, isAtRest };
+  const names = lab.nodes
+    .filter((node) => (state === undefined ? node.cut : node.state === state))
+    .map(({ name }) => name);
+  if (names.length === 0) return null;
+  const headline = words.row.nodeIs[state ?? 'cut'](listed(names), names.length > 1);
+  return { headline, isAtRest: state === 'stopped' || state === 'created' };
 }

@@ -13,6 +13,7 @@ import type { LabState } from './lab-state.svelte.ts';
 import { Made } from './made.svelte.ts';
 import { RecordingState } from '../walkthrough/recording.svelte.ts';
 import { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
+import { RepairTasks } from './flows/repair-tasks.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
 
 /** Everything that acts on the lab of a screen, connected with each other. */
@@ -21,6 +22,7 @@ export class LabParts {
   readonly labTasks: LabTasks;
   readonly made: Made;
   readonly flows: FlowTasks;
+  readonly repairs: RepairTasks;
   readonly drills: DrillTasks;
   readonly tasks: NodeTasks;
   readonly breaks: BreakList;
@@ -42,7 +44,8 @@ export class LabParts {
     this.dock = new DockState(shell, lab, sessionStorage, options, (event) => this.keys.takes(event));
     this.labTasks = new LabTasks(shell);
     this.made = new Made(lab);
-    this.flows = new FlowTasks(shell, lab);
+    this.repairs = new RepairTasks(shell, lab, this);
+    this.flows = new FlowTasks(shell, lab, this.repairs);
     this.drills = new DrillTasks(shell, lab);
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,

@@ -11,7 +11,7 @@
   import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
   import PointMenu from './breaking/point-menu.svelte';
   import Dock from './dock/dock.svelte';
-  import ComparePanel from './drill/compare-panel.svelte';
+  import CompareDialog from './drill/compare-dialog.svelte';
   import DrillPanel from './drill/drill-panel.svelte';
   import Ended from './ended.svelte';
   import FirstSteps from './first/first-steps.svelte';
@@ -79,6 +79,7 @@
   });
   $effect(() => drills.watch());
   $effect(flows.watch);
+  $effect(parts.repairs.watch);
   $effect(walkthrough.watch);
   $effect(recording.watch);
   $effect(first.openShell);
@@ -120,8 +121,6 @@
 {#snippet side()}
   {#if drills.drill !== null && !lab.hasSelection}
     <DrillPanel drill={drills.drill} {drills} {tasks} />
-  {:else if drills.compares && !lab.hasSelection}
-    <ComparePanel {drills} />
   {:else}
     <Side
       {...{ tasks, flows, made, breaks }}
@@ -137,7 +136,7 @@
   <!-- A walkthrough can replace its lab by a new one. Its pane says so. -->
   {#if lab.end !== null && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
   {#if lab.end === null || lab.live !== null}
-    <Strip />
+    <Strip repairs={parts.repairs} />
     <LabLayout
       {left}
       above={first.isShown && walkthrough.view === null ? firstSteps : null}
@@ -145,7 +144,7 @@
       recorder={recorderPlace}
       dock={dockPlace}
       {side}
-      isSideWanted={lab.hasSelection || drills.compares}
+      isSideWanted={lab.hasSelection}
     />
   {/if}
   <Highlight {walkthrough} />
@@ -153,6 +152,7 @@
   {#if flows.asked !== null}
     {#key flows.asked}<FlowDialog asked={flows.asked} tasks={flows} />{/key}
   {/if}
+  {#if drills.compares}<CompareDialog {drills} />{/if}
   <PointMenu
     at={menu?.at ?? null}
     name={menu?.name ?? ''}

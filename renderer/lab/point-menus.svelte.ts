@@ -74,7 +74,7 @@ export class PointMenus {
   readonly openFlows = (node: string): void => {
     const { flows } = this.parts;
     const content = () => ({ head: flows.head(node), items: flows.items(node) });
-    requestAnimationFrame(() => this.#show({ name: labWords.flows.doOn(node), at: placeUnder(node), content }));
+    requestAnimationFrame(() => this.#show({ name: labWords.flows.actionsFor(node), at: placeUnder(node), content }));
   };
 }
 

@@ -87,7 +87,7 @@ test('facts of a backup contain no measurements while it is not in sync', () => 
   };
   expect(facts(behind(2))).toMatchObject({
     'Replicates from': 'tcp:172.28.31.11:6641',
-    Connection: 'seen',
+    Connection: 'connected',
     Behind: '2 rows',
     Active: 'node-1',
   });
@@ -98,11 +98,12 @@ describe('what breaking it would do', () => {
   const well = lab(activeBackup(['active', 'backup', 'backup']));
 
   test('without the active server, writes fail until another one is promoted', () => {
-    expect(forecast(well, ['node-1'])).toEqual(['OVN NB takes no writes until you promote one of 2 backups']);
+    expect(forecast(well, ['node-1'])).toEqual(['OVN NB takes no writes until you promote one of the 2 backups']);
     expect(forecast(well, ['node-2'])).toEqual(['OVN NB keeps its active copy, and 1 backup can take over']);
     expect(consequences(well, 'node-1')).toBe(
-      'It leads OVN NB. OVN NB takes no writes until you promote one of 2 backups.',
+      'node-1 is the active server. OVN NB takes no writes until you promote one of the 2 backups.',
     );
+    expect(consequences(well, 'node-1', true)).toContain('until the drill promotes one of the 2 backups');
     const managed = lab(activeBackup(['active', 'backup'], 1, { promotedBy: 'Pacemaker' }));
     expect(forecast(managed, ['node-1'])).toEqual(['OVN NB takes no writes until Pacemaker promotes the backup']);
   });

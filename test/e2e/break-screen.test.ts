@@ -41,21 +41,21 @@ test('the Break menu shows one forecast, and each confirmation starts on the saf
     /^\s*Kill…/,
     /^\s*Stop…/,
     /^\s*Pause…/,
-    /^\s*Cut network…/,
+    /^\s*Disconnect…/,
     /^\s*Kill database server…/,
   ]);
   const questions = [
     ['Kill…', 'Kill node-1?'],
     ['Stop…', 'Stop node-1?'],
     ['Pause…', 'Pause node-1?'],
-    ['Cut network…', 'Cut the network of node-1?'],
+    ['Disconnect…', 'Disconnect node-1?'],
     ['Kill database server…', 'Kill the database server on node-1?'],
   ] as const;
   for (const [way, title] of questions) {
     if (!(await list(page).isVisible())) await openList(page);
     await list(page).getByRole('menuitem', { name: way }).click();
     const question = page.getByRole('dialog', { name: title });
-    await expect(question).toHaveAccessibleDescription(/^It leads OVN NB\. .*OVN NB keeps quorum \(2 of 3\)/);
+    await expect(question).toHaveAccessibleDescription(/^node-1 leads OVN NB\. .*OVN NB keeps quorum \(2 of 3\)/);
     await expect(question.getByRole('button', { name: 'Cancel' })).toBeFocused();
     await page.keyboard.press('Enter');
     await expect(question).toHaveCount(0);
@@ -84,8 +84,8 @@ test('the switch turns a break into a drill', async ({ page }) => {
   await page.keyboard.press('Enter');
   await expect(toggle).toBeChecked();
   await expect(list(page).getByRole('menuitem', { name: 'Stop…' })).toContainText('not measured');
-  await list(page).getByRole('menuitem', { name: 'Cut network…' }).click();
-  await page.getByRole('button', { name: 'Cut the network of node-1 and measure' }).click();
+  await list(page).getByRole('menuitem', { name: 'Disconnect…' }).click();
+  await page.getByRole('button', { name: 'Disconnect node-1 and measure' }).click();
   await expect
     .poll(() => requests(door))
     .toEqual([
@@ -99,7 +99,7 @@ test('the switch turns a break into a drill', async ({ page }) => {
 test('the palette and the menu of the lab ask as well', async ({ page }) => {
   const door = await openScreen(page);
   const questions = [
-    ['Cut network node-2', 'Cut the network of node-2?'],
+    ['Disconnect node-2', 'Disconnect node-2?'],
     ['Restart node-2', 'Restart node-2?'],
     ['Drill on the OVN NB leader: kill', 'Kill node-1?'],
   ] as const;

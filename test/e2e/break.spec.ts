@@ -29,7 +29,7 @@ test('if the leader is killed, the strip, the cards and the recorder show it, an
   await recordCell(page, 'OVN Northbound');
 
   const question = await lab.breakNode(leader, 'Kill');
-  await expect(question).toContainText('It leads OVN NB');
+  await expect(question).toContainText(' leads OVN NB');
   await expect(question).toContainText('quorum (2 of 3) and');
   await question.getByRole('button', { name: `Kill ${leader}` }).click();
 
@@ -86,12 +86,12 @@ test('a paused node is shown as not responding until it is resumed', async ({ pa
 
 test('a disconnected node still responds, is missing for the others, and can be reconnected', async ({ page }) => {
   const lab = new LabPage(page);
-  await lab.agree(await lab.breakNode('node-3', 'Cut network'));
+  await lab.agree(await lab.breakNode('node-3', 'Disconnect'));
   await expect(lab.node('node-3')).toHaveAccessibleName(/^node-3, network cut/);
   await expect(lab.verdict).toHaveText(/Cannot lose|Electing/, { timeout: 60_000 });
   await lab.select('node-3');
   await expect(lab.side).toContainText('(cut)');
-  await lab.side.getByRole('button', { name: 'Restore', exact: true }).click();
+  await lab.side.getByRole('button', { name: 'Reconnect', exact: true }).click();
   await expect(lab.node('node-3')).toHaveAccessibleName(/^node-3, running/);
   await lab.ready();
 });

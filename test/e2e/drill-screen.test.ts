@@ -1,6 +1,7 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test, type Page } from '@playwright/test';
-import type { StoredDrill } from '../../shared/drill.ts';
+import { storedResult, type StoredDrill } from '../../shared/drill.ts';
 import type { RunView, StepView } from '../../shared/run.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
@@ -20,7 +21,10 @@ const panel = (page: Page) => page.getByRole('complementary', { name: 'Drill: ki
 /** The stored result of the drill in these tests. */
 const kept: StoredDrill = {
   ...{ lab: 'microovn-1', recipe: 'microovn', fault: 'kill', node: 'node-1', led: true, outcome: 'recovered' },
-  ...{ at: 1_795_000_000_000, leader: 1310, write: 1340, lost: 0 },
+  ...{ at: 1_795_000_000_000, leader: 1310, write: 1340, gap: 1360, lost: 0 },
+};
+const missing = (what: string): never => {
+  throw new Error(`The test has no ${what}.`);
 };
 /** The run that brings the node back. */
 const restoring = (ended: boolean): RunView => {
@@ -76,7 +80,7 @@ test('a drill is started from the Break menu, and shown beside the lab until it 
   );
   await expect(panel(page)).toContainText('vm2 → vm3: 17 of 17 pings');
   door.keptDrills([kept]);
-  await expect(panel(page).getByRole('row', { name: /microovn-1, kill/ })).toContainText(/1\.31\s*1\.34/);
+  await expect(panel(page).getByRole('row', { name: /microovn-1, kill/ })).toContainText(/1\.31 s\s*1\.36 s/);
 
   await expect(panel(page).getByRole('listitem').last()).toHaveText(/engine\s*docker start microovn-1-node-1/);
   door.answers['drill.restore'] = () => ({ runId: 'run-10' });
@@ -109,11 +113,13 @@ test('the time of the first good write does not overlap with the end of the axis
   expect(Math.max(...edges)).toBeLessThanOrEqual(axis);
 });
 
-test('the results of drills of all labs are shown on one axis', async ({ page }) => {
+test('the comparison has the drills of all labs on one axis, with units and lost writes, and saves them', async ({
+  page,
+}) => {
   const door = await openScreen(page);
   await page.getByRole('banner').getByRole('button', { name: 'More about microovn-1' }).click();
   await page.getByRole('menuitem', { name: 'Compare drills' }).click();
-  const compared = page.getByRole('complementary', { name: 'Previous drills' });
+  const compared = page.getByRole('dialog', { name: 'Compare drills' });
   await expect(compared).toContainText('No drills yet');
   const slow = {
     ...kept,
@@ -122,37 +128,36 @@ test('the results of drills of all labs are shown on one axis', async ({ page })
     at: kept.at - 1,
     leader: 5200,
     write: 6700,
+    gap: 6790,
     lost: 2,
   };
   door.keptDrills([kept, slow]);
-  const rows = compared.getByRole('row');
-  await expect(rows.filter({ hasText: 'standby, kill' })).toContainText(/2 lost\s*ovn-pacemaker, .*\s5\.20\s*6\.70/);
-  const widthOf = (lab: string, part: string) =>
-    rows
-      .filter({ hasText: `${lab}, kill` })
-      .locator(`.bars ${part}`)
-      .evaluate((bar) => bar.getBoundingClientRect().width);
-  const longest = (await widthOf('standby', 'b')) + (await widthOf('standby', 'u'));
-  const shortest = (await widthOf('microovn-1', 'b')) + (await widthOf('microovn-1', 'u'));
-  expect(shortest / longest).toBeCloseTo(1340 / 6700, 1);
-  await compared.getByRole('button', { name: 'Close the comparison' }).click();
+  const row = (lab: string) => compared.getByRole('row').filter({ hasText: lab });
+  await expect(row('standby').getByRole('cell')).toHaveText([/^kill node-1/, '', '5.20 s', '6.70 s', '6.79 s', '2']);
+  const widthOf = (lab: string) =>
+    row(lab)
+      .locator('.bars > *')
+      .evaluateAll((parts) => parts.reduce((sum, part) => sum + part.getBoundingClientRect().width, 0));
+  expect((await widthOf('microovn-1')) / (await widthOf('standby'))).toBeCloseTo(1340 / 6700, 1);
+  await expectAccessible(page, 'the comparison of drills');
+  const saving = page.waitForEvent('download');
+  await compared.getByRole('button', { name: 'Save as CSV' }).click();
+  const lines = (await readFile(await (await saving).path(), 'utf8')).split('\r\n');
+  expect(lines[2]).toMatch(/Z,standby,ovn-pacemaker,,kill,node-1,true,recovered,5200,6700,6790,2$/);
+  await compared.getByRole('button', { name: 'Close' }).click();
   await expect(compared).toHaveCount(0);
   expect(door.complaints).toEqual([]);
 });
 
-test('"Compare drills" also opens the comparison while a drill is shown, and closing it leads back', async ({
-  page,
-}) => {
+test('the comparison has the same time without writes as the stopwatch of the drill', async ({ page }) => {
   const door = await startDrill(page);
-  door.run(drillRun(3400, true));
-  door.keptDrills([kept]);
-  await page.getByRole('banner').getByRole('button', { name: 'More about microovn-1' }).click();
-  await page.getByRole('menuitem', { name: 'Compare drills' }).click();
-  await expect(panel(page)).toHaveCount(0);
-  const compared = page.getByRole('complementary');
-  await expect(compared.getByRole('row', { name: /microovn-1, kill/ })).toBeVisible();
-  await compared.getByRole('button', { name: 'Back to the drill' }).click();
+  const run = drillRun(3400, true);
+  door.run(run);
+  door.keptDrills([storedResult(run.drill ?? missing('drill')) ?? missing('result')]);
   await expect(panel(page)).toContainText('without an acknowledged write, from -0.02 s to 1.34 s');
+  const stopwatch = await panel(page).locator('.watch time').innerText();
+  await panel(page).getByRole('button', { name: 'Compare drills' }).click();
+  await expect(page.getByRole('dialog').locator('td b').last()).toHaveText(stopwatch);
   expect(door.complaints).toEqual([]);
 });
 
@@ -177,7 +182,7 @@ for (const [what, fault, lines, name] of [
     await expect(panel(page).locator('code')).toHaveText(lines.map(({ line }) => line));
   });
 
-test('a drill that could not begin says why, and can be closed', async ({ page }) => {
+test('a drill that could not begin says why, and can be tried again or closed', async ({ page }) => {
   const door = await startDrill(page);
   const run = drillRun(0, false, { at: null, laps: [], outcome: null });
   const error = { code: 'step/timeout', message: 'The canary could not begin: none leads.' } as const;
@@ -185,6 +190,10 @@ test('a drill that could not begin says why, and can be closed', async ({ page }
   await expect(panel(page).getByRole('alert')).toHaveText('The canary could not begin: none leads.');
   await expect.poll(() => door.calls.some(({ name }) => name === 'run.keep')).toBe(true);
   await expect(panel(page).getByRole('button', { name: 'Close the drill' })).toBeVisible();
+  await expect(panel(page)).toContainText('nothing was broken');
+  await expectAccessible(page, 'a drill that could not begin');
+  await panel(page).getByRole('button', { name: 'Try again' }).click();
+  await expect.poll(() => door.calls.filter(({ name }) => name === 'lab.drill')).toHaveLength(2);
 });
 
 for (const colorScheme of ['light', 'dark'] as const)

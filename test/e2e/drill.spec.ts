@@ -29,7 +29,7 @@ test('a drill that kills the leader shows the election, the failed writes and th
   await expect(panel.locator('li').filter({ hasText: `${next} leads` })).toBeVisible();
   await expect(panel.locator('li').filter({ hasText: 'First good write' })).toBeVisible();
   await expect(panel).toContainText(/none of \d+ acknowledged/);
-  await expect(panel.getByRole('row', { name: `${name}, kill` })).toContainText(/\d\.\d\d\s*\d\.\d\d/);
+  await expect(panel.getByRole('row', { name: `${name}, kill` })).toContainText(/\d s\s*\d+\.\d+ s/);
   await expect(lab.node(leader)).toHaveAccessibleName(new RegExp(`^${leader}, killed`));
   await expect(lab.recorder).toContainText('OVN Northbound writes');
   await panel.getByRole('button', { name: `Start ${leader}` }).click();

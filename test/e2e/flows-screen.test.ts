@@ -6,7 +6,7 @@ import { lxdView } from './lab/lxd-views.ts';
 import { record } from './lab/record.ts';
 import { nodeOn, openView } from './lab/screen.ts';
 
-const menuOf = (page: Page) => page.getByRole('banner').getByRole('button', { name: 'Do on lxd-1' });
+const menuOf = (page: Page) => page.getByRole('banner').getByRole('button', { name: 'Actions on lxd-1' });
 /** @param group the folded group that has the flow */
 const choose = async (page: Page, title: string, group?: string) => {
   await menuOf(page).click();
@@ -83,8 +83,8 @@ test('an invalid setting is explained at its field, which gets the focus, and th
 test('a flow for a node starts on the selected one, and says what will be lost', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   await nodeOn(page, 'node-2').click({ button: 'right', position: { x: 4, y: 4 } });
-  await page.getByRole('menuitem', { name: 'Do…' }).click();
-  await expect(page.getByRole('menu', { name: 'Do on node-2' }).getByRole('menuitem')).toHaveCount(5);
+  await page.getByRole('menuitem', { name: 'Actions' }).click();
+  await expect(page.getByRole('menu', { name: 'Actions on node-2' }).getByRole('menuitem')).toHaveCount(5);
   await page.getByRole('menuitem', { name: 'Force-remove a dead member…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Force-remove a dead member · node-2' });
   await expect(dialog).toContainText('Everything the member held');
@@ -92,7 +92,7 @@ test('a flow for a node starts on the selected one, and says what will be lost',
   expect(flowCalls(door)).toEqual([]);
   await page.keyboard.press('Control+Shift+P');
   await page.getByRole('combobox').fill('force-remove node-3');
-  await expect(page.getByRole('option', { selected: true })).toContainText('Do: Force-remove a dead member on node-3…');
+  await expect(page.getByRole('option', { selected: true })).toContainText('Force-remove a dead member on node-3…');
   await page.keyboard.press('Enter');
   await page.getByRole('dialog').getByRole('button', { name: 'Force-remove a dead member' }).click();
   await expect.poll(() => flowCalls(door)).toEqual([{ lab: 'lxd-1', flow: 'force-remove', node: 'node-3' }]);
@@ -109,7 +109,7 @@ test('the menu is about the selected node, and offers only what the backend call
   await expect(items).toHaveText(['Create a storage pool…', 'Launch an instance…']);
   await page.keyboard.press('Escape');
   await nodeOn(page, 'node-2').click({ position: { x: 4, y: 4 } });
-  await page.getByRole('banner').getByRole('button', { name: 'Do on node-2' }).click();
+  await page.getByRole('banner').getByRole('button', { name: 'Actions on node-2' }).click();
   await expect(items).toHaveText(['Run a command in one…', 'Whole lab']);
   await page.getByRole('menuitem', { name: 'Whole lab' }).click();
   await expect(page.getByRole('menu', { name: 'Whole lab' }).getByRole('menuitem')).toHaveCount(2);
@@ -117,7 +117,7 @@ test('the menu is about the selected node, and offers only what the backend call
   await page.keyboard.press('Escape');
   await page.keyboard.press('Control+Shift+P');
   await page.getByRole('combobox').fill('delete an instance');
-  await expect(page.getByRole('option', { selected: true })).toContainText('Do: Delete an instance on lxd-1…');
+  await expect(page.getByRole('option', { selected: true })).toContainText('Delete an instance on lxd-1…');
 });
 
 test('the result of a flow is its headline', async ({ page }) => {

@@ -34,7 +34,7 @@ test('node cards show failure domains if they differ', async ({ page }) => {
 
 test('nodes without a cluster are not shown as unresponsive, and the page says how to form one', async ({ page }) => {
   await openView(page, lxdView({ nodes: 3, leader: null, fresh: true }));
-  await expect(page.getByRole('heading', { name: 'Not formed' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Not formed yet' })).toBeVisible();
   await expect(nodeOn(page, 'node-1')).toContainText('not a member');
   await expect(page.locator('.canvas .note')).toContainText('lxd init');
   await expect(side(page).getByRole('note')).toContainText('lxd init');

@@ -28,7 +28,7 @@ test('an LXD lab shows its members and roles, the error for a pool that is creat
 
   await page
     .getByRole('banner')
-    .getByRole('button', { name: `Do on ${name}` })
+    .getByRole('button', { name: `Actions on ${name}` })
     .click();
   await page.getByRole('menuitem', { name: 'Storage' }).click();
   await page.getByRole('menuitem', { name: 'Create a storage pool in the wrong order…' }).click();
@@ -45,7 +45,7 @@ test('an LXD lab shows its members and roles, the error for a pool that is creat
   await expect(lab.verdict).toHaveText('dqlite has no quorum');
   await expect(lab.node('node-2')).toHaveAccessibleName(/^node-2, .*dqlite voter/);
   await lab.select('node-2');
-  await lab.side.getByRole('button', { name: 'Do on node-2' }).click();
+  await lab.side.getByRole('button', { name: 'Actions on node-2' }).click();
   await page.getByRole('menuitem', { name: 'Recover the quorum with node-2…' }).click();
   const question = page.getByRole('dialog', { name: 'Recover the quorum with node-2' });
   await expect(question).toContainText('The lost members');

@@ -22,7 +22,7 @@ test('hosts with one database pass commands on, go blind without it, and recover
 
   const act = async (node: string, title: RegExp) => {
     await lab.select(node);
-    await lab.side.getByRole('button', { name: `Do on ${node}` }).click();
+    await lab.side.getByRole('button', { name: `Actions on ${node}` }).click();
     await page.getByRole('menuitem', { name: title }).click();
     const steps = page.getByRole('region', { name: title });
     const confirm = page.getByRole('dialog').getByRole('button', { name: title });

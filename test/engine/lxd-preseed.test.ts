@@ -53,7 +53,7 @@ describe('a lab whose backend was killed during the actions after the deploy', (
     expect(await on2(first, 'lxc', 'config', 'get', 'cluster.offline_threshold')).toBe('');
     const plain = await quorate('finish', first);
     expect(plain.exitCode).toBe(states[open] === 'begun' ? 2 : 0);
-    expect(plain.stderr).toContain(states[open] === 'begun' ? `\`--from ${open + 1}\` repeats it` : 'is complete');
+    expect(plain.stderr).toContain(states[open] === 'begun' ? `--from ${open + 1}\`. To skip it` : 'is complete');
 
     expect((await quorate('finish', first, '--from', String(open + 2))).exitCode).toBe(0);
     expect(await on2(first, 'lxc', 'config', 'get', 'cluster.offline_threshold')).toBe('25');

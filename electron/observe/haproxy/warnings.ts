@@ -1,4 +1,5 @@
 import type { Millis, Warning } from '../../../shared/lab.ts';
+import { flowRemedy, type Advice } from '../../../shared/remedy.ts';
 import { listed } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import type { WatchedServer } from './balancer-source.ts';
@@ -72,7 +73,7 @@ export class BalancerWarnings {
         const why = this.#whySeveral(name, up, promoted);
         if (why === null) return [];
         const message = `${node} considers ${listed(names)} active in ${short}, and sends clients to each in turn. ${why.text}`;
-        return [{ code: 'balancer/several-servers', message, fix: why.fix, node, database }];
+        return [{ code: 'balancer/several-servers', message, ...why.advice, node, database }];
       }
       if (promoted === null || promoted.length !== 1 || promoted[0] === names[0]) return [];
       if (!this.#lasting.lasts(`${name} differs`, lasts.differs)) return [];
@@ -88,17 +89,20 @@ export class BalancerWarnings {
     backend: string,
     up: readonly WatchedServer[],
     promoted: readonly string[] | null,
-  ): { readonly text: string; readonly fix: string } | null {
+  ): { readonly text: string; readonly advice: Advice } | null {
     if (up.every(({ check }) => check === 'L4OK')) {
       const text = 'Its check only opens a connection, which standbys also accept. They refuse the writes of clients.';
-      return { text, fix: 'Use a check that only the active server passes' };
+      return {
+        text,
+        advice: { fix: 'Use a check that only the active server passes', remedies: [flowRemedy('transact-check')] },
+      };
     }
     // The last check can be older than a failover. By the end of this time, there is a newer one.
     const writes = up.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
     const persists = this.#lasting.lasts(`${backend} takes writes ${writes.join(' ')}`, lasts.several);
     if (writes.length > 1 && (persists || writes.filter((name) => promoted?.includes(name)).length > 1)) {
       const text = `${writes.length === 2 ? 'Both accept' : `${listed(writes)} accept`} writes: the database is split.`;
-      return { text, fix: 'Demote one of them.' };
+      return { text, advice: { fix: 'Demote one of them.' } };
     }
     if (!this.#lasting.lasts(`${backend} several`, lasts.several)) return null;
     const others = up.filter(({ name }) => promoted?.includes(name) !== true);
@@ -112,7 +116,10 @@ export class BalancerWarnings {
           ? 'Pacemaker promoted none of them'
           : `Pacemaker promoted ${listed(promoted)}`;
     const late = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
-    return { text: `${by}${late} (${statuses.join(', ')}).`, fix: 'Compare `pcs status` with `show stat` of HAProxy.' };
+    return {
+      text: `${by}${late} (${statuses.join(', ')}).`,
+      advice: { fix: 'Compare `pcs status` with `show stat` of HAProxy.' },
+    };
   }
 }
 
@@ -124,12 +131,13 @@ function unreachable({ node, state, cut }: BalancerFacts, condition: string): Wa
     state === null || state === 'gone'
       ? 'Finish the lab, which creates the node again.'
       : cut
-        ? `Restore ${node}`
+        ? `Reconnect ${node}`
         : null;
   return {
     code: 'balancer/away',
     message: `${node} ${condition}, so clients cannot reach the databases, and standbys do not replicate.`,
     fix: fix ?? fixes[state ?? ''] ?? `See the log of ${node}.`,
+    ...(state === null || state === 'gone' ? { remedies: [{ do: 'finish' }] } : {}),
     node,
   };
 }

@@ -57,13 +57,15 @@ export interface MemberSources {
   readonly rows: readonly Row[];
   /** Nodes that wait for the upgrade of others. The list calls them Online, but they serve no requests. */
   readonly waiting: readonly string[];
+  /** Nodes that respond, and that nothing keeps from voting. */
+  readonly sound?: readonly string[];
   /** Node of the lab that has this address. */
   readonly nodeAt: (address: string) => string | null;
 }
 
 /** A member in LXD's words. `role` is its database role as in `lxd cluster show`, because the list has no word for a spare. */
 export function memberView(member: ClusterMember, sources: MemberSources): MemberView {
-  const { observed, raft, rows, waiting, nodeAt } = sources;
+  const { observed, raft, rows, waiting, sound = [], nodeAt } = sources;
   const node = nodeAt(member.address);
   const server = raft.find(({ address }) => address === member.address);
   const row = rows.find((one) => textOf(one, 'name') === member.name);
@@ -84,6 +86,7 @@ export function memberView(member: ClusterMember, sources: MemberSources): Membe
     address: member.address,
     role: databaseRole(member.roles) ?? server?.role ?? (own.length === member.roles.length ? 'spare' : ''),
     status: member.status,
+    ...(member.status === 'Offline' && sound.includes(node ?? '') ? { outdated: true as const } : {}),
     message: node !== null && waiting.includes(node) ? 'Waits for the upgrade of the others' : member.message,
     facts: facts.filter(({ value }) => value !== ''),
   };

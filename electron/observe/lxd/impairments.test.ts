@@ -126,6 +126,7 @@ describe('an upgrade', () => {
     expect(impairments.get('node-2')).toEqual({
       ...{ cause: 'blocked', message: 'Incus calls node-2 Blocked: needs updating to newer version' },
       fix: '`quorate do a upgrade node-2`',
+      remedies: [{ do: 'flow', flow: 'upgrade', node: 'node-2' }],
     });
   });
 });

@@ -1,5 +1,6 @@
 import type { DatabaseView, Impairment, Replica } from '../../../shared/database.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
+import { advise, flowRemedy } from '../../../shared/remedy.ts';
 import { listed } from '../../../shared/sentences.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import type { LastingOrInitial } from './lasting-or-initial.ts';
@@ -62,7 +63,7 @@ function ofUpgrade({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: bo
   return {
     cause: 'blocked',
     message: upgrade.sentence,
-    fix: `\`quorate do ${lab} upgrade ${next ?? 'NODE'}\``,
+    ...advise(lab, '', flowRemedy('upgrade', next)),
     waitsFor: `the upgrade of ${listed(upgrade.behind)}`,
   };
 }
@@ -76,13 +77,13 @@ function ofMember(
     return {
       cause: 'blocked',
       message: `${product} calls ${node} Blocked: ${message.toLowerCase()}`,
-      fix: `\`quorate do ${lab} upgrade ${node}\``,
+      ...advise(lab, '', flowRemedy('upgrade', node)),
     };
   if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + late) return null;
   return {
     cause: 'offline',
     message: `${product} calls ${node} Offline: the leader gets no heartbeat from it`,
-    fix: fixOf(lab, node),
+    ...unheardAdvice(lab, node),
   };
 }
 
@@ -97,7 +98,7 @@ function ofConnection(
   return {
     cause: 'unreachable',
     message: `${node} does not respond to the leader, ${leader}`,
-    fix: fixOf(lab, node),
+    ...unheardAdvice(lab, node),
   };
 }
 
@@ -112,12 +113,12 @@ function ofFollower(
   return {
     cause: 'unreachable',
     message: `${node} receives nothing from the leader, ${leader}`,
-    fix: fixOf(lab, node),
+    ...unheardAdvice(lab, node),
   };
 }
 
-const fixOf = (lab: string, node: string) =>
-  `Check the network of ${node}. If it works: \`quorate restart ${lab} ${node}\``;
+const unheardAdvice = (lab: string, node: string) =>
+  advise(lab, `Check the network of ${node}. If it works`, { do: 'restart', nodes: [node] });
 
 /** Seconds in LXD's message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000 UTC)`; null for any other message. */
 export function secondsSinceHeartbeat(message: string): number | null {

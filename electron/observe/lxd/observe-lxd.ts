@@ -257,6 +257,9 @@ class LxdObserver implements Observer {
       raft: raft ?? this.#answeringMembers()[0]?.raft ?? [],
       rows: rows?.nodes ?? [],
       waiting: upgrade?.waiting ?? [],
+      sound: reported.replicas
+        .filter(({ node, cut }) => running.includes(node) && cut !== true && !impairments.has(node))
+        .map(({ node }) => node),
       nodeAt: nodeWith,
     };
     const entities: EntitiesView | null =

@@ -1,9 +1,10 @@
 import type { DatabaseView, Impairment } from '../../../shared/database.ts';
 import type { Millis, Warning } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { quorumOf, type Quorum } from '../../../shared/quorum.ts';
+import { advise, flowRemedy } from '../../../shared/remedy.ts';
 import { listed } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
-import { disagreement, impairments, remedies } from '../quorum-remedies.ts';
+import { disagreement, impairments, joinAdvice, remedies } from '../quorum-remedies.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { domainWarning } from './failure-domains.ts';
 import { withImpairments } from './impairments.ts';
@@ -100,7 +101,7 @@ export class LxdWarnings {
     ];
   }
 
-  #nonMembers({ members, running, sources, database, nodeAt }: WarningFacts): readonly Warning[] {
+  #nonMembers({ lab, members, running, sources, database, nodeAt }: WarningFacts): readonly Warning[] {
     if (members === null) return [];
     const known = new Set([
       ...members.map(({ address }) => nodeAt(address)),
@@ -112,7 +113,7 @@ export class LxdWarnings {
       .map((node) => ({
         code: 'node/not-a-member',
         message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
-        fix: 'Finish the lab, or remove the node.',
+        ...joinAdvice(lab, node),
         node,
       }));
   }
@@ -129,7 +130,7 @@ export class LxdWarnings {
         return {
           code: 'database/leftover',
           message: `${node === null ? address : `${node} (${address})`} is a leftover: a ${role} of the database, but not a member.`,
-          fix: `\`quorate do ${lab} remove-raft-node --set address=${address}\``,
+          ...advise(lab, '', { do: 'flow', flow: 'remove-raft-node', settings: { address } }),
           ...(node === null ? {} : { node }),
           database: database.id,
         };
@@ -175,22 +176,38 @@ function removedWarnings({ lab, sources, database }: WarningFacts): readonly War
   return database.replicas.filter(wasRemoved).map(({ node }) => ({
     code: 'node/removed',
     message: `${node} was removed from the ${sources.product} cluster and still has its old database.`,
-    fix: `To let it join again: \`quorate finish ${lab}\`. To remove the node: \`quorate member remove ${lab} ${node}\``,
+    ...joinAdvice(lab, node),
     node,
   }));
 }
 
-function quorumWarning({ database, sources }: WarningFacts): readonly Warning[] {
+function quorumWarning({ lab, database, sources }: WarningFacts): readonly Warning[] {
   const quorum = quorumOf(database);
   if (quorum.state !== 'lost') return [];
   const verb = quorum.answering === 1 ? 'responds' : 'respond';
   const fix = remedies(database, quorum);
+  const survivor = survivorOf(database, quorum);
+  const recover =
+    survivor === null ? null : advise(lab, 'If they are lost for good', flowRemedy('recover-quorum', survivor));
   return [
     {
       code: 'database/no-quorum',
       message: `${database.short} has no quorum. ${quorum.answering} of ${quorum.voters} voters ${verb}, ${quorum.needed} are needed. ${sources.product}'s API hangs until then; instances keep running.`,
-      fix: `${fix}${fix === '' ? '' : '. '}If they are lost for good: \`${sources.admin} cluster recover-from-quorum-loss\` on a voter that is left.`,
+      ...recover,
+      fix: [fix, recover === null ? '' : `${recover.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`]
+        .filter((part) => part !== '')
+        .join('. '),
       database: database.id,
     },
   ];
+}
+
+/**
+ * The voter to recover with: the one that knows the newest term, because the length of the logs is unknown. Null while a missing voter still
+ * responds, since it may have newer writes.
+ */
+function survivorOf({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
+  const responding = replicas.filter(({ node, answers }) => answers && members.includes(node));
+  if (responding.some(({ node }) => !voting.includes(node))) return null;
+  return responding.toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))[0]?.node ?? null;
 }

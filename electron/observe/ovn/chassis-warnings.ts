@@ -1,4 +1,5 @@
 import type { Millis, TunnelView, Warning } from '../../../shared/lab.ts';
+import { advise } from '../../../shared/remedy.ts';
 import { listed } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import type { ChassisFault } from './chassis-source.ts';
@@ -103,37 +104,37 @@ export class ChassisWarnings {
 
   #chassis(node: string, problem: ChassisFault | 'unregistered'): Warning {
     const { lab, services } = this.options;
-    const run = (command: string) => `\`quorate exec ${lab} ${node} -- ${command}\``;
-    const settings = run('ovs-vsctl get open_vswitch . external_ids');
+    const run = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
+    const settings = 'ovs-vsctl get open_vswitch . external_ids';
     const stale = 'Its flows no longer follow changes of the network.';
     const texts = {
       'controller-absent': [
         `ovn-controller is not running on ${node}. ${stale}`,
-        `Start it: ${run(`sv up ${services.controller}`)}`,
+        run('Start it', `sv up ${services.controller}`),
       ],
       'controller-silent': [
         `ovn-controller on ${node} does not respond. ${stale}`,
-        `Restart it: ${run(`sv force-restart ${services.controller}`)}`,
+        run('Restart it', `sv force-restart ${services.controller}`),
       ],
       'controller-disconnected': [
         `ovn-controller on ${node} is not connected to OVN SB. ${stale}`,
-        `Check ovn-remote: ${settings}`,
+        run('Check ovn-remote', settings),
       ],
       unregistered: [
         `${node} is not registered as a chassis in OVN SB.`,
-        `Check system-id, ovn-encap-type and ovn-encap-ip: ${settings}`,
+        run('Check system-id, ovn-encap-type and ovn-encap-ip', settings),
       ],
       'bridge-absent': [
         `Open vSwitch on ${node} does not serve the bridge br-int, so the workloads there have no network.`,
-        `Start ovs-vswitchd: ${run(`sv up ${services.vswitchd}`)}`,
+        run('Start ovs-vswitchd', `sv up ${services.vswitchd}`),
       ],
       'bridge-silent': [
         `ovs-vswitchd on ${node} does not respond.`,
-        `Restart it: ${run(`sv force-restart ${services.vswitchd}`)}`,
+        run('Restart it', `sv force-restart ${services.vswitchd}`),
       ],
     } as const;
-    const [message, fix] = texts[problem];
-    return { code: 'chassis/not-working', message, fix, node };
+    const [message, advice] = texts[problem];
+    return { code: 'chassis/not-working', message, ...advice, node };
   }
 
   /** One warning for each node that explains the most of these tunnels, since the cause is usually there. */

@@ -17,6 +17,8 @@ export interface Surroundings {
   nodeAt(address: string): string | null;
   nodeAnswers(node: string): boolean;
   memberRole(node: string): string | null;
+  /** The node itself reports that it is in no cluster. */
+  isUnjoined?(node: string): boolean;
 }
 
 /** Milliseconds between two questions to each server. The leader is asked more often, see `leader-view.ts`. */
@@ -84,8 +86,8 @@ export class DatabaseWatch {
     return this.view().replicas.flatMap(({ node, answers, impaired }) => {
       if (!answers || impaired !== undefined || this.#sources.of(node)?.files.error?.of !== 'write') return [];
       const message = `The database file of ${database.short} on ${node} is incomplete, because the disk was full. This server still works, but cannot start again.`;
-      const fix = `Free disk space on ${node} if it is still full. Then ${rewrite(node, database)}`;
-      return [{ code: 'replica/lost-entries', message, fix, node, database: database.id }];
+      const advice = rewrite(`Free disk space on ${node} if it is still full.`, node, database);
+      return [{ code: 'replica/lost-entries', message, ...advice, node, database: database.id }];
     });
   }
 
@@ -185,15 +187,17 @@ export class DatabaseWatch {
     const { surroundings } = this.options;
     const { id, title, short } = this.database;
     const replicas = this.#sources.nodes.map((node) => {
-      const source = this.#sources.of(node.name);
+      const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
+      // The values of its earlier servers belong to a cluster that it has left.
+      const source = isUnjoined ? undefined : this.#sources.of(node.name);
       const hangs = source !== undefined && this.#isMissing(source) && this.#problemOf(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !hangs;
       return replicaOf({
         node: node.name,
         state: node.state,
         detached: node.detached,
-        answers,
-        asking: this.asking(node.name),
+        answers: answers || isUnjoined,
+        asking: !isUnjoined && this.asking(node.name),
         absent: source?.absent ?? false,
         nodeAnswers: surroundings.nodeAnswers(node.name),
         lastAnswerAt: source?.lastAnswerAt ?? null,

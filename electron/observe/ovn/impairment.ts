@@ -1,4 +1,5 @@
 import type { Impairment } from '../../../shared/database.ts';
+import type { Advice } from '../../../shared/remedy.ts';
 import { appctl, restart } from './appctl.ts';
 import type { OvnDatabase } from './database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
@@ -28,6 +29,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
       cause: 'damaged',
       message: `${short} does not start on ${node}: ${error.reason}`,
       fix: `Remove ${node}, then add a node.`,
+      remedies: [{ do: 'remove-member', node }],
     };
   }
   if (status === 'failed')
@@ -41,7 +43,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
     return {
       cause: 'cannot-write',
       message: `${node} cannot write to ${short}: ${reasonOf(error)}`,
-      fix: `Free disk space on ${node}. Then ${rewrite(node, database)}`,
+      ...rewrite(`Free disk space on ${node}.`, node, database),
     };
   return problem === 'unreachable'
     ? {
@@ -61,8 +63,12 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
  * such a file: `record 38 with index 32 skips past expected index 20`. But the running server has them in memory, and a compaction writes them all
  * to a new file.
  */
-export function rewrite(node: string, database: OvnDatabase): string {
-  return `rewrite the database file on ${node}: \`${appctl(database, 'ovsdb-server/compact')}\``;
+export function rewrite(first: string, node: string, database: OvnDatabase): Required<Advice> {
+  const command = appctl(database, 'ovsdb-server/compact');
+  return {
+    fix: `${first} Then rewrite the database file on ${node}: \`${command}\``,
+    remedies: [{ do: 'type', node, command }],
+  };
 }
 
 function reasonOf(error: LoggedError | null): string {

@@ -1,5 +1,6 @@
 import type { NodeSockets } from '../node-sockets.ts';
 import { nodeTimers } from '../node-timers.ts';
+import { askDaemon } from './control-socket.ts';
 
 /** Milliseconds. `answer`: time limit, which is long because the daemon asks every member first. `again`: until the next question. */
 const limits = { answer: 15_000, again: 5000 };
@@ -65,7 +66,7 @@ export class MemberStatus {
     this.#stopTimer();
     this.#readFor = this.#wanted;
     const node = this.node();
-    const answer = node === null ? null : await request(node.sockets, this.path);
+    const answer = node === null ? null : await askDaemon(node.sockets, this.path, '/core/1.0/cluster', limits.answer);
     this.#asking = false;
     if (this.#closed) return;
     const members = answer === null ? [] : readStatuses(answer);
@@ -76,24 +77,6 @@ export class MemberStatus {
     if (this.#wanted === this.#readFor) this.#stopTimer = nodeTimers.after(limits.again, () => void this.#ask());
     else void this.#ask();
   }
-}
-
-/** The whole answer to one HTTP/1.0 request, which ends with the connection; null if there was none. */
-function request(sockets: NodeSockets, path: string): Promise<string | null> {
-  return new Promise((resolve) => {
-    const socket = sockets.open(path);
-    let text = '';
-    const done = (answer: string | null) => {
-      stop();
-      resolve(answer);
-      socket.close();
-    };
-    const stop = nodeTimers.after(limits.answer, () => done(null));
-    socket.onText((piece) => (text += piece));
-    socket.onAbsent(() => done(null));
-    socket.onClose(() => done(text));
-    socket.write('GET /core/1.0/cluster HTTP/1.0\r\nHost: control.socket\r\n\r\n');
-  });
 }
 
 /** Members of an HTTP answer; empty if it is not 200 with a list of members. */

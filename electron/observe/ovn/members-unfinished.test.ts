@@ -43,6 +43,7 @@ it('warns about members whose workload port is not connected, with the command t
       code: 'port/unbound',
       message: `node-${number} is a member, but its workload port vm${number} is not connected.`,
       fix: '`quorate finish a`',
+      remedies: [{ do: 'finish' }],
       node: `node-${number}`,
     })),
   );

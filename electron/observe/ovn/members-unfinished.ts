@@ -1,4 +1,5 @@
 import type { LogicalView, Millis, Warning } from '../../../shared/lab.ts';
+import { advise } from '../../../shared/remedy.ts';
 import type { LabRequest } from '../../../shared/request.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { detachedAddresses } from '../addresses.ts';
@@ -64,6 +65,6 @@ const portOf = (node: string) => node.replace('node-', 'vm');
 const warning = (lab: string, node: string): Warning => ({
   code: 'port/unbound',
   message: `${node} is a member, but its workload port ${portOf(node)} is not connected.`,
-  fix: `\`quorate finish ${lab}\``,
+  ...advise(lab, '', { do: 'finish' }),
   node,
 });

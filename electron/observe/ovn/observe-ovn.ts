@@ -17,6 +17,7 @@ import { SyncWarnings } from './sync-warnings.ts';
 import { SyncWatch } from './sync-watch.ts';
 import { TablesWatch, type ContentSource } from './tables-watch.ts';
 import { logicalView, northboundTables, southboundTables } from './topology.ts';
+import { UnjoinedSource } from './unjoined-source.ts';
 import { DatabaseWarnings } from './warnings.ts';
 
 /** Where OVN's sources are in a node; the same in every node of a lab. */
@@ -68,6 +69,8 @@ class OvnObserver implements Observer {
   readonly #daemons: readonly NodeSources<DaemonSource>[];
   /** Null if the product has no list of members. */
   readonly #members: MembersWatch | null;
+  /** Null if the nodes start their servers without joining a cluster. */
+  readonly #unjoined: NodeSources<UnjoinedSource> | null;
   #current: Observations | null = null;
   #isUpdating = false;
   #closed = false;
@@ -86,6 +89,7 @@ class OvnObserver implements Observer {
       nodeAt,
       nodeAnswers: (node: string) => this.#answers(node).answers,
       memberRole: (node: string) => this.#members?.roleOf(node) ?? null,
+      isUnjoined: (node: string) => this.#isUnjoined(node),
     };
     this.#rafts =
       sync === undefined
@@ -101,6 +105,19 @@ class OvnObserver implements Observer {
     this.#daemons = (sources.daemons ?? []).map(
       (daemon) => new NodeSources(({ id }) => new DaemonSource(sockets.of(id), daemon, report)),
     );
+    this.#unjoined =
+      controlSocket === null
+        ? null
+        : new NodeSources(({ id, name }) => {
+            const hasServers = () => this.#servers(name).answers;
+            return new UnjoinedSource({
+              sockets: sockets.of(id),
+              path: controlSocket,
+              hasServers,
+              now,
+              onChange: report,
+            });
+          });
     this.#warnings = new DatabaseWarnings({
       lab: request.name,
       serverOf: (id) => this.#database(id)?.database,
@@ -135,6 +152,8 @@ class OvnObserver implements Observer {
     for (const database of this.#databases) database.nodes(watched);
     for (const daemon of this.#daemons) daemon.set(watched);
     this.#chassis?.nodes(watched);
+    this.#unjoined?.set(watched);
+    for (const { name, state } of watched) this.#unjoined?.of(name)?.freeze(state === 'paused');
     this.#sockets.keep(nodes);
     this.#isUpdating = false;
     this.#changed();
@@ -159,6 +178,7 @@ class OvnObserver implements Observer {
       this.#syncs.every((sync) => sync.measured) &&
       this.#rafts.every((raft) => raft.isJudged) &&
       this.#daemons.every((daemon) => [...running].every((node) => daemon.of(node)?.asking !== true)) &&
+      [...running].every((node) => this.#unjoined?.asking(node) !== true || this.#servers(node).answers) &&
       this.#members?.settled !== false
     );
   }
@@ -172,6 +192,7 @@ class OvnObserver implements Observer {
     this.#warnings.close();
     this.#syncWarnings.close();
     this.#members?.close();
+    this.#unjoined?.close();
     for (const database of this.#databases) database.close();
     for (const daemon of this.#daemons) daemon.close();
     this.#chassis?.close();
@@ -212,7 +233,17 @@ class OvnObserver implements Observer {
     return node === undefined ? null : { name: node.node, sockets: this.#sockets.of(node.id) };
   }
 
-  #answers(name: string): Observed {
+  #isUnjoined(node: string): boolean {
+    return this.#unjoined?.of(node)?.answers === true && !this.#servers(node).answers;
+  }
+
+  #answers(node: string): Observed {
+    if (!this.#isUnjoined(node)) return this.#servers(node);
+    return { source: 'microovnd', observedAt: this.#unjoined?.of(node)?.lastAnswerAt ?? null, answers: true };
+  }
+
+  /** Whether a database or the switch of a node responds. */
+  #servers(name: string): Observed {
     const databases = this.#databases.flatMap(({ sources }) => sources.filter(({ node }) => node === name));
     const onNode = [...databases, ...[this.#chassis?.switches.of(name)].filter((source) => source !== undefined)];
     const at = Math.max(0, ...onNode.map((source) => source.lastAnswerAt ?? 0));

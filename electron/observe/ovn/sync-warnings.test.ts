@@ -29,7 +29,7 @@ describe('SyncWarnings', () => {
         code: 'database/split',
         message:
           'OVN NB is split: node-1 and node-2 are active, and both accept writes. Only on node-1: 1 row: Logical_Switch a. Only on node-2: 2 rows: Logical_Switch b, Logical_Switch c.',
-        fix: 'Choose the node that keeps its rows, e.g. node-1: `quorate do a mend node-1`. Rows that exist only on the others are lost.',
+        fix: 'Choose the node that keeps its rows: `quorate do a mend node-1` or `quorate do a mend node-2`. Rows that only the others have are saved in a file there.',
         database: 'nb',
       },
     ]);
@@ -100,11 +100,11 @@ describe('SyncWarnings', () => {
       {
         code: 'database/no-active',
         message: 'OVN NB has no active copy, so writes fail. Its servers on node-2 and node-3 are stopped.',
-        fix: 'Start the servers on node-2 or node-3: `quorate do a start-servers node-2`',
+        fix: 'Start the servers on node-2: `quorate do a start-servers node-2`',
       },
     ]);
     expect(warned(activeBackup(['cut', 'backup']))).toMatchObject([
-      { code: 'database/no-active', fix: expect.stringContaining('Restore node-1') as string },
+      { code: 'database/no-active', fix: expect.stringContaining('Reconnect node-1') as string },
     ]);
     const managed = activeBackup(['dead', 'backup'], 1, { promotedBy: 'Pacemaker' });
     expect(warned(managed)[0]?.fix).toBe('Pacemaker should promote a copy. Check its status.');
@@ -121,7 +121,8 @@ describe('SyncWarnings', () => {
       {
         code: 'database/active-silent',
         message: 'The active server of OVN NB on node-1 does not respond, so writes fail.',
-        fix: '`quorate kill a node-1`, then promote node-2 or node-3: `quorate do a promote node-2`',
+        fix: 'A restart keeps its rows: `quorate restart a node-1`. Or `quorate kill a node-1`, then promote node-2 or node-3: `quorate do a promote node-2`',
+        remedies: [{ do: 'restart', nodes: ['node-1'] }],
         ...{ node: 'node-1', database: 'nb' },
       },
     ]);

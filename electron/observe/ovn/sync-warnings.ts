@@ -2,6 +2,7 @@ import { followingOf, mayBeActive } from '../../../shared/activity.ts';
 import type { DatabaseView, Replica } from '../../../shared/database.ts';
 import type { Millis, Warning } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
+import { advise, flowRemedy, quoted, type Advice, type Remedy } from '../../../shared/remedy.ts';
 import { listed, plural } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { splitWords } from './split-words.ts';
@@ -70,8 +71,11 @@ export class SyncWarnings {
       return [];
     if (!this.#lasting.lasts('northd', lasts.connection)) return [];
     const message = 'ovn-northd does not run on any node, so changes in OVN NB do not reach OVN SB.';
-    const fix = north?.promotedBy === undefined ? this.#flow('start-northd') : `Start ovn-northd on ${active}.`;
-    return [{ code: 'northd/absent', message, fix, node: active, database: 'nb' }];
+    const advice =
+      north?.promotedBy === undefined
+        ? this.#advise('', flowRemedy('start-northd'))
+        : { fix: `Start ovn-northd on ${active}.` };
+    return [{ code: 'northd/absent', message, ...advice, node: active, database: 'nb' }];
   }
 
   #split(
@@ -84,15 +88,18 @@ export class SyncWarnings {
     if (words === null) this.#lasting.lasts(`${id} contents`, firstComparison);
     if (!this.#lasting.lasts(`${id} split`, lasts.role)) return [];
     const both = leaders.length === 2 ? 'both' : 'all';
-    const [first = ''] = leaders;
+    const choices = leaders.map((node) => flowRemedy('mend', node));
+    const commands = choices.map((one) => quoted(this.options.lab, one));
     return [
       {
         code: 'database/split',
         message: `${short} is split: ${listed(leaders)} are active, and ${both} accept writes. ${words ?? 'Their rows have not been compared yet.'}`,
-        fix:
-          promotedBy === undefined
-            ? `Choose the node that keeps its rows, e.g. ${first}: ${this.#flow('mend', first)}. Rows that exist only on the others are lost.`
-            : 'Make one of them a backup of the other. Rows that exist only on the new backup are lost.',
+        ...(promotedBy === undefined
+          ? {
+              fix: `Choose the node that keeps its rows: ${listed(commands, 'or')}. Rows that only the others have are saved in a file there.`,
+              remedies: choices,
+            }
+          : { fix: 'Make one of them a backup of the other. Rows that exist only on the new backup are lost.' }),
         database: id,
       },
     ];
@@ -110,15 +117,9 @@ export class SyncWarnings {
         : backups.length > 0
           ? `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${listed(backups)} can only be read.`
           : `${short} has no active copy, so writes fail. Its servers on ${listed(stopped)} are stopped.`;
-    const other = cut !== undefined ? ` · Restore ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
-    return [
-      {
-        code: 'database/no-active',
-        message,
-        fix: `${this.#activation(database, backups, stopped)}${other}`,
-        database: id,
-      },
-    ];
+    const other = cut !== undefined ? ` · Reconnect ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
+    const advice = this.#activation(database, backups);
+    return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${other}`, database: id }];
   }
 
   /** The copies on the other nodes are not in sync either, but that is no separate problem. */
@@ -126,20 +127,38 @@ export class SyncWarnings {
     const [backup] = backups;
     const message = `The active server of ${short} on ${node} does not respond, so writes fail.`;
     // If it is not killed first, it may respond again later. Two servers would then be active.
-    const byHand =
+    const { lab } = this.options;
+    const restart = this.#advise('A restart keeps its rows', { do: 'restart', nodes: [node] });
+    const failover =
       backup === undefined
-        ? `Restart ${node}.`
-        : `\`quorate kill ${this.options.lab} ${node}\`, then promote ${listed(backups, 'or')}: ${this.#flow('promote', backup)}`;
-    const fix = promotedBy === undefined ? byHand : `${promotedBy} should restart it. Check its status.`;
-    return [{ code: 'database/active-silent', message, fix, node, database: id }];
+        ? ''
+        : `. Or ${quoted(lab, { do: 'kill', nodes: [node] })}, then promote ${listed(backups, 'or')}: ${quoted(lab, flowRemedy('promote', backup))}`;
+    const advice =
+      promotedBy === undefined
+        ? { ...restart, fix: `${restart.fix}${failover}` }
+        : { fix: `${promotedBy} should restart it. Check its status.` };
+    return [{ code: 'database/active-silent', message, ...advice, node, database: id }];
   }
 
-  /** How to get an active copy. */
-  #activation({ promotedBy }: DatabaseView, backups: readonly string[], stopped: readonly string[]): string {
-    if (promotedBy !== undefined) return `${promotedBy} should promote a copy. Check its status.`;
-    const [backup, server] = [backups[0], stopped[0]];
-    if (backup !== undefined) return `Promote ${listed(backups, 'or')}: ${this.#flow('promote', backup)}`;
-    return `Start the servers on ${listed(stopped, 'or')}: ${this.#flow('start-servers', server)}`;
+  /** How to get an active copy: the server that was active has all rows, and of the backups the one that lacked fewest. */
+  #activation({ promotedBy, replicas }: DatabaseView, responding: readonly string[]): Advice & { fix: string } {
+    if (promotedBy !== undefined) return { fix: `${promotedBy} should promote a copy. Check its status.` };
+    const backups = replicas
+      .filter(({ node, leads, cut }) => responding.includes(node) && leads === false && cut !== true)
+      .toSorted((a, b) => (a.sync?.behind ?? 0) - (b.sync?.behind ?? 0));
+    const stopped = replicas.filter(({ kind }) => kind === 'stopped');
+    const source = stopped.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
+    const [backup] = backups;
+    if (backup === undefined) {
+      const server = stopped.find(({ leads }) => leads === true) ?? stopped[0];
+      if (server === undefined) return { fix: 'Bring back the active server.' };
+      return this.#advise(`Start the servers on ${server.node}`, flowRemedy('start-servers', server.node));
+    }
+    const names = backups.map(({ node }) => node);
+    const promote = this.#advise(`Promote ${listed(names, 'or')}`, flowRemedy('promote', backup.node));
+    if (source === undefined) return promote;
+    const start = this.#advise(`Start the servers on ${source.node} again`, flowRemedy('start-servers', source.node));
+    return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
   }
 
   #notInSync(replica: Replica, database: DatabaseView): readonly Warning[] {
@@ -156,13 +175,17 @@ export class SyncWarnings {
     // A manager such as Pacemaker sets the source of its backups itself, and would undo this.
     const byHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
     const fix = byHand
-      ? { fix: `Let ${node} replicate from ${leader}: ${this.#flow('repoint', node, `--set source=${leader}`)}` }
+      ? this.#advise(`Let ${node} replicate from ${leader}`, {
+          do: 'flow',
+          flow: 'repoint',
+          node,
+          settings: { source: leader },
+        })
       : {};
     return [{ code, message, ...fix, node, database: id }];
   }
 
-  /** The command that runs a flow of `ovn-active-backup`, where a person promotes. */
-  #flow(flow: string, ...words: readonly (string | undefined)[]): string {
-    return `\`${['quorate do', this.options.lab, flow, ...words].filter((word) => word !== undefined).join(' ')}\``;
+  #advise(lead: string, remedy: Remedy): Required<Advice> {
+    return advise(this.options.lab, lead, remedy);
   }
 }

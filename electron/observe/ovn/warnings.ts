@@ -2,6 +2,7 @@ import type { DatabaseView, Replica } from '../../../shared/database.ts';
 import type { Millis, Warning } from '../../../shared/lab.ts';
 import { leftoverName, leftoversOf } from '../../../shared/leftovers.ts';
 import { quorumOf, type Quorum } from '../../../shared/quorum.ts';
+import { advise, quoted, type Advice, type Remedy } from '../../../shared/remedy.ts';
 import { Lasting } from '../lasting.ts';
 import { disagreement, impairments, remedies } from '../quorum-remedies.ts';
 import { appctl } from './appctl.ts';
@@ -65,9 +66,7 @@ export class DatabaseWarnings {
       .map((one) => ({
         code: 'replica/leftover',
         message: `${short} still counts the vote of ${leftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
-        ...(server === undefined
-          ? {}
-          : { fix: `Remove it, on ${leader}: \`${appctl(server, 'cluster/kick', one.id)}\`` }),
+        ...(server === undefined ? {} : kickAdvice(appctl(server, 'cluster/kick', one.id), leader)),
         database: id,
       }));
   }
@@ -77,6 +76,9 @@ export class DatabaseWarnings {
     const { id, short, replicas } = database;
     const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
     if (servers.length === 0) return [];
+    const { lab } = this.options;
+    // The majority has every acknowledged write.
+    const remove = (node: string): Remedy => ({ do: 'remove-member', node, force: true });
     return replicas
       .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
       .filter(({ connected, serverId }) => connected === false && serverId !== null)
@@ -85,7 +87,8 @@ export class DatabaseWarnings {
       .map(({ node }) => ({
         code: 'replica/kicked',
         message: `${node} was removed from ${short}, but its server still runs with the old database and keeps asking for votes.`,
-        fix: `Replace ${node}: \`quorate member remove ${this.options.lab} ${node} --force\`, then \`quorate member add ${this.options.lab}\``,
+        fix: `Replace ${node}: ${quoted(lab, remove(node))}, then ${quoted(lab, { do: 'add-member' })}`,
+        remedies: [remove(node)],
         node,
         database: id,
       }));
@@ -103,12 +106,20 @@ export class DatabaseWarnings {
           .map((peer) => ({
             code: 'replica/half-connected',
             message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
-            fix: `Restart ${peer}, since its server may listen on an old address: \`quorate restart ${this.options.lab} ${peer}\``,
+            ...advise(this.options.lab, `Restart ${peer}, since its server may listen on an old address`, {
+              do: 'restart',
+              nodes: [peer],
+            }),
             node: replica.node,
             database: id,
           })),
       );
   }
+}
+
+function kickAdvice(command: string, leader: string | null): Advice {
+  if (leader === null) return { fix: `Remove it, on the next leader: \`${command}\`` };
+  return { fix: `Remove it, on ${leader}: \`${command}\``, remedies: [{ do: 'type', node: leader, command }] };
 }
 
 function noQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {

@@ -1,4 +1,5 @@
 import type { DatabaseView, Impairment } from '../../../shared/database.ts';
+import { adviseCommand, flowRemedy, type Advice } from '../../../shared/remedy.ts';
 import type { CrmMon } from './crm-mon.ts';
 import { valueOf, type Scores } from './scores.ts';
 
@@ -21,33 +22,40 @@ export function blockerOf(
   scores: Scores | null,
 ): Blocker | null {
   const status = mon.nodes.find(({ name }) => name === node)?.status ?? 'online';
-  const offline = (message: string, fix?: string): Blocker => ({
-    impairment: { cause: 'offline', message: `${node} ${message}`, ...(fix === undefined ? {} : { fix }) },
+  const offline = (message: string, advice: Advice = {}): Blocker => ({
+    impairment: { cause: 'offline', message: `${node} ${message}`, ...advice },
     votes: false,
   });
-  const blocked = (why: string, fix: string): Blocker => ({
-    impairment: { cause: 'blocked', message: `${node} cannot take over: ${why}`, fix },
+  const blocked = (why: string, advice: Advice): Blocker => ({
+    impairment: { cause: 'blocked', message: `${node} cannot take over: ${why}`, ...advice },
     votes: true,
   });
   if (/^(?:OFFLINE|UNCLEAN)/.test(status))
-    return offline(`responds, but its status in Pacemaker is ${status}`, `pcs cluster start ${node}`);
+    return offline(
+      `responds, but its status in Pacemaker is ${status}`,
+      adviseCommand(`pcs cluster start ${node}`, flowRemedy('start-cluster', node)),
+    );
   if (status === 'pending') return offline('is still joining the cluster');
-  if (status === 'standby (on-fail)') return blocked('it is in standby after a failure', 'pcs resource cleanup');
-  if (status.startsWith('standby')) return blocked('it is in standby', `pcs node unstandby ${node}`);
+  if (status === 'standby (on-fail)')
+    return blocked('it is in standby after a failure', adviseCommand('pcs resource cleanup', flowRemedy('cleanup')));
+  if (status.startsWith('standby'))
+    return blocked('it is in standby', adviseCommand(`pcs node unstandby ${node}`, flowRemedy('unstandby', node)));
   // Maintenance of the whole cluster is not the problem of one node: nothing is promoted anywhere.
   if (status === 'maintenance' && !mon.maintenance)
-    return blocked('it is in maintenance', `pcs node unmaintenance ${node}`);
+    return blocked('it is in maintenance', adviseCommand(`pcs node unmaintenance ${node}`));
   const resource = blockedOn(mon, node).find((one) => resources.includes(one));
   if (resource !== undefined)
-    return blocked(`${resource} is blocked there after a failure`, `pcs resource cleanup ${resource}`);
+    return blocked(
+      `${resource} is blocked there after a failure`,
+      adviseCommand(`pcs resource cleanup ${resource}`, flowRemedy('cleanup')),
+    );
   const isForbidden = scores?.promotion.some(
     (one) => one.node === node && resources.includes(one.resource) && valueOf(one.score) === -Infinity,
   );
   return isForbidden === true
-    ? blocked(
-        'a constraint forbids its promotion',
-        'Find it with `pcs constraint --full`, then `pcs constraint delete ID`.',
-      )
+    ? blocked('a constraint forbids its promotion', {
+        fix: 'Find it with `pcs constraint --full`, then `pcs constraint delete ID`.',
+      })
     : null;
 }
 

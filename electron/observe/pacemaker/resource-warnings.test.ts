@@ -22,6 +22,7 @@ it('warns about notify=true on the resource instead of the clone', () => {
       message:
         'notify=true is set on ovndb_servers, where it has no effect. Backups are not told which server was promoted, so they do not replicate.',
       fix: 'pcs resource meta ovndb_servers-master notify=true',
+      remedies: [{ do: 'flow', flow: 'mend-notify' }],
     },
   ]);
 });
@@ -57,6 +58,7 @@ it('warns about a disabled resource once, with the command that enables it', () 
     code: 'resource/disabled',
     message: 'ovndb_servers is disabled, so it runs on no node.',
     fix: 'pcs resource enable ovndb_servers',
+    remedies: [{ do: 'type', command: 'pcs resource enable ovndb_servers' }],
   });
 });
 

@@ -1,4 +1,5 @@
 import type { Warning } from '../../../shared/lab.ts';
+import { adviseCommand, flowRemedy } from '../../../shared/remedy.ts';
 import { listed } from '../../../shared/sentences.ts';
 import { bestReport } from './node-reports.ts';
 import { unmanagedIn } from './unmanaged.ts';
@@ -24,7 +25,7 @@ function ineffectiveNotify({ reasons, resource }: WarningFacts): readonly Warnin
     {
       code: 'resource/silent-notify',
       message: `notify=true ${where}. Backups are not told which server was promoted, so they do not replicate.`,
-      fix: `pcs resource meta ${configured.clone} notify=true`,
+      ...adviseCommand(`pcs resource meta ${configured.clone} notify=true`, flowRemedy('mend-notify')),
     },
   ];
 }
@@ -36,7 +37,7 @@ function disabled({ reports }: WarningFacts): readonly Warning[] {
   return [...names].map((name) => ({
     code: 'resource/disabled',
     message: `${name} is disabled, so it runs on no node.`,
-    fix: `pcs resource enable ${name}`,
+    ...adviseCommand(`pcs resource enable ${name}`),
   }));
 }
 
@@ -47,7 +48,7 @@ function unmanaged({ reports, resource }: WarningFacts): readonly Warning[] {
   if (found === null) return [];
   const where = found.nodes.length === 0 ? '' : ` on ${listed(found.nodes)}`;
   const message = `Pacemaker does not manage ${resource}${where} (${found.why}). If it fails there, it is not repaired.`;
-  return [{ code: 'resource/unmanaged', message, fix: found.fix }];
+  return [{ code: 'resource/unmanaged', message, ...adviseCommand(found.fix) }];
 }
 
 function failures({ reports }: WarningFacts): readonly Warning[] {
@@ -62,7 +63,7 @@ function failures({ reports }: WarningFacts): readonly Warning[] {
         past?.blocked === true
           ? `${resource} is blocked on ${node} after a failure: ${task} returned "${result}".`
           : `${resource} failed on ${node}: ${task} returned "${result}"${count > 0 ? ` (fail count ${count})` : ''}.`,
-      fix: `pcs resource cleanup ${resource}`,
+      ...adviseCommand(`pcs resource cleanup ${resource}`, flowRemedy('cleanup')),
       node,
     };
   });
@@ -75,6 +76,6 @@ function leftByMove({ reasons }: WarningFacts): readonly Warning[] {
     .map(({ text, resources }) => ({
       code: 'resource/moved',
       message: `A constraint from an earlier move or ban is still in effect: ${text}.`,
-      fix: `pcs resource clear ${resources[0] ?? ''}`,
+      ...adviseCommand(`pcs resource clear ${resources[0] ?? ''}`, flowRemedy('clear')),
     }));
 }

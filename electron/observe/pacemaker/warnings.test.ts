@@ -76,6 +76,7 @@ describe('a database server whose role differs from what Pacemaker says', () => 
         message:
           'OVN NB on p2 replicates nothing, and Pacemaker does not notice. Its status is `connecting: tcp:192.0.2.254:6641`.',
         fix: 'pcs resource restart ovndb_servers-master p2',
+        remedies: [{ do: 'type', command: 'pcs resource restart ovndb_servers-master p2' }],
         ...{ node: 'p2', database: 'nb' },
       },
     ]);
@@ -95,6 +96,7 @@ it('warns if no node has the address of the databases', () => {
       code: 'address/nowhere',
       message: 'No node has the address of VirtualIP, so clients cannot reach the databases.',
       fix: 'pcs resource refresh VirtualIP',
+      remedies: [{ do: 'type', command: 'pcs resource refresh VirtualIP' }],
     },
   ]);
 });

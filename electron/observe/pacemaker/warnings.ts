@@ -2,6 +2,7 @@ import type { DatabaseView } from '../../../shared/database.ts';
 import { holdersOf } from '../../../shared/holders.ts';
 import type { EntityView, Millis, Warning } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
+import { adviseCommand } from '../../../shared/remedy.ts';
 import { listed, plural } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { disagreement, impairments, remedies } from '../quorum-remedies.ts';
@@ -82,7 +83,7 @@ export class PacemakerWarnings {
         {
           code: 'resource/role-differs',
           message: `${short} on ${node} ${problem}.`,
-          fix: `pcs resource restart ${clone} ${node}`,
+          ...adviseCommand(`pcs resource restart ${clone} ${node}`),
           node,
           database,
         },
@@ -100,7 +101,7 @@ export class PacemakerWarnings {
       .map(({ name }) => ({
         code: 'address/nowhere',
         message: `No node has the address of ${name}, so clients cannot reach the databases.`,
-        fix: `pcs resource refresh ${name}`,
+        ...adviseCommand(`pcs resource refresh ${name}`),
       }));
   }
 
@@ -121,6 +122,7 @@ export class PacemakerWarnings {
         code: 'node/not-a-member',
         message: `${node} is running, but is not a member of the cluster.`,
         fix: 'Finish the lab, or remove the node.',
+        remedies: [{ do: 'finish' }],
         node,
       }));
   }
@@ -177,7 +179,7 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
       .map(([resource, nodes]) => ({
         code: 'resource/two-promoted',
         message: `${resource} is promoted on ${listed(nodes)} at the same time, and both take writes: after a network failure, neither side was fenced (stonith-enabled=false).`,
-        fix: 'Before you restore the network, kill the node whose writes can be lost. Then start it: it comes back as a backup. Otherwise Pacemaker chooses which writes are lost.',
+        fix: 'Before you reconnect them, kill the node whose writes can be lost. Then start it: it comes back as a backup. Otherwise Pacemaker chooses which writes are lost.',
         database: corosync.id,
       })),
     ...holders
@@ -185,7 +187,7 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
       .map(({ name, nodes }) => ({
         code: 'address/twice',
         message: `${listed(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
-        fix: 'Restore the network.',
+        fix: 'Reconnect them.',
         database: corosync.id,
       })),
   ];

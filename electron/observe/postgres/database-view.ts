@@ -94,10 +94,12 @@ function impairmentOf({ node, report, isStalled }: ServerFacts, all: readonly Se
   if (low.length === 0) return isStalled === true ? stalled(node.name) : null;
   const differences = low.map(([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`);
   const settings = low.map(([name, value]) => `-c 'ALTER SYSTEM SET ${name} = ${value}'`);
+  const command = `psql ${settings.join(' ')} && systemctl restart postgresql`;
   return {
     cause: 'blocked',
     message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
-    fix: `On ${node.name}: \`psql ${settings.join(' ')} && systemctl restart postgresql\``,
+    fix: `On ${node.name}: \`${command}\``,
+    remedies: [{ do: 'type', node: node.name, command }],
   };
 }
 

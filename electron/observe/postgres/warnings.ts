@@ -2,6 +2,7 @@ import { followingOf } from '../../../shared/activity.ts';
 import type { DatabaseView, Replica } from '../../../shared/database.ts';
 import type { Millis, Warning } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
+import { flowRemedy, quoted } from '../../../shared/remedy.ts';
 import { listed, plural } from '../../../shared/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { failoverAdvice, standbyAdvice } from './advice.ts';
@@ -53,12 +54,15 @@ export class PostgresWarnings {
     if (!this.#lasting.lasts('split', lasts.role)) return [];
     const timeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
     const [newest = '', ...older] = leaders.toSorted((a, b) => timeline(b) - timeline(a));
+    const rejoin = flowRemedy('rejoin', older[0]);
+    const isCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
     const timelines = leaders.map((node) => `${node} on timeline ${timeline(node)}`);
     return [
       {
         code: 'database/split',
         message: `${short} is split: ${listed(leaders)} are primaries, and ${leaders.length === 2 ? 'both' : 'all'} accept writes (${listed(timelines)}).`,
-        fix: `Make the other a standby of ${newest}, which was promoted last: \`quorate do ${this.lab} rejoin ${older[0] ?? ''}\`. If it has writes of its own, this counts them and changes nothing.`,
+        fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newest}, which was promoted last: ${quoted(this.lab, rejoin)}. If ${older[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
+        remedies: isCut ? [] : [rejoin],
         database: id,
       },
     ];
@@ -84,8 +88,8 @@ export class PostgresWarnings {
       standby === undefined
         ? `Its ${plural(stopped.length, 'server', 'servers')} on ${listed(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
         : `The ${plural(standbys.length, 'standby', 'standbys')} on ${listed(standbys)} can only be read.`;
-    const fix = failoverAdvice(this.lab, database, facts);
-    return [{ code: 'database/no-active', message: `${why} ${rest}`, fix, database: id }];
+    const advice = failoverAdvice(this.lab, database, facts);
+    return [{ code: 'database/no-active', message: `${why} ${rest}`, ...advice, database: id }];
   }
 
   #notReplicating(replica: Replica, database: DatabaseView, facts: readonly ServerFacts[]): readonly Warning[] {
@@ -95,12 +99,11 @@ export class PostgresWarnings {
     if (!this.#lasting.lasts(node, lasts.connection)) return [];
     const error = facts.find((one) => one.node.name === node)?.report?.error ?? null;
     const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
-    const fix = standbyAdvice(this.lab, replica, database, error);
     return [
       {
         code: 'replica/not-in-sync',
         message: `The standby on ${node} does not replicate: ${following.why}.${error === null ? status : ` Its log says: \`${error}\``}`,
-        ...(fix === null ? {} : { fix }),
+        ...standbyAdvice(this.lab, replica, database, error),
         node,
         database: database.id,
       },

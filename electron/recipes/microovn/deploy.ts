@@ -125,7 +125,12 @@ export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
   const silent = view?.nodes
     .filter(({ name, answers }) => ran.includes(name) && !answers.answers)
     .map(({ name }) => name);
-  const isUnformed = view?.nodes.every(({ state, answers }) => state === 'running' && answers.observedAt === null);
+  const hasJoined = (node: string) =>
+    view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
+  const isUnformed = view?.nodes.every(
+    ({ name, state, answers }) =>
+      state === 'running' && (answers.observedAt === null || (answers.answers && !hasJoined(name))),
+  );
   if (silent !== undefined && silent.length > 0 && view?.members.length === 0 && isUnformed !== true) {
     throw new LabError(
       'source/silent',

@@ -6,7 +6,7 @@ import { networks } from '../postgres/commands.ts';
 import { forms } from '../postgres/deploy.ts';
 import { rejoinFlow } from '../postgres/flows/rejoin.ts';
 import { replayFlow, startServerFlow } from '../postgres/flows/servers.ts';
-import { defineRecipe } from '../recipe.ts';
+import { defineRecipe, needing } from '../recipe.ts';
 import { client, useDatabaseOn } from './commands.ts';
 import { deploySteps } from './deploy.ts';
 import { createMirrorFlow, deleteMirrorFlow } from './flows/mirrors.ts';
@@ -57,11 +57,7 @@ export const openattic = defineRecipe({
   removeMember: removeSteps,
   waitUntilIdle: untilEnded('oaconfig', 90),
   flows: [
-    createPoolFlow,
-    createVolumeFlow,
-    deleteFlow,
-    createMirrorFlow,
-    deleteMirrorFlow,
+    ...needing('postgres', [createPoolFlow, createVolumeFlow, deleteFlow, createMirrorFlow, deleteMirrorFlow]),
     addStandbyFlow,
     promoteAndPointFlow,
     rejoinFlow,

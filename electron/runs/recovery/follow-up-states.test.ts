@@ -27,7 +27,7 @@ describe('finishing a lab after its backend was killed', () => {
       code: 'input/invalid',
       field: 'from',
       message: '"set" was interrupted. It is unknown how much of it was done.',
-      fix: 'Choose how to continue: `--from 2` repeats it, `--from 3` skips it.',
+      fix: 'To repeat it: `quorate finish a --from 2`. To skip it: `quorate finish a --from 3`',
     });
     expect(toy.typed).toEqual([]);
   });

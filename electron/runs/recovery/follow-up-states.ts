@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { flowsToFollow } from '../../../shared/member-flows.ts';
+import { quoted } from '../../../shared/remedy.ts';
 import { followUpStates, type FollowUp, type FollowUpState, type LabRequest } from '../../../shared/request.ts';
 import type { Engine, Found } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
@@ -139,6 +140,7 @@ async function couldHaveStarted(
 export function firstToRun({ request, flows }: FollowUpList, from: number | undefined): number {
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'from', fix });
   const count = flows.length;
+  const finish = (at: number) => quoted(request.name, { do: 'finish', from: at });
   if (from !== undefined) {
     if (from >= 1 && from <= count + 1) return from - 1;
     throw count === 0
@@ -149,13 +151,13 @@ export function firstToRun({ request, flows }: FollowUpList, from: number | unde
   if (begun >= 0) {
     throw refuse(
       `"${flows[begun]?.title}" was interrupted. It is unknown how much of it was done.`,
-      `Choose how to continue: \`--from ${begun + 1}\` repeats it, \`--from ${begun + 2}\` skips it.`,
+      `To repeat it: ${finish(begun + 1)}. To skip it: ${finish(begun + 2)}`,
     );
   }
   if (flows.some(({ state }) => state === 'unknown')) {
     throw refuse(
       `It is unknown which actions ran after the deploy: ${flows.map(({ title }) => title).join(', ')}.`,
-      `Choose where to continue: \`--from 1\` to \`--from ${count}\`, or \`--from ${count + 1}\` to skip all.`,
+      `Choose where to continue, from 1 to ${count}, e.g. ${finish(1)}. To skip all: ${finish(count + 1)}`,
     );
   }
   const next = flows.findIndex(({ state }) => state === 'todo');

@@ -4,6 +4,7 @@ import ServerOff from '@lucide/svelte/icons/server-off';
 import Square from '@lucide/svelte/icons/square';
 import Unplug from '@lucide/svelte/icons/unplug';
 import type { LucideIcon } from '@lucide/svelte';
+import { copyWords } from '../../../shared/copy-words.ts';
 import type { NodeView } from '../../../shared/lab.ts';
 import type { MenuHead, MenuItem } from '../../parts/kinds.ts';
 import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
@@ -49,7 +50,7 @@ export class BreakList {
     const title = this.name(node);
     const view = this.lab.live;
     if (view === null || node === null || !this.has(node)) return { title, lines: [words.chooseWhich] };
-    const lines = forecast(view, [node]);
+    const lines = forecast(view, [node], this.#measures && this.drills.can('kill', node));
     return { title, lines: lines.length === 0 ? [words.noVote] : lines };
   }
 
@@ -109,8 +110,12 @@ export class BreakList {
     return view.nodes
       .filter(({ name }) => this.has(name))
       .map(({ name }) => {
-        const leads = leaders.filter(({ node }) => node === name).map(({ short }) => short);
-        const note = leads.length === 0 ? {} : { note: words.leading(leads) };
+        const own = leaders.filter(({ node }) => node === name);
+        const isPrimary = own.some(({ protocol }) => protocol === 'postgres-stream');
+        const note =
+          own.length === 0
+            ? {}
+            : { note: isPrimary ? copyWords('postgres-stream').missing : words.leading(own.map(({ short }) => short)) };
         return { id: name, title: name, ...note, run: () => onNode(name) };
       });
   }

@@ -71,7 +71,7 @@ describe('forecast', () => {
 
 it('provides the text of confirmations', () => {
   expect(consequences(three, 'node-1')).toBe(
-    'It leads OVN NB. OVN NB keeps quorum (2 of 3) and elects a new leader. OVN SB keeps quorum (2 of 3).',
+    'node-1 leads OVN NB. OVN NB keeps quorum (2 of 3) and elects a new leader. OVN SB keeps quorum (2 of 3).',
   );
   expect(consequences(view(database('OVN NB', 'leader', 'voter')), 'node-2')).toBe(
     'OVN NB loses quorum: 1 of 2 responds, 2 are needed.',

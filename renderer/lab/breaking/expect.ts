@@ -2,7 +2,9 @@ import { hasVotes, type DatabaseView } from '../../../shared/database.ts';
 import type { LabView, NodeView } from '../../../shared/lab.ts';
 import type { NodeAction } from '../../../shared/rpc.ts';
 import { followers } from '../../../shared/activity.ts';
+import { copyWords } from '../../../shared/copy-words.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
+import { nodeLimits } from '../../../shared/request.ts';
 import { listed } from '../../../shared/sentences.ts';
 import { labWords } from '../words.ts';
 
@@ -43,18 +45,21 @@ export function isHarm(action: NodeAction): action is Exclude<Harm, 'process'> {
 }
 
 /** The leader of each database, or the node with its active copy. */
-export function leadersOf(view: LabView): readonly { readonly short: string; readonly node: string | null }[] {
-  return view.databases.map((database) => ({ short: database.short, node: quorumOf(database).leader }));
+export function leadersOf(
+  view: LabView,
+): readonly (Pick<DatabaseView, 'short' | 'protocol'> & { readonly node: string | null })[] {
+  return view.databases.map((one) => ({ short: one.short, protocol: one.protocol, node: quorumOf(one).leader }));
 }
 
 /**
  * What happens to the databases if these nodes stop responding, calculated from the current votes: sentences without a full stop, each for all
  * databases it applies to, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`. Empty if no database loses a vote.
+ * @param isDrill a drill promotes a copy where otherwise the user has to
  */
-export function forecast(view: LabView, nodes: readonly string[]): readonly string[] {
+export function forecast(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
   if (isOnlyWay(view, nodes)) return [words.noClient];
   const outcomes = view.databases.flatMap((database) => {
-    const outcome = outcomeOf(database, nodes);
+    const outcome = outcomeOf(database, nodes, isDrill);
     return outcome === null ? [] : [{ short: database.short, outcome }];
   });
   const different = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
@@ -72,7 +77,7 @@ const isOnlyWay = ({ nodes }: LabView, names: readonly string[]): boolean =>
   nodes.some(({ name, aside }) => aside !== undefined && names.includes(name));
 
 /** Null if the nodes have no vote in the database. */
-function outcomeOf(database: DatabaseView, nodes: readonly string[]): Outcome | null {
+function outcomeOf(database: DatabaseView, nodes: readonly string[], isDrill: boolean): Outcome | null {
   const { state, voters, needed, answering, voting, leader } = quorumOf(database);
   const lost = voting.filter((node) => nodes.includes(node)).length;
   if (lost === 0) return null;
@@ -86,16 +91,45 @@ function outcomeOf(database: DatabaseView, nodes: readonly string[]): Outcome | 
   // Without votes, writes fail until another copy is promoted.
   if (state !== 'quorum') return null;
   const backups = followers(database).filter((node) => !nodes.includes(node)).length;
-  if (!leads) return (databases) => words.keepsActive(databases, backups);
-  return (databases) => words.losesActive(databases, database.promotedBy ?? null, backups);
+  const copy = copyWords(database.protocol);
+  if (!leads) return (databases) => words.keepsActive(databases, backups, copy);
+  const by = database.promotedBy ?? (isDrill ? words.theDrill : null);
+  return (databases) => words.losesActive(databases, by, backups, copy);
 }
 
 /** The databases a node leads, and what happens without it, for the confirmation. */
-export function consequences(view: LabView, node: string): string {
-  const sentences = forecast(view, [node]).map((sentence) => `${sentence}.`);
+export function consequences(view: LabView, node: string, isDrill = false): string {
+  const sentences = forecast(view, [node], isDrill).map((sentence) => `${sentence}.`);
   if (sentences.length === 0) return `${words.noVote}.`;
-  const leads = leadersOf(view).flatMap((leader) => (leader.node === node ? [leader.short] : []));
-  return [...(leads.length === 0 ? [] : [words.leads(leads)]), ...sentences].join(' ');
+  const own = leadersOf(view).filter((leader) => leader.node === node);
+  const leads = own.filter(({ protocol }) => hasVotes(protocol)).map(({ short }) => short);
+  const active = own.find(({ protocol }) => !hasVotes(protocol));
+  return [
+    ...(leads.length === 0 ? [] : [words.leads(node, leads)]),
+    ...(active === undefined ? [] : [words.isActive(node, copyWords(active.protocol))]),
+    ...sentences,
+  ].join(' ');
+}
+
+/** What another node does to the databases, e.g. `OVN NB and OVN SB grow from 3 voters to 4 and can then lose 1.` */
+export function addition(view: LabView): string {
+  const { databases, members, recipeTitle } = view;
+  // If some members have no vote or no copy, the product or the recipe decides who gets one.
+  const hasRoles = databases.some(({ id, protocol }) => protocol === 'dqlite' || id === 'cluster');
+  if (hasRoles) return `${words.adds} ${words.mayVote(recipeTitle)}`;
+  const copied = databases.filter(({ protocol }) => !hasVotes(protocol));
+  const hasHosts = members.length > 0 && copied.length === databases.length;
+  const isLarge = view.nodes.length >= nodeLimits.usual && copied.length === 0;
+  if (hasHosts || isLarge) return `${words.adds} ${words.noCopy}`;
+  const voting = databases.filter(({ protocol }) => hasVotes(protocol));
+  const { voters = 0, answering = 0 } = voting[0] === undefined ? {} : quorumOf(voting[0]);
+  const lose = Math.max(0, answering + 1 - (Math.floor((voters + 1) / 2) + 1));
+  const shorts = (some: readonly DatabaseView[]) => some.map(({ short }) => short);
+  return [
+    words.adds,
+    ...(voters === 0 ? [] : [words.grows(shorts(voting), voters, lose)]),
+    ...(copied[0] === undefined ? [] : [words.copies(shorts(copied), copyWords(copied[0].protocol).backup)]),
+  ].join(' ');
 }
 
 /**

@@ -18,7 +18,7 @@ import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuItem } from '../../parts/menu.svelte';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { actionsFor, isHarm, removal } from './expect.ts';
+import { actionsFor, addition, isHarm, removal } from './expect.ts';
 import { harmQuestion, typedLines } from './question.ts';
 
 const icons: Readonly<Record<NodeAction, LucideIcon>> = {
@@ -81,7 +81,9 @@ export class NodeTasks {
 
   /** Asks first, because the key may have been meant for a terminal. */
   async askToAddMember(): Promise<void> {
-    const question = { title: words.addQuestion(this.lab.name), keep: words.cancel, go: words.addGo };
+    const { name, live } = this.lab;
+    if (live === null) return;
+    const question = { title: words.addQuestion(name), lead: addition(live), keep: words.cancel, go: words.addGo };
     if (await this.shell.questions.ask(question)) await this.addMember();
   }
 
@@ -90,7 +92,7 @@ export class NodeTasks {
     if (started !== undefined) this.shell.follow(this.lab.name, started.runId);
   }
 
-  async removeMember(node: string): Promise<void> {
+  async removeMember(node: string, force = false): Promise<void> {
     const view = this.lab.live;
     if (view === null) return;
     const isThere = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
@@ -98,18 +100,21 @@ export class NodeTasks {
       title: words.remove(node),
       lead: removal(view, node),
       ...(isThere ? { facts: [[words.removes, words.container(this.lab.name, node)]] } : {}),
+      ...(force ? { note: words.forced(node) } : {}),
       keep: words.cancel,
       go: words.removeGo(node),
       danger: true,
     });
     if (!agreed) return;
-    const started = await this.shell.attempt(this.lab.client.call('member.remove', { lab: this.lab.name, node }));
+    const started = await this.shell.attempt(
+      this.lab.client.call('member.remove', { lab: this.lab.name, node, ...(force ? { force } : {}) }),
+    );
     if (started !== undefined) this.shell.follow(this.lab.name, started.runId);
   }
 
-  /** A short title for a button next to the node's name, e.g. `Restore`. */
+  /** A short title for a button next to the node's name, e.g. `Reconnect`. */
   shortTitle(action: NodeAction): string {
-    return words.short[action];
+    return words.titles[action];
   }
 
   icon(action: NodeAction): LucideIcon {
@@ -165,10 +170,17 @@ export class NodeTasks {
     ];
   }
 
-  /** All actions that change a node, for the palette. */
+  /** All actions that change a node, with its name in their titles, for the palette. */
   changes(node: string): readonly MenuItem[] {
     const seen = this.lab.live?.nodes.find((one) => one.name === node);
     if (seen === undefined) return [];
-    return [...this.allowed(seen).map((action) => this.#actionItem(seen, action)), ...this.#removeItem(seen)];
+    const actions = this.allowed(seen).map((action) => {
+      const title = words.of(words.titles[action], node);
+      return { ...this.#actionItem(seen, action), title: isHarm(action) ? words.asks(title) : title };
+    });
+    return [
+      ...actions,
+      ...this.#removeItem(seen).map((item) => ({ ...item, title: labWords.lab.columns.removeOf(node) })),
+    ];
   }
 }

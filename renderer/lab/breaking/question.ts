@@ -31,7 +31,7 @@ export function harmQuestion(
   const does = words.does[harm](node);
   return {
     title: words.question(does),
-    lead: consequences(view, node),
+    lead: consequences(view, node, more.measured),
     facts: [
       [words.how, words.means[harm]],
       ...(lines.length === 0 ? [] : [[words.command, lines.map((line) => `\`${line}\``).join('\n')] as const]),

@@ -1,8 +1,10 @@
 <script lang="ts">
+  import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import type { DrillView } from '../../../shared/drill.ts';
   import { moment } from '../../lib/format.ts';
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';
+  import RichText from '../../parts/rich-text.svelte';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import Facts from '../side/facts.svelte';
@@ -10,7 +12,6 @@
   import PanelHead from '../side/panel-head.svelte';
   import Section from '../side/section.svelte';
   import { labWords } from '../words.ts';
-  import ComparePanel from './compare-panel.svelte';
   import type { DrillTasks } from './drill-tasks.svelte.ts';
   import { isMeasuring, lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
   import DrillResults from './drill-results.svelte';
@@ -27,7 +28,7 @@
   const words = labWords.drill;
   const { measured } = labWords;
   // Only reads the clock while it is running.
-  const watch = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0));
+  const watch = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay));
   const result = $derived(resultFacts(drill));
   const back = $derived(
     drill.restoredAt === undefined || drill.at === null
@@ -44,76 +45,84 @@
   </ul>
 {/snippet}
 
-{#if drills.compares}
-  <ComparePanel {drills} />
-{:else}
-  <aside class="drill" data-region="side" aria-label={drills.title}>
-    <PanelHead
-      title={drills.title}
-      note={drill.at === null ? '' : measured.faultAt(moment(drill.at, lab.present))}
-      close={words.close}
-      onClose={drills.isUnderWay ? undefined : () => drills.close()}
-    >
-      <p class="watch">
-        <time class:c-danger={isMeasuring(drill) && writesText(drill).fails}>{watch.time}</time>
-        <span class="sub t12">{watch.note}</span>
+<aside class="drill" data-region="side" aria-label={drills.title}>
+  <PanelHead
+    title={drills.title}
+    note={drill.at === null ? '' : measured.faultAt(moment(drill.at, lab.present))}
+    close={words.close}
+    onClose={drills.isUnderWay ? undefined : () => drills.close()}
+  >
+    <p class="watch">
+      <time class:c-danger={isMeasuring(drill) && writesText(drill).fails}>{watch.time}</time>
+      <span class="sub t12">{watch.note}</span>
+    </p>
+    <ol aria-live="polite">
+      {#each lapRows(drill) as row (row.id)}
+        <li class={row.mark}>
+          <Mark kind={row.mark} size={14} />
+          <span>{row.title}</span>
+          <time>{row.time}</time>
+        </li>
+      {/each}
+    </ol>
+    {#if drills.currentStep !== null}
+      <p class="doing" role="status">
+        <Mark kind="run" size={14} /><span>{drills.currentStep.title}</span>
+        {#if drills.currentStep.note !== ''}<span class="sub">{drills.currentStep.note}</span>{/if}
       </p>
-      <ol aria-live="polite">
-        {#each lapRows(drill) as row (row.id)}
-          <li class={row.mark}>
-            <Mark kind={row.mark} size={14} />
-            <span>{row.title}</span>
-            <time>{row.time}</time>
-          </li>
-        {/each}
-      </ol>
-      {#if drills.currentStep !== null}
-        <p class="doing" role="status">
-          <Mark kind="run" size={14} /><span>{drills.currentStep.title}</span>
-          {#if drills.currentStep.note !== ''}<span class="sub">{drills.currentStep.note}</span>{/if}
-        </p>
-      {:else if drill.restored}
-        <p class="doing"><Mark kind="ok" size={14} /><span>{back}</span></p>
+    {:else if drill.restored}
+      <p class="doing"><Mark kind="ok" size={14} /><span>{back}</span></p>
+    {/if}
+    {#if drills.error !== null}
+      <p class="error" role="alert">
+        <Mark kind="danger" /><span
+          ><RichText text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} /></span
+        >
+      </p>
+    {/if}
+    {#if drill.left !== null}<p class="error"><Mark kind="warn" />{drill.left}</p>{/if}
+    <div class="actions">
+      {#if drills.isUnderWay}
+        <Button small onclick={() => void drills.cancel()}
+          >{drill.outcome === null ? words.cancel : words.cancelRest}</Button
+        >
       {/if}
-      {#if drills.error !== null}
-        <p class="error" role="alert"><Mark kind="danger" />{drills.error.message}</p>
+      {#if drills.canRetry}
+        <Button small kind="primary" icon={RotateCw} onclick={() => void drills.retry()}>{words.retry}</Button>
       {/if}
-      {#if drill.left !== null}<p class="error"><Mark kind="warn" />{drill.left}</p>{/if}
-      <div class="actions">
-        {#if drills.isUnderWay}
-          <Button small onclick={() => void drills.cancel()}
-            >{drill.outcome === null ? words.cancel : words.cancelRest}</Button
-          >
-        {/if}
-        {#if drills.remedy !== null}
-          <Button small icon={tasks.icon(drills.remedy.action)} onclick={() => void drills.restore()}>
-            {drills.remedy.title}
-          </Button>
-        {/if}
-      </div>
       {#if drills.remedy !== null}
-        {#if drills.remedy.lines.length <= 2}
-          {@render lines(drills.remedy.lines)}
-        {:else}
-          <details>
-            <summary>{words.types(drills.remedy.lines.length)}</summary>
-            {@render lines(drills.remedy.lines)}
-          </details>
-        {/if}
+        <Button small icon={tasks.icon(drills.remedy.action)} onclick={() => void drills.restore()}>
+          {drills.remedy.title}
+        </Button>
       {/if}
-    </PanelHead>
+    </div>
+    {#if drills.remedy !== null}
+      {#if drills.remedy.lines.length <= 2}
+        {@render lines(drills.remedy.lines)}
+      {:else}
+        <details>
+          <summary>{words.types(drills.remedy.lines.length)}</summary>
+          {@render lines(drills.remedy.lines)}
+        </details>
+      {/if}
+    {/if}
+  </PanelHead>
+  {#if drill.at !== null || drills.isUnderWay}
     <Section title={words.ticks} note={words.canary(drill.database, drill.canary.from, drill.canary.every)}>
       <Ticks {drill} />
     </Section>
     <Section title={result.title} note={result.note}><Facts facts={result.facts} /></Section>
-    {#if lab.view !== null}
-      <Section title={words.thinks} note={measured.now}><Matrix databases={lab.view.databases} /></Section>
-    {/if}
-    {#if (drills.kept?.length ?? 0) > 0}
-      <Section title={words.earlier} note={words.kept}><DrillResults drills={drills.kept ?? []} /></Section>
-    {/if}
-  </aside>
-{/if}
+  {/if}
+  {#if lab.view !== null}
+    <Section title={words.thinks} note={measured.now}><Matrix databases={lab.view.databases} /></Section>
+  {/if}
+  {#if (drills.kept?.length ?? 0) > 0}
+    <Section title={words.earlier} note={words.kept}
+      ><DrillResults drills={drills.kept ?? []} />
+      <div class="actions"><Button small onclick={() => drills.compare()}>{words.compare}</Button></div></Section
+    >
+  {/if}
+</aside>
 
 <style>
   .drill {

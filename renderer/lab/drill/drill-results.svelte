@@ -4,7 +4,9 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { seconds } from './drill-text.ts';
+  import ResultBar from './result-bar.svelte';
   import { barsOf, variantOf } from './result-bars.ts';
+  import { gapOf, timeOf } from './result-table.ts';
 
   interface Props {
     /** Newest first, of all labs. */
@@ -12,14 +14,11 @@
   }
   let { drills }: Props = $props();
 
-  /** More rows would be hard to compare. */
-  const shown = 16;
+  /** The comparison has all of them. */
+  const shown = 5;
   const lab = getLab();
   const words = labWords.drill;
   const { end, bars } = $derived(barsOf(drills.slice(0, shown)));
-  const value = (ms: number | null): string => (ms === null ? words.none : (ms / 1000).toFixed(2));
-  const write = (drill: StoredDrill): string =>
-    drill.outcome === 'uninterrupted' ? words.noneFailed : drill.write === null ? words.never : value(drill.write);
   const about = (drill: StoredDrill): string =>
     [variantOf(drill), moment(drill.at, lab.present)].filter((part) => part !== '').join(', ');
 </script>
@@ -28,7 +27,7 @@
   <div role="row" class="head">
     <span role="columnheader">{words.columns.lab}</span>
     <span role="columnheader" class="end">{words.columns.leader}</span>
-    <span role="columnheader" class="end">{words.columns.write}</span>
+    <span role="columnheader" class="end">{words.columns.gap}</span>
   </div>
   {#each bars as { drill, ...bar } (`${drill.lab} ${String(drill.at)}`)}
     <div role="row" title="{drill.recipe}, {drill.node}">
@@ -37,11 +36,9 @@
         {#if (drill.lost ?? 0) > 0}<b class="c-danger">{words.lostMark(drill.lost ?? 0)}</b>{/if}
         <span class="dim t11">{about(drill)}</span>
       </span>
-      <span class="bars" aria-hidden="true"
-        ><b style="width:{String(bar.leader * 100)}%"></b><u style="width:{String(bar.write * 100)}%"></u></span
-      >
-      <span role="cell" class="end">{value(drill.leader)}</span>
-      <span role="cell" class="end">{write(drill)}</span>
+      <ResultBar bar={{ drill, ...bar }} />
+      <span role="cell" class="end">{timeOf(drill.leader)}</span>
+      <span role="cell" class="end">{gapOf(drill)}</span>
     </div>
   {/each}
 </div>
@@ -55,7 +52,7 @@
   /* The name is above its bar, because a narrow panel has no room for both in one line. */
   [role='row'] {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) 40px 68px;
+    grid-template-columns: minmax(0, 1fr) 68px 68px;
     align-items: center;
     column-gap: 8px;
     padding: 3px 0;
@@ -74,19 +71,6 @@
   .end {
     text-align: right;
     white-space: nowrap;
-  }
-  .bars {
-    display: flex;
-    height: 8px;
-    border-radius: 2px;
-    background: var(--hover);
-    overflow: hidden;
-  }
-  .bars b {
-    background: var(--accent);
-  }
-  .bars u {
-    background: var(--edge);
   }
   p {
     margin-top: 4px;

@@ -36,15 +36,12 @@ export class DrillTasks {
     return this.lab.client.subscribe('drills', {}, (kept) => (this.#kept = kept));
   }
 
-  /** Whether to show only the results of earlier drills. Reactive. */
+  /** Whether the comparison of all drills is open. Reactive. */
   get compares(): boolean {
     return this.#compares;
   }
 
-  /** Shows the results of earlier drills instead of anything else in the side panel. */
   compare(): void {
-    while (this.lab.deselect());
-    this.lab.resize({ sideShown: true });
     this.#compares = true;
   }
 
@@ -96,7 +93,6 @@ export class DrillTasks {
     this.shell.leave(this.lab.name);
   }
 
-  /** Shows the drill again if there is one, or else the lab. */
   closeComparison(): void {
     this.#compares = false;
   }
@@ -172,16 +168,28 @@ export class DrillTasks {
     const view = this.lab.live;
     if (view === null) return;
     const question = harmQuestion(view, node, fault, { engine: this.shell.stores.engine, measured: true });
-    if (!(await this.shell.questions.ask(question))) return;
+    if (await this.shell.questions.ask(question)) await this.#begin(fault, node);
+  }
+
+  /** Whether the drill has failed before its fault, so that the lab is unchanged. Reactive. */
+  get canRetry(): boolean {
+    return this.error !== null && this.drill?.at === null && this.lab.live?.runId === null;
+  }
+
+  /** Starts the same drill again. The user has already agreed to its fault. */
+  async retry(): Promise<void> {
+    if (this.drill !== null) await this.#begin(this.drill.fault, this.drill.target.node);
+  }
+
+  async #begin(fault: Fault, node: string): Promise<void> {
     this.lab.past.live();
     const { name, client } = this.lab;
     const started = await this.shell.attempt(
       client.call('lab.drill', { lab: name, fault, target: node, restore: false, limit: drillLimit.usual }),
     );
     if (started === undefined) return;
-    // A selection or the comparison would hide the drill.
+    // A selection would hide the drill.
     while (this.lab.deselect());
-    this.#compares = false;
     this.lab.resize({ sideShown: true });
     this.shell.follow(name, started.runId, 'drill');
   }

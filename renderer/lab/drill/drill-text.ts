@@ -17,10 +17,18 @@ export interface LapRow {
   readonly time: string;
 }
 
-/** The time since the fault while the drill is measuring, then its result. @param now by the backend's clock, in milliseconds */
-export function stopwatch(drill: DrillView, now: number): { readonly time: string; readonly note: string } {
+/**
+ * The time since the fault while the drill is measuring, then its result.
+ * @param now by the backend's clock, in milliseconds
+ * @param isOver whether its run has ended
+ */
+export function stopwatch(
+  drill: DrillView,
+  now: number,
+  isOver = false,
+): { readonly time: string; readonly note: string } {
   const { at, outcome, stoppedAt, fault, target, writes } = drill;
-  if (at === null) return { time: took(0), note: words.before };
+  if (at === null) return { time: took(0), note: isOver ? words.neverBegun : words.before };
   if (stoppedAt !== undefined) return { time: took(stoppedAt - at), note: words.stopped };
   if (outcome === null || outcome === 'limit') {
     const end = outcome === null ? now : at + lastWrite(drill);
@@ -62,7 +70,8 @@ export function lapRows(drill: DrillView): readonly LapRow[] {
 
 /** Seconds with two decimals. Negative before the fault: `-0.02 s`. */
 export function seconds(ms: number): string {
-  return ms < 0 ? `-${took(-ms)}` : took(ms);
+  const time = took(Math.abs(ms));
+  return ms < 0 && time !== took(0) ? `-${time}` : time;
 }
 
 /** When the last write was sent, in milliseconds after the fault. Reads and pings end at the same time. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { storedResult, type DrillView, type StoredDrill, type Tick } from '../../../shared/drill.ts';
-import { lapRows, resultFacts, stopwatch, writesText } from './drill-text.ts';
+import { lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
 import { labWords } from '../words.ts';
 import { barsOf, variantOf } from './result-bars.ts';
 
@@ -67,7 +67,7 @@ const results = (facts: Partial<DrillView>) =>
   );
 
 test('the results say which servers respond to reads, since when writes fail, and how many were lost', () => {
-  expect(results({})).toMatchObject({ Reads: 'not asked yet', Lost: labWords.drill.notLooked });
+  expect(results({})).toMatchObject({ Reads: 'not checked yet', Lost: labWords.drill.notLooked });
   const reads = [
     { node: 'node-1', state: 'silent' },
     { node: 'node-2', state: 'current' },
@@ -120,8 +120,8 @@ test('the result of a drill is stored once it has ended', () => {
       { id: 'first-write', title: '', ms: 1340 },
     ],
   });
-  expect(storedResult(ended)).toEqual(earlier({ lost: null }));
-  expect(storedResult({ ...ended, way: 'haproxy' })).toEqual(earlier({ lost: null, way: 'haproxy' }));
+  expect(storedResult(ended)).toEqual(earlier({ gap: null, lost: null }));
+  expect(storedResult({ ...ended, way: 'haproxy' })).toEqual(earlier({ gap: null, lost: null, way: 'haproxy' }));
 });
 
 test('results show whether clients use a moving address or a load balancer', () => {
@@ -144,4 +144,8 @@ test('all bars share one axis, and the longest reaches its end', () => {
     [0, 0],
   ]);
   expect(barsOf([]).bars).toEqual([]);
+});
+
+test('a time that rounds to zero has no sign', () => {
+  expect([-20, -4, 0, 4].map(seconds)).toEqual(['-0.02 s', '0.00 s', '0.00 s', '0.00 s']);
 });

@@ -1,5 +1,5 @@
 import type { FlowInfo, Where } from '../../../shared/recipe.ts';
-import type { Setting } from '../../../shared/request.ts';
+import type { Parameter, Setting } from '../../../shared/request.ts';
 
 /** Whether something applies to a lab with these settings. */
 export const isFor = ({ where }: { readonly where?: Where }, settings: Readonly<Record<string, Setting>>): boolean =>
@@ -11,6 +11,18 @@ export function flowsWith(
   settings: Readonly<Record<string, Setting>>,
 ): readonly FlowInfo[] {
   return flows.filter((flow) => isFor(flow, settings));
+}
+
+/** The values of a form: the defaults, apart from those of a remedy. These are text if they are from its command. */
+export function valuesOf(
+  parameters: readonly Parameter[],
+  settings: Readonly<Record<string, Setting>>,
+): Record<string, Setting> {
+  const valueOf = ({ key, type, default: usual }: Parameter): Setting => {
+    const value = settings[key] ?? usual;
+    return type === 'boolean' ? String(value) === 'true' : value;
+  };
+  return Object.fromEntries(parameters.map((one) => [one.key, valueOf(one)]));
 }
 
 /** Flows of one group. A folded group is one line of a menu, which opens a menu of its own. */

@@ -2,7 +2,7 @@
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
   import { flowTitle, menuTitle } from '../../../shared/flow-title.ts';
-  import { defaultsOf, fieldAmong, filledIn, inTitles, titlesOf } from '../../lib/parameters.ts';
+  import { fieldAmong, filledIn, inTitles, titlesOf } from '../../lib/parameters.ts';
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
   import Field from '../../parts/field.svelte';
@@ -10,6 +10,7 @@
   import ParameterField from '../../parts/parameter-field.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import { valuesOf } from './choices.ts';
   import type { AskedFlow, FlowTasks } from './flow-tasks.svelte.ts';
 
   interface Props {
@@ -24,7 +25,12 @@
   const nodes = $derived(
     lab.live?.nodes.filter(({ state, aside }) => state !== 'gone' && aside === undefined).map(({ name }) => name) ?? [],
   );
-  let values = $state(defaultsOf(flow.parameters));
+  let values = $state(
+    valuesOf(
+      flow.parameters,
+      untrack(() => asked.settings),
+    ),
+  );
   let node = $state(untrack(() => asked.node ?? nodes[0] ?? ''));
   let error = $state.raw<WireError | null>(null);
   let busy = $state(false);
@@ -57,7 +63,7 @@
 
 <Dialog
   open
-  title={flowTitle(flow, asked.node, ' · ')}
+  title={flowTitle(flow, asked.node === null ? null : node, ' · ')}
   lead={flow.help}
   width={flow.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : 520}
   onClose={() => tasks.close()}
@@ -76,7 +82,7 @@
     }}
   >
     {#if flow.on === 'node'}
-      <Field title={words.node} help={words.nodeHelp} error={errorAt('node')} fix={fixAt('node')}>
+      <Field title={words.node} help={flow.whichNode ?? ''} error={errorAt('node')} fix={fixAt('node')}>
         {#snippet control({ id, describedBy, invalid })}
           <select {id} class="all" bind:value={node} aria-describedby={describedBy} aria-invalid={invalid}>
             {#each nodes as name (name)}<option value={name}>{name}</option>{/each}

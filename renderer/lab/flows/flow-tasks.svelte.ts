@@ -8,6 +8,7 @@ import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { flowsWith, groupsOf } from './choices.ts';
 import { PossibleFlows } from './possible-flows.svelte.ts';
+import type { RepairTasks } from './repair-tasks.svelte.ts';
 
 const words = labWords.flows;
 
@@ -15,6 +16,8 @@ const words = labWords.flows;
 export interface AskedFlow {
   readonly flow: FlowInfo;
   readonly node: string | null;
+  /** Values to begin with instead of the defaults. */
+  readonly settings: Readonly<Record<string, Setting>>;
 }
 
 /** The recipe's flows, for the menus in the top bar and of nodes, and for the palette. */
@@ -25,6 +28,7 @@ export class FlowTasks {
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
+    private readonly repairs: RepairTasks,
   ) {
     this.#possible = new PossibleFlows(lab);
   }
@@ -37,10 +41,11 @@ export class FlowTasks {
   /** Keeps the menus up to date. For an effect. */
   readonly watch = (): (() => void) | undefined => this.#possible.watch();
 
-  /** Whether the recipe has any flows for the lab, or for this node. */
+  /** Whether there is a menu for the lab, or for this node. */
   has(on: 'lab' | 'node', node?: string): boolean {
     if (node !== undefined && !this.#isMember(node)) return false;
-    return on === 'lab' ? this.#flows.length > 0 : this.#flows.some((flow) => flow.on === 'node');
+    if (on === 'node') return this.#flows.some((flow) => flow.on === 'node');
+    return this.#flows.length > 0 || this.repairs.all.length > 0;
   }
 
   get #flows(): readonly FlowInfo[] {
@@ -53,9 +58,9 @@ export class FlowTasks {
   }
 
   /** Opens the dialog of a flow. It changes the present, so the present is shown. */
-  ask(flow: FlowInfo, node: string | null): void {
+  ask(flow: FlowInfo, node: string | null, settings: AskedFlow['settings'] = {}): void {
     this.lab.past.live();
-    this.#asked = { flow, node: flow.on === 'node' ? node : null };
+    this.#asked = { flow, node: flow.on === 'node' ? node : null, settings };
   }
 
   close(): void {
@@ -78,16 +83,19 @@ export class FlowTasks {
   /** Title of the menu for a node, or for the whole lab, and what to say above its lines. */
   head(node: string | null): MenuHead {
     const on = this.#target(node);
-    const title = words.doOn(on ?? this.lab.name);
+    const title = words.actionsFor(on ?? this.lab.name);
     if (this.lab.live?.runId !== null) return { title, lines: [words.busyNow] };
-    if (this.#offered(on).length === 0) return { title, lines: [words.noneNow] };
-    return { title, lines: on === null && this.has('node') ? [words.chooseNode] : [] };
+    if (on === null && this.has('node')) return { title, lines: [words.chooseNode] };
+    return { title, lines: this.items(node).length === 0 ? [words.noneNow] : [] };
   }
 
-  /** What can be done now with a node, or with the whole lab. The palette has all flows. */
+  /** What repairs the lab, then what can be done now with a node, or with the whole lab. The palette has all flows. */
   items(node: string | null): readonly MenuEntry[] {
     const on = this.#target(node);
-    return [...this.#lines(on), ...(on === null ? [] : this.#labLine())];
+    const repairs = this.repairs.all.map(({ id, title, run }): MenuItem => ({ id, title, run: () => void run() }));
+    const [first, ...rest] = [...this.#lines(on), ...(on === null ? [] : this.#labLine())];
+    if (first === undefined) return repairs;
+    return [...repairs, { ...first, separator: repairs.length > 0 }, ...rest];
   }
 
   #target(node: string | null): string | null {
@@ -97,7 +105,11 @@ export class FlowTasks {
   #offered(node: string | null): readonly FlowInfo[] {
     if (this.lab.live?.runId !== null) return [];
     const on = node === null ? 'lab' : 'node';
-    return this.#flows.filter((flow) => flow.on === on && this.#possible.has(flow.id, node));
+    const isRepair = (id: string) =>
+      this.repairs.all.some(
+        ({ remedy }) => remedy.do === 'flow' && remedy.flow === id && (remedy.node ?? null) === node,
+      );
+    return this.#flows.filter((flow) => flow.on === on && this.#possible.has(flow.id, node) && !isRepair(flow.id));
   }
 
   #lines(node: string | null): readonly MenuEntry[] {
@@ -124,7 +136,7 @@ export class FlowTasks {
     const unavailable = view.runId === null ? {} : { unavailable: words.busy };
     const action = (flow: FlowInfo, node: string | null): Action => ({
       id: `flow:${flow.id}:${node ?? ''}`,
-      title: node === null ? words.palette(flow.title, view.name) : words.paletteOnNode(flowTitle(flow, node)),
+      title: node === null ? words.palette(flow.title, view.name) : words.asks(flowTitle(flow, node)),
       group: node ?? flow.group,
       ...unavailable,
       run: () => this.ask(flow, node),

@@ -67,7 +67,7 @@
                           : words.term(cell.term)}</span
                       >{/if}
                     {#if cell.asks}<span>{words.votesItself}</span>{/if}
-                    <Age at={cell.observedAt} />
+                    <Age at={cell.observedAt} dot={cell.term !== null || cell.asks} />
                   </span>
                 </td>
               {/if}
@@ -136,7 +136,7 @@
   .named-leader {
     display: flex;
     flex-wrap: wrap;
-    column-gap: 6px;
+    column-gap: 4px;
     color: var(--ink-3);
     font-size: 11px;
     line-height: 14px;

@@ -45,7 +45,7 @@
           </td>
           {#if !hasFacts}<td class="address"><code>{member.address}</code></td>{/if}
           <td class="role">{member.role}</td>
-          <td class:odd={hasFacts && member.status !== null && !isOnline(member.status)}>
+          <td class:odd={hasFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}>
             {member.status ?? ''}
             {#if !member.answers && member.observedAt !== null}<span
                 >{labWords.past.lastKnown(member.observedAt, null)}</span

@@ -45,7 +45,7 @@ it('a replica without a vote does not name a leader', () => {
 it('shows that a network is cut, and the exit code', () => {
   const { main, more } = containerFacts('a', node);
   const facts = new Map([...main, ...more].map(({ name, value }) => [name, value]));
-  expect(facts.get('Addresses')).toBe('172.28.31.11 (cut)');
+  expect(facts.get('Addresses')).toBe('172.28.31.11 (disconnected)');
   expect(facts.get('Last exit')).toBe('137');
   expect(facts.get('Container')).toBe('a-node-1');
 });

@@ -51,7 +51,11 @@ function serviceOf(name: string, view: LabView, node: NodeView, rows: readonly R
   const held = rows.filter((row) => row.replica.kind !== 'none' && row.database.id !== 'cluster');
   if (name === 'central' && held.length > 0)
     return held.map((row) => `${row.database.short} ${roleWord(row.replica, row.database)}`).join(', ');
-  return words.service.listed;
+  if (node.state !== 'running') return words.service.notRunning;
+  // The product lists its services whether they run or not. Only a response shows that one does.
+  return rows.some(({ replica }) => replica.answers && replica.kind !== 'none')
+    ? words.service.running
+    : words.service.enabled;
 }
 
 /** Everything that the product reports about a member. */

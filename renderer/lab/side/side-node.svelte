@@ -1,6 +1,6 @@
 <script lang="ts">
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
-  import type { NodeView } from '../../../shared/lab.ts';
+  import type { NodeView, Warning } from '../../../shared/lab.ts';
   import Icon from '../../parts/icon.svelte';
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
@@ -40,6 +40,8 @@
   const member = $derived(
     lab.view?.members.find(({ name, facts, message }) => name === node.name && (facts ?? message) !== undefined),
   );
+  /** A database that is split or takes no writes concerns each of its nodes. */
+  const isAboutAll = ({ code }: Warning): boolean => /^database\/(?:split|no-active|no-quorum)$/.test(code);
   const services = $derived(lab.view === null ? [] : serviceFacts(lab.view, node, rows));
   const own = $derived(node.aside === undefined ? lab.recipe?.console : lab.recipe?.asideConsole?.[node.aside]);
   const container = $derived(containerFacts(lab.name, node));
@@ -54,10 +56,12 @@
 </script>
 
 <NodeHead {node} {tasks} {flows} {breaks} {onOpenShell} />
-<Warnings warnings={(lab.view?.warnings ?? []).filter((warning) => warning.node === node.name)} />
+<Warnings
+  warnings={(lab.view?.warnings ?? []).filter((warning) => warning.node === node.name || isAboutAll(warning))}
+/>
 
 {#if rows.length > 0}
-  <Section title={words.replicas} note={words.ownSockets}>
+  <Section title={words.replicas}>
     <Replicas node={node.name} {rows} chosen={chosen?.database.id} />
   </Section>
 {/if}
@@ -78,7 +82,7 @@
 {/if}
 
 {#if services.length > 0}
-  <Section title={words.services} note={words.listedBy}><Facts facts={services} /></Section>
+  <Section title={words.services}><Facts facts={services} /></Section>
 {/if}
 
 {#if member !== undefined}

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Warning } from '../../../shared/lab.ts';
-  import { pieces } from '../../lib/pieces.ts';
   import Mark from '../../parts/mark.svelte';
+  import RichText from '../../parts/rich-text.svelte';
 
   interface Props {
     warnings: readonly Warning[];
@@ -13,13 +13,8 @@
   <div class="warning" role="note">
     <Mark kind="warn" />
     <p>
-      <b>{warning.message}</b>
-      {#if warning.fix}
-        <span
-          >{#each pieces(warning.fix) as piece, part (part)}{#if piece.code}<code>{piece.text}</code
-              >{:else}{piece.text}{/if}{/each}</span
-        >
-      {/if}
+      <b><RichText text={warning.message} /></b>
+      {#if warning.fix}<span><RichText text={warning.fix} /></span>{/if}
     </p>
   </div>
 {/each}

@@ -1,17 +1,22 @@
 <script lang="ts">
+  import { isBroken, starting } from '../../../shared/half-formed.ts';
   import type { StripCell } from '../../../shared/strip-cell.ts';
-  import { verdictOf, type Verdict as LabVerdict } from '../../../shared/verdict.ts';
+  import { severityOf, verdictOf, type Verdict as LabVerdict } from '../../../shared/verdict.ts';
   import { words } from '../../lib/words.ts';
+  import type { RepairTasks } from '../flows/repair-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Cell from './cell.svelte';
+  import Repairs from './repairs.svelte';
   import Verdict from './verdict.svelte';
 
   interface Props {
     /** Progress of a deploy, e.g. `Step 3 of 11`, which is the verdict until a database has formed. */
     step?: string;
+    /** Missing beside the steps of a run. */
+    repairs?: RepairTasks;
   }
-  let { step }: Props = $props();
+  let { step, repairs }: Props = $props();
 
   const lab = getLab();
   const view = $derived(lab.view);
@@ -19,11 +24,13 @@
   const electing = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
   const verdict = $derived.by((): LabVerdict | null => {
     const current = view === null ? null : verdictOf(view, electing ? lab.nowFine : view.at);
-    if (step === undefined || (current !== null && current.mark !== 'run')) return current;
-    const starting = { text: words.run.starting, detail: step, mark: 'run', ground: 'none', expendable: [] } as const;
-    return { cells: [], ...current, ...starting };
+    if (step === undefined || current?.mark === 'ok') return current;
+    if (view !== null && current?.mark !== 'run' && isBroken(view)) return current;
+    return starting(words.run.starting, step, current?.cells ?? []);
   });
   const isPast = $derived(lab.past.shown !== null);
+
+  const buttons = $derived(repairs === undefined || verdict === null || isPast ? [] : repairs.forStrip(verdict));
 
   const rank = { danger: 0, warn: 1, none: 2 } as const;
   const shown = $derived.by((): readonly StripCell[] => {
@@ -48,6 +55,9 @@
   <Verdict {verdict} />
   {#each shown as cell (cell.id)}<Cell {cell} />{/each}
   {#if hidden.length > 0}<p class="more">{labWords.strip.more(hidden.length, hiddenBad)}</p>{/if}
+  {#if verdict !== null && buttons.length > 0}
+    <Repairs repairs={buttons} ground={severityOf(verdict)} stacked={shown.length > 1} />
+  {/if}
   <p class="unseen" aria-live="polite">{announced === null || announced.ground === 'danger' ? '' : announced.text}</p>
   <p class="unseen" aria-live="assertive">
     {announced?.ground === 'danger' ? `${announced.text}. ${announced.detail}` : ''}
@@ -59,6 +69,7 @@
     position: relative;
     display: grid;
     grid-template-columns: minmax(272px, 27%) repeat(var(--cells), minmax(0, 1fr));
+    grid-auto-flow: column;
     min-height: 72px;
     background: var(--surface);
     border-bottom: 1px solid var(--line);

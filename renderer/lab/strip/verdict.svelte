@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Verdict } from '../../../shared/verdict.ts';
+  import { severityOf, type Verdict } from '../../../shared/verdict.ts';
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -15,13 +15,13 @@
   const at = $derived(lab.past.shown);
   const mark = $derived(verdict?.mark ?? (at === null ? 'run' : 'todo'));
   const title = $derived(verdict?.text ?? (at === null ? words.firstAnswer : labWords.past.notRecorded));
-  // During an election no node can be lost, so the whole area has the warning colour.
-  const ground = $derived(verdict?.ground === 'none' && verdict.mark === 'warn' ? 'warn' : (verdict?.ground ?? 'none'));
+  const ground = $derived(verdict === null ? 'none' : severityOf(verdict));
   const detail = $derived.by(() => {
     const view = lab.view;
     if (verdict === null || view === null) return at === null ? words.asking : lab.past.why;
     if (verdict.detail !== '') return verdict.detail;
-    return words.answering(view.nodes.filter((node) => node.answers.answers).length, view.nodes.length);
+    const members = view.nodes.filter(({ outside }) => outside !== true);
+    return words.answering(members.filter((node) => node.answers.answers).length, members.length);
   });
   const where = $derived(
     verdict === null || verdict.detail !== '' || verdict.cells.length < 2

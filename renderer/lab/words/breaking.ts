@@ -1,3 +1,4 @@
+import type { CopyWords } from '../../../shared/copy-words.ts';
 import type { NodeAction } from '../../../shared/rpc.ts';
 import { listed } from '../../../shared/sentences.ts';
 import { count } from '../../lib/format.ts';
@@ -5,7 +6,8 @@ import type { Harm } from '../breaking/expect.ts';
 
 const verb = (databases: number, one: string, many: string) => (databases === 1 ? one : many);
 const are = (number: number) => (number === 1 ? 'is' : 'are');
-const canTakeOver = (backups: number) => `${count(backups, 'backup')} can take over`;
+const canTakeOver = (backups: number, words: CopyWords) =>
+  `${backups === 0 ? `no ${words.backup}` : words.backups(backups)} can take over`;
 
 /** Actions on nodes, and what they do to the databases. */
 export const breakWords = {
@@ -17,18 +19,8 @@ export const breakWords = {
       kill: 'Kill',
       pause: 'Pause',
       resume: 'Resume',
-      cut: 'Cut network',
-      restore: 'Restore network',
-    } satisfies Record<NodeAction, string>,
-    short: {
-      stop: 'Stop',
-      start: 'Start',
-      restart: 'Restart',
-      kill: 'Kill',
-      pause: 'Pause',
-      resume: 'Resume',
-      cut: 'Cut',
-      restore: 'Restore',
+      cut: 'Disconnect',
+      restore: 'Reconnect',
     } satisfies Record<NodeAction, string>,
     process: 'Kill database server',
     /** A question follows. */
@@ -49,7 +41,7 @@ export const breakWords = {
       stop: (node: string) => `Stop ${node}`,
       restart: (node: string) => `Restart ${node}`,
       pause: (node: string) => `Pause ${node}`,
-      cut: (node: string) => `Cut the network of ${node}`,
+      cut: (node: string) => `Disconnect ${node}`,
       process: (node: string) => `Kill the database server on ${node}`,
     } satisfies Record<Harm, (node: string) => string>,
     question: (does: string) => `${does}?`,
@@ -70,10 +62,17 @@ export const breakWords = {
 
     addQuestion: (lab: string) => `Add a node to ${lab}?`,
     addGo: 'Add node',
+    adds: 'Quorate creates one more node and joins it to the cluster.',
+    grows: (databases: readonly string[], voters: number, lose: number) =>
+      `${listed(databases)} ${verb(databases.length, 'grows', 'grow')} from ${count(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(lose)}.`,
+    mayVote: (product: string) => `${product} decides whether the node gets a vote.`,
+    copies: (databases: readonly string[], backup: string) => `The node becomes a ${backup} of ${listed(databases)}.`,
+    noCopy: 'The node gets no copy of the database, so fault tolerance stays the same.',
 
     remove: (node: string) => `Remove ${node} from the cluster?`,
     removes: 'Removes',
     container: (lab: string, node: string) => `container ${lab}-${node} with its data`,
+    forced: (node: string) => `By force: also if ${node} does not respond, or has data that no other node has.`,
     removeGo: (node: string) => `Remove ${node}`,
     shell: 'Shell',
     logs: 'Logs',
@@ -83,18 +82,20 @@ export const breakWords = {
       `${verb(databases, 'keeps', 'keep')} quorum (${String(left)} of ${String(voters)})${elects ? ` and ${verb(databases, 'elects', 'elect')} a new leader` : ''}`,
     loses: (databases: number, left: number, voters: number, needed: number) =>
       `${verb(databases, 'loses', 'lose')} quorum: ${String(left)} of ${String(voters)} ${left === 1 ? 'responds' : 'respond'}, ${String(needed)} ${are(needed)} needed`,
-    keepsActive: (databases: number, backups: number) =>
-      `${verb(databases, 'keeps its', 'keep their')} active copy, and ${backups === 0 ? 'no backup can take over' : canTakeOver(backups)}`,
-    losesActive: (databases: number, promotedBy: string | null, backups: number) => {
+    keepsActive: (databases: number, backups: number, words: CopyWords) =>
+      `${verb(databases, 'keeps its', 'keep their')} ${words.missing}, and ${canTakeOver(backups, words)}`,
+    /** @param by who promotes, e.g. `Pacemaker`; null for the user */
+    losesActive: (databases: number, by: string | null, backups: number, words: CopyWords) => {
       if (backups === 0)
-        return `${verb(databases, 'loses its', 'lose their')} active copy, and no backup can take over`;
-      const who = backups === 1 ? 'the backup' : `one of ${String(backups)} backups`;
-      const until = promotedBy === null ? `you promote ${who}` : `${promotedBy} promotes ${who}`;
-      return `${verb(databases, 'takes', 'take')} no writes until ${until}`;
+        return `${verb(databases, 'loses its', 'lose their')} ${words.missing}, and ${canTakeOver(0, words)}`;
+      const who = backups === 1 ? `the ${words.backup}` : `one of the ${words.backups(backups)}`;
+      return `${verb(databases, 'takes', 'take')} no writes until ${by === null ? 'you promote' : `${by} promotes`} ${who}`;
     },
+    theDrill: 'the drill',
     noVote: 'No database loses a vote',
     noClient: 'Clients can no longer reach the databases',
-    leads: (databases: readonly string[]) => `It leads ${listed(databases)}.`,
+    leads: (node: string, databases: readonly string[]) => `${node} leads ${listed(databases)}.`,
+    isActive: (node: string, words: CopyWords) => `${node} is ${words.theActive}.`,
     notCounted: 'No database counts its vote.',
     noAnswer: (databases: readonly string[]) => `No response yet from ${listed(databases)}.`,
     onlyVoter: (node: string, databases: readonly string[]) => `${node} is the only voter of ${listed(databases)}.`,

@@ -25,6 +25,6 @@ export const entityWords = {
     unformed: 'No node is a member yet.',
     unformedTry: 'To create the cluster, type in the shell of a node:',
     unformedText: 'This lab was deployed without a cluster, so that you can create it yourself.',
-    unfinished: 'The deploy stopped before this.',
+    unfinished: 'The deploy stopped before the cluster was formed.',
   },
 } as const;

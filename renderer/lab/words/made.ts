@@ -11,7 +11,7 @@ export const madeWords = {
     notKnown: 'It is unknown which post-deploy actions ran:',
     states: {
       todo: 'not started',
-      begun: 'started, but not known to be finished',
+      begun: 'started, result unknown',
       done: 'done',
       left: 'skipped',
       unknown: 'unknown',

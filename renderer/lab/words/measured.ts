@@ -9,6 +9,5 @@ export const measuredWords = {
     until: (time: string) => `until ${time} after the fault`,
     at: (time: string) => `at ${time}`,
     backAt: (node: string, time: string) => `${node} is back, after ${time}`,
-    backToDrill: 'Back to the drill',
   },
 } as const;

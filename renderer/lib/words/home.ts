@@ -1,4 +1,3 @@
-import { listed } from '../../../shared/sentences.ts';
 import { count } from '../format.ts';
 
 const areOrIs = (isPlural: boolean) => (isPlural ? 'are' : 'is');
@@ -73,16 +72,7 @@ export const homeWords = {
     partlyRestored: (snapshot: string) => `Only partly restored to ${snapshot}.`,
     restoreStopped: 'The restore was interrupted.',
     notOurs: 'Its deploy was interrupted, or another Quorate process is still working on it.',
-    waits: (reason: string) => `Waiting for ${reason}.`,
-    waitsNote: 'Until then, no requests are served.',
-    noQuorum: (database: string) => `${database} has no quorum.`,
-    noQuorumNote: (responding: number, voters: number, needed: number) =>
-      `${responding} of ${voters} servers ${responding === 1 ? 'responds' : 'respond'}, ${needed} are needed. Writes fail; existing network flows keep working.`,
-    split: (database: string) => `${database} is split.`,
-    splitNote: (nodes: readonly string[]) =>
-      `${listed(nodes)} are active: each accepts writes that the others do not get.`,
-    noneActive: 'none active',
-    canTakeOver: (backups: number) => `${count(backups, 'backup')} can take over`,
+    canTakeOver: (backups: string) => `${backups} can take over`,
     canLose: (number: number) => `can lose ${number}`,
     checking: 'checking…',
     unknown: 'unknown',
@@ -96,10 +86,6 @@ export const homeWords = {
     open: 'Open',
     show: 'Show',
     start: 'Start',
-    startNode: (node: string) => `Start ${node}`,
-    startNodes: (number: number) => `Start ${number} nodes`,
-    resumeNode: (node: string) => `Resume ${node}`,
-    restoreNode: (node: string) => `Reconnect ${node}`,
     finish: 'Finish deploy',
     stopAll: 'Stop all nodes…',
     startAll: 'Start all nodes',

@@ -30,6 +30,9 @@ const isServing = (lab: FlowRequest): boolean => serving(lab.view).includes(node
 const isListening = (lab: FlowRequest): boolean =>
   databaseOf(lab.view)?.replicas.some(({ node, answers }) => node === nodeOf(lab) && answers) === true;
 
+const isRunning = (lab: FlowRequest): boolean =>
+  lab.found.nodes.some(({ node, state }) => node === nodeOf(lab) && state === 'running');
+
 /** Stops and starts the daemon of a running node, like `systemctl` elsewhere. */
 export function daemonFlows(dialect: Dialect): readonly RecipeFlow[] {
   const { title } = dialect;
@@ -67,9 +70,10 @@ export function daemonFlows(dialect: Dialect): readonly RecipeFlow[] {
         help: `Starts the daemon again after it was stopped or killed.`,
         group: 'Failures',
         on: 'node',
+        repairs: 'server',
         parameters: [],
       },
-      hasNothingToDo: isServing,
+      hasNothingToDo: (lab) => isServing(lab) || isListening(lab) || !isRunning(lab),
       plan: (lab) => {
         const node = nodeOf(lab);
         return [

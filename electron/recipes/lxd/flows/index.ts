@@ -1,4 +1,4 @@
-import type { RecipeFlow } from '../../recipe.ts';
+import { needing, type RecipeFlow } from '../../recipe.ts';
 import type { Dialect } from '../dialect.ts';
 import { daemonFlows } from './daemon.ts';
 import { networkFlows, poolFlows } from './resources.ts';
@@ -14,16 +14,20 @@ import { volumeFlows } from './volumes.ts';
 
 /** The tasks in LXD's documentation on clustering. Menus use this order, so each group must be in one place. */
 export const lxdFlows = (dialect: Dialect): readonly RecipeFlow[] => [
-  ...settingFlows(dialect),
-  ...roleFlows(dialect),
-  ...evacuateFlows(dialect),
-  ...leaderFlows(dialect),
+  ...needing('dqlite', [
+    ...settingFlows(dialect),
+    ...roleFlows(dialect),
+    ...evacuateFlows(dialect),
+    ...leaderFlows(dialect),
+  ]),
   ...daemonFlows(dialect),
   recoverFlow(dialect),
-  ...leftoverFlows(dialect),
+  ...needing('dqlite', leftoverFlows(dialect)),
   upgradeFlow(dialect),
-  ...poolFlows(dialect),
-  ...volumeFlows(dialect),
-  ...networkFlows(dialect),
-  ...instanceFlows(dialect),
+  ...needing('dqlite', [
+    ...poolFlows(dialect),
+    ...volumeFlows(dialect),
+    ...networkFlows(dialect),
+    ...instanceFlows(dialect),
+  ]),
 ];

@@ -23,7 +23,7 @@ export function leftoverFlows(dialect: Dialect): readonly RecipeFlow[] {
       info: {
         id: 'leave-raft-node',
         title: 'Turn NODE into a leftover (exercise)',
-        help: 'Shows what an unclean removal leaves behind. Kills the daemon and deletes its row from the global database, so the node is no longer a member but still counts in Raft. Never do this in production. `remove-raft-node` repairs it.',
+        help: 'Shows what an unclean removal leaves behind. Kills the daemon and deletes its row from the global database, so the node is no longer a member but still counts in Raft. Never do this in production. "Remove a leftover Raft node" repairs it.',
         group: 'Recovery',
         on: 'node',
         parameters: [forceParameter],

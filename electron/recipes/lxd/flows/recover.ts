@@ -17,9 +17,10 @@ export function recoverFlow(dialect: Dialect): RecipeFlow {
     info: {
       id: 'recover-quorum',
       title: 'Recover the quorum with NODE',
-      help: 'For a majority of voters that is lost for good. Makes this node the only voter and removes the lost members. Not possible while there is a majority.',
+      help: 'Use this only if a majority of the voters is lost for good. Makes this node the only voter, and removes the lost members.',
       group: 'Recovery',
       on: 'node',
+      whichNode: 'The surviving voter that keeps its copy of the database.',
       parameters: [
         {
           key: 'containers',
@@ -29,7 +30,7 @@ export function recoverFlow(dialect: Dialect): RecipeFlow {
           default: true,
         },
       ],
-      loses: 'The lost members, with all data that only they have.',
+      loses: 'The lost members, with their instances and any writes that had not reached this node.',
     },
     plan: (lab) => recover(dialect, lab),
   };

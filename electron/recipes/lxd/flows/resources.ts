@@ -82,7 +82,7 @@ function poolDriver({ settings, request }: Pick<FlowRequest, 'settings' | 'reque
       `${request.name} was deployed without "Run instances", so its nodes cannot mount btrfs.`,
       {
         field: 'settings.driver',
-        fix: 'Use dir, or deploy a lab with `--set instances=true`.',
+        fix: 'Use dir, or deploy a lab with "Run instances" (`--set instances=true`).',
       },
     );
   return [driver];

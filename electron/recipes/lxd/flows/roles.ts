@@ -51,7 +51,7 @@ export function roleFlows(dialect: Dialect): readonly RecipeFlow[] {
       info: {
         id: 'move-role',
         title: 'Test role handover of NODE',
-        help: 'Stops the daemon and shows which member takes over its vote, and whether that one is in the same failure domain. Afterwards, start the daemon again with `start-daemon`.',
+        help: 'Stops the daemon and shows which member takes over its vote, and whether that one is in the same failure domain. The daemon stays stopped until you start it again.',
         group: 'Roles',
         on: 'node',
         parameters: [

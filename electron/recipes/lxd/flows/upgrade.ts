@@ -128,7 +128,7 @@ function refuseWithoutOthers({ found, view, upgraded = [] }: FlowRequest, node: 
     `${names} ${plural(away.length, 'does', 'do')} not respond. ${node} would wait for the upgrade of ${names} and serve no requests until then.`,
     {
       field: 'settings.force',
-      fix: `Start ${names} first, or remove lost members by force. To upgrade ${node} anyway: \`--set force=true\``,
+      fix: `Start ${names} first, or remove lost members by force. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
     },
   );
 }

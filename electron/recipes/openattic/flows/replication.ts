@@ -24,7 +24,7 @@ import { registered } from '../hosts.ts';
 export const addStandbyFlow: RecipeFlow = {
   info: {
     id: 'add-standby',
-    title: 'Add a standby of the database',
+    title: 'Add a standby of the database on NODE',
     help: 'Copies the shared database to this node by streaming replication. If its host dies, you can promote this one.',
     group: 'Database',
     on: 'node',

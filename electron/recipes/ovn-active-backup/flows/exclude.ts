@@ -13,7 +13,7 @@ const shown = 'Address_Set';
 export const excludeFlow: RecipeFlow = {
   info: {
     id: 'exclude',
-    title: 'Exclude tables',
+    title: 'Exclude tables on NODE',
     help: 'The backup on this node no longer replicates these tables of OVN NB. If the list is empty, it replicates all again. To show the effect for Address_Set, a row is written on the active server. It is removed when the table is no longer excluded. A restart of the server ends the exclusion.',
     group: 'Replication',
     on: 'node',

@@ -17,22 +17,24 @@ import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep
 export const promoteFlow: RecipeFlow = {
   info: {
     id: 'promote',
-    title: 'Promote',
-    help: 'The backup on this node stops replicating and accepts writes. ovn-northd moves to it. All other servers that respond replicate from it, including the one that was active. This is refused if one of them has writes that this backup lacks.',
+    title: 'Promote NODE',
+    help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks.',
     group: 'Roles',
     on: 'node',
+    whichNode: 'The backup to promote.',
     parameters: [
       databaseParameter,
       {
         key: 'others',
         title: 'Let the others replicate from it',
-        help: 'If not, they keep their source. A server that is active stays active, which is a split.',
+        help: 'Otherwise they keep their source: an active server stays active, which causes split brain.',
         type: 'boolean',
         default: true,
       },
       forceParameter,
     ],
-    loses: 'Writes that only a server which does not respond has. They stay there, but clients no longer see them.',
+    loses:
+      'If the active server is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
   },
   plan,
 };
@@ -47,7 +49,7 @@ function plan(asked: FlowRequest): readonly Step[] {
     const titles = listed(wanted.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is already active for ${titles}.`, {
       field: 'node',
-      fix: 'If a backup does not follow it, change its source (`repoint`). If northd does not run, use `start-northd`.',
+      fix: 'If a backup does not follow it, change its source (`repoint`). If northd does not run, start it (`start-northd`).',
     });
   }
   const place = placeFor(asked, node);
@@ -65,7 +67,7 @@ function plan(asked: FlowRequest): readonly Step[] {
   const own = { ...now, ...Object.fromEntries(which.map(({ id }) => [id, null])) };
   const runsHere = active !== null && active.nb.node === node;
   const held = replaced.filter((one) => replicaOn(view, one.database, one.node)?.leads === true);
-  const consent = consentTo('promote', asked, ...(wanted.length === 1 ? [`database=${first.id}`] : []));
+  const consent = consentTo('promote', asked, wanted.length === 1 ? { database: first.id } : {});
   return [
     ...(replaced.length === 0 ? [] : [compareStep('compare', view, replaced, node, consent)]),
     ...stopNorthdStep(northd?.stop ?? []),

@@ -16,7 +16,7 @@ import { compareStep, holdWritesStep, saveRowsStep, stopNorthdStep } from './kee
 const sourceParameter: Parameter = {
   key: 'source',
   title: 'Source',
-  help: 'The node from which to replicate.',
+  help: 'The node to replicate from.',
   type: 'text',
   default: 'node-1',
   max: 20,
@@ -27,7 +27,7 @@ const sourceParameter: Parameter = {
 export const demoteFlow: RecipeFlow = {
   info: {
     id: 'demote',
-    title: 'Demote',
+    title: 'Demote NODE',
     help: 'Makes the active server on this node a backup of another. Its rows are replaced by those of the other. This repairs a split.',
     group: 'Roles',
     on: 'node',
@@ -42,8 +42,8 @@ export const demoteFlow: RecipeFlow = {
 export const repointFlow: RecipeFlow = {
   info: {
     id: 'repoint',
-    title: 'Change source',
-    help: 'Makes the backup on this node replicate from a different server. If that is a backup itself, it only gets the rows that this one has.',
+    title: 'Change the source of NODE',
+    help: 'Makes the backup on this node replicate from a different server. If that server is a backup too, it passes on only the rows that it has received.',
     group: 'Roles',
     on: 'node',
     parameters: [sourceParameter, databaseParameter, forceParameter],
@@ -86,13 +86,13 @@ function change(asked: FlowRequest, demotes: boolean): readonly Step[] {
   const northd = leaves && active !== null ? moveNorthd(view, active.nb, active.sb) : null;
   const stays = !leaves && active !== null && active.nb.node === node;
   const servers = which.map((database) => ({ node, database }));
-  const settings = [`source=${source.node}`, `database=${String(asked.settings['database'])}`];
+  const settings = { source: source.node, database: String(asked.settings['database']) };
   // Without an active server, a backup can have the only copy of a write.
   const alone = servers.filter(({ database }) => activeNodes(view, database).length === 0);
   return [
     ...(alone.length === 0
       ? []
-      : [compareStep('compare', view, alone, source.node, consentTo('repoint', asked, ...settings))]),
+      : [compareStep('compare', view, alone, source.node, consentTo('repoint', asked, settings))]),
     ...stopNorthdStep(northd?.stop ?? []),
     ...(demotes ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
     commandsStep(

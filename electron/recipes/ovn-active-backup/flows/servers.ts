@@ -12,10 +12,11 @@ import { answering, nodeOf } from './asked.ts';
 export const startServersFlow: RecipeFlow = {
   info: {
     id: 'start-servers',
-    title: 'Start the servers',
-    help: 'Starts the database servers on this node that do not run, in the roles saved in /etc/default/ovn-central. A server that was promoted comes back active. One that starts as a backup gives up its rows, so its file is copied first.',
+    title: 'Start the servers on NODE',
+    help: 'Starts the stopped database servers on this node, in the roles saved in /etc/default/ovn-central. A server that was promoted comes back active. One that starts as a backup gives up its rows, so its file is copied first.',
     group: 'Servers',
     on: 'node',
+    repairs: 'server',
     parameters: [],
   },
   plan: (asked) => {

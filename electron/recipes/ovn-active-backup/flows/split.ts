@@ -15,8 +15,8 @@ import { holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 export const startActiveFlow: RecipeFlow = {
   info: {
     id: 'start-active',
-    title: 'Restart with --active',
-    help: 'Restarts the server with its source, but as active: it accepts writes until it is demoted. While another server is active, this is a split.',
+    title: 'Restart NODE with --active',
+    help: 'Restarts the server with its source, but as active: it accepts writes until it is demoted. While another server is active, this causes split brain.',
     group: 'Splits',
     on: 'node',
     parameters: [databaseParameter],
@@ -29,8 +29,8 @@ export const startActiveFlow: RecipeFlow = {
 export const restartAloneFlow: RecipeFlow = {
   info: {
     id: 'restart-alone',
-    title: 'Restart without --sync-from',
-    help: 'Restarts the server without a source, as an old active server that comes back. While another server is active, both accept writes.',
+    title: 'Restart NODE without --sync-from',
+    help: 'Restarts the server without a source, like an old active server that comes back. While another server is active, both accept writes.',
     group: 'Splits',
     on: 'node',
     parameters: [databaseParameter],
@@ -81,8 +81,8 @@ function activeStep(node: string, which: readonly OvnDatabase[]): StepOf<'wait'>
 export const repairSplitFlow: RecipeFlow = {
   info: {
     id: 'mend',
-    title: 'Repair a split',
-    help: 'This node keeps its rows, and every other active server replicates from it. The warning about the split lists the rows that only one of them has.',
+    title: 'Keep the rows of NODE',
+    help: 'Repairs a split: this node keeps its rows, and every other active server replicates from it. The warning about the split lists the rows that only one of them has.',
     group: 'Splits',
     on: 'node',
     parameters: [databaseParameter],

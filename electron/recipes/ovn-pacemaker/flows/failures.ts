@@ -12,7 +12,7 @@ export const failureFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'kill-server',
-      title: 'Kill only the database server',
+      title: 'Kill the database server on NODE',
       help: 'Kills one ovsdb-server with SIGKILL while the node keeps running. Pacemaker notices at its next check, and restarts the server or promotes another.',
       group: 'Failures',
       on: 'node',
@@ -61,7 +61,7 @@ export const failureFlows: readonly RecipeFlow[] = [
     info: {
       id: 'silent-notify',
       title: 'Set notify where it has no effect',
-      help: 'As `pcs resource create … promotable meta notify=true` in a single command does: notify is set on the resource instead of the clone. `pcs status` looks fine, but no backup replicates. Restarts the databases.',
+      help: 'Sets notify on the resource instead of the clone, as `pcs resource create … promotable meta notify=true` does. `pcs status` looks fine, but no backup replicates. Restarts the databases.',
       group: 'Failures',
       on: 'lab',
       parameters: [],

@@ -12,8 +12,8 @@ export const nodeFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'standby',
-      title: 'Standby',
-      help: 'Moves its resources to other nodes, or stops them. The node remains a member and votes.',
+      title: 'Put NODE in standby',
+      help: 'Moves the resources of the node elsewhere, or stops them. The node remains a member and votes.',
       group: 'Nodes',
       on: 'node',
       parameters: [forceParameter],
@@ -49,7 +49,7 @@ export const nodeFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'unstandby',
-      title: 'End standby',
+      title: 'End the standby of NODE',
       help: 'Lets the node run resources again. Its servers come back as backups. The promoted role does not move back.',
       group: 'Nodes',
       on: 'node',
@@ -73,8 +73,8 @@ export const nodeFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'stop-cluster',
-      title: 'Stop the cluster on this node',
-      help: 'Moves its resources to other nodes, then stops Pacemaker and Corosync. The node leaves the membership and no longer votes.',
+      title: 'Stop the cluster on NODE',
+      help: 'Moves the resources of the node elsewhere, then stops Pacemaker and Corosync. The node leaves the membership and no longer votes.',
       group: 'Nodes',
       on: 'node',
       parameters: [forceParameter],
@@ -98,7 +98,8 @@ export const nodeFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'start-cluster',
-      title: 'Start the cluster on this node',
+      title: 'Start the cluster on NODE',
+      repairs: 'server',
       help: 'Starts Corosync and Pacemaker if they were stopped. The node joins again, and its servers replicate from the promoted ones.',
       group: 'Nodes',
       on: 'node',

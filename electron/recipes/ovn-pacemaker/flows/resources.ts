@@ -13,7 +13,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'move',
-      title: 'Promote this node',
+      title: 'Promote NODE',
       help: 'Moves the promoted role, and with it the address, to this node. Pacemaker uses a temporary constraint for this.',
       group: 'Resources',
       on: 'node',
@@ -28,6 +28,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
         forceParameter,
       ],
     },
+    needs: 'corosync',
     plan: (asked) => {
       const node = nodeOf(asked);
       const by = controlNode(asked);
@@ -51,7 +52,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
         });
       const verb = asked.settings['keep'] === true ? 'move-with-constraint' : 'move';
       return [
-        ...compareSteps(view, { to: node }, consentTo('move', asked, ...(verb === 'move' ? [] : ['keep=true']))),
+        ...compareSteps(view, { to: node }, consentTo('move', asked, verb === 'move' ? {} : { keep: true })),
         commandsStep(
           'move',
           `Move the promoted role to ${node}`,
@@ -73,7 +74,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'clear',
-      title: 'Clear constraints of moves',
+      title: 'Clear leftover move constraints',
       help: 'Removes the constraints that `move-with-constraint` and `ban` left behind.',
       group: 'Resources',
       on: 'lab',
@@ -91,7 +92,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
     info: {
       id: 'cleanup',
       title: 'Clean up failures',
-      help: 'Clears the failures and fail counts, and lets Pacemaker check the resources again. A resource that could not start on a node cannot run there before that.',
+      help: 'Clears the failures and fail counts, and lets Pacemaker check the resources again. Until then, a resource that failed to start on a node cannot run there.',
       group: 'Resources',
       on: 'lab',
       parameters: [],
@@ -119,7 +120,7 @@ export const resourceFlows: readonly RecipeFlow[] = [
   {
     info: {
       id: 'why-here',
-      title: 'Why here?',
+      title: 'Explain the placement of resources',
       help: 'Shows the scores with which Pacemaker decides where resources run, and explains the result in a sentence.',
       group: 'Resources',
       on: 'lab',

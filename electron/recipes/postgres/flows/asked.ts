@@ -1,5 +1,6 @@
 import type { DatabaseView, Replica } from '../../../../shared/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
+import { flowRemedy, quoted } from '../../../../shared/remedy.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { databaseOf, replicaOn, responds } from '../present.ts';
 
@@ -23,7 +24,7 @@ export function respondingDatabase(asked: FlowRequest, node: string): DatabaseVi
   const isStopped = replicaOn(database, node)?.kind === 'stopped';
   throw new LabError('node/not-running', `The server of ${node} ${isStopped ? 'is stopped' : 'does not respond'}.`, {
     field: 'node',
-    fix: isStopped ? 'Start it (`start-server`).' : `Start ${node}.`,
+    fix: isStopped ? `Start it: ${quoted(asked.request.name, flowRemedy('start-server', node))}` : `Start ${node}.`,
   });
 }
 

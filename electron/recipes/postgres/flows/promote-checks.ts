@@ -1,4 +1,5 @@
 import type { DatabaseView } from '../../../../shared/database.ts';
+import { flowRemedy, quoted } from '../../../../shared/remedy.ts';
 import { listed } from '../../../../shared/sentences.ts';
 import type { Operator, Step } from '../../../flows/step.ts';
 import { positionText } from '../../../observe/postgres/wal-position.ts';
@@ -68,7 +69,7 @@ async function caughtUp(operator: Operator, node: string, primary: Copy | null):
 
 /** How to keep the writes of the copies that are ahead. */
 function instead({ asked, database, node }: Promotion, ahead: readonly Copy[]): string {
-  const command = (flow: string, on: string) => `\`quorate do ${asked.request.name} ${flow} ${on}\`.`;
+  const command = (flow: string, on: string) => `${quoted(asked.request.name, flowRemedy(flow, on))}.`;
   const reach = ({ end }: Copy) => end ?? 0n;
   const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(reach(b) - reach(a)));
   if (best === undefined) return '';

@@ -27,21 +27,23 @@ import { stopStep } from './standby-steps.ts';
 export const promoteFlow: RecipeFlow = {
   info: {
     id: 'promote',
-    title: 'Promote',
-    help: 'The standby on this node becomes the primary, on a new timeline. This is refused if another running node has commits that it lacks. An old primary that responds is stopped first, and started again if the promotion fails. All others follow the new primary.',
+    title: 'Promote NODE',
+    help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, and started again if the promotion fails.',
     group: 'Roles',
     on: 'node',
+    whichNode: 'The standby to promote.',
     parameters: [
       {
         key: 'others',
         title: 'Let the others follow it',
-        help: 'If not, they are not changed. A primary that responds stays one, which is a split.',
+        help: 'Otherwise they are left as they are: a running primary stays primary, which causes split brain.',
         type: 'boolean',
         default: true,
       },
       forceParameter,
     ],
-    loses: 'Writes that only a node which is down has. They stay on that node, but clients no longer see them.',
+    loses:
+      'If the old primary is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
   },
   plan,
 };
@@ -93,7 +95,7 @@ function promotionOf(asked: FlowRequest): Promotion {
   if (own?.leads === true)
     throw new LabError('input/invalid', `${node} is already a primary.`, {
       field: 'node',
-      fix: 'If another node does not follow it, make that a standby (`rejoin`).',
+      fix: 'If another node does not follow it, make that node a standby (`rejoin`).',
     });
   refuseBlocked(own);
   const all = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
@@ -143,7 +145,7 @@ function tell({ databases }: LabView, node: string): string {
   const timeline = database === undefined ? null : (replicaOn(database, node)?.term ?? null);
   const done = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;
   const split = database === undefined ? [] : quorumOf(database).leaders.filter((one) => one !== node);
-  if (split.length > 0) return `${done} ${listed(split)} still accepts writes, which is a split.`;
+  if (split.length > 0) return `${done} ${listed(split)} still accepts writes, which is split brain.`;
   const silent = (database?.replicas ?? []).filter((one) => one.node !== node && !one.answers).map((one) => one.node);
   return silent.length === 0
     ? done

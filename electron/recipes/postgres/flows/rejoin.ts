@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/quorum.ts';
 import type { DatabaseView } from '../../../../shared/database.ts';
+import { quoted } from '../../../../shared/remedy.ts';
 import type { Operator, Step } from '../../../flows/step.ts';
 import { procedureStep } from '../../commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../losses.ts';
@@ -18,10 +19,12 @@ import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 export const rejoinFlow: RecipeFlow = {
   info: {
     id: 'rejoin',
-    title: 'Make it a standby',
-    help: 'Makes the server on this node a standby of the primary, also if it was a primary itself. This is refused if it has commits that the primary lacks. `pg_rewind` only replaces what is different since the two separated. If that is not possible, copy everything.',
+    title: 'Make NODE a standby',
+    help: 'Lets a server follow the current primary, even if it was a primary itself. Refused if it has commits that the primary lacks. `pg_rewind` replaces only what has changed since the two diverged. If that is not possible, copy everything.',
     group: 'Roles',
     on: 'node',
+    whichNode: 'The old primary, or a standby that does not replicate.',
+    repairs: 'old primary',
     parameters: [
       {
         key: 'how',
@@ -36,7 +39,7 @@ export const rejoinFlow: RecipeFlow = {
       },
       forceParameter,
     ],
-    loses: 'With force, the writes that only this node has.',
+    loses: 'Nothing, unless you turn on Force: then the writes that exist only on this node.',
   },
   plan,
 };
@@ -54,14 +57,15 @@ function plan(asked: FlowRequest): readonly Step[] {
     });
   const isStopped = kind === 'stopped';
   const copies = asked.settings['how'] === 'copy';
-  const byCopying = `\`quorate do ${asked.request.name} rejoin ${node} --set how=copy${asked.settings['force'] === true ? ' --set force=true' : ''}\``;
+  const settings = { how: 'copy', ...(asked.settings['force'] === true ? { force: true } : {}) };
+  const byCopying = quoted(asked.request.name, { do: 'flow', flow: 'rejoin', node, settings });
   const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
 
   async function compare(operator: Operator, copy: Copy | null, isFirst: boolean): Promise<string> {
     const keeper = await askServer(operator, primary);
     const loss = await lossOf(operator, node, copy, keeper);
     const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
-    const consent = consentTo('rejoin', asked, ...(copies || obstacle !== null ? ['how=copy'] : []));
+    const consent = consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {});
     const lost = acceptLosses([loss], consent, `Save them first, e.g. with \`pg_dump\` on ${node}.`);
     if (obstacle !== null)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });

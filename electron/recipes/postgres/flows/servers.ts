@@ -9,10 +9,11 @@ import { nodeOf, refuseBlocked, respondingDatabase, runningNode } from './asked.
 export const startServerFlow: RecipeFlow = {
   info: {
     id: 'start-server',
-    title: 'Start the server',
-    help: 'Starts PostgreSQL on this node in its last role. An old primary comes back as a primary.',
+    title: 'Start PostgreSQL on NODE',
+    help: 'Starts the server in its last role. An old primary comes back as a primary.',
     group: 'Servers',
     on: 'node',
+    repairs: 'server',
     parameters: [],
   },
   plan: (asked) => {
@@ -41,10 +42,11 @@ export const startServerFlow: RecipeFlow = {
 export const replayFlow: RecipeFlow = {
   info: {
     id: 'replay',
-    title: 'Pause or resume replay',
+    title: 'Pause or resume replay on NODE',
     help: 'While replay is paused, the standby still receives all changes, but does not apply them: its lag grows, and readers see old rows. A promotion applies them first.',
     group: 'Replication',
     on: 'node',
+    whichNode: 'A standby.',
     parameters: [
       {
         key: 'paused',

@@ -1,0 +1,28 @@
+<script lang="ts">
+  import type { DrillBar } from './result-bars.ts';
+
+  interface Props {
+    bar: DrillBar;
+  }
+  let { bar }: Props = $props();
+</script>
+
+<span class="bars" aria-hidden="true"
+  ><b style="width:{String(bar.leader * 100)}%"></b><u style="width:{String(bar.write * 100)}%"></u></span
+>
+
+<style>
+  .bars {
+    display: flex;
+    height: 8px;
+    border-radius: 2px;
+    background: var(--hover);
+    overflow: hidden;
+  }
+  b {
+    background: var(--accent);
+  }
+  u {
+    background: var(--edge);
+  }
+</style>

@@ -1,0 +1,36 @@
+import type { StoredDrill } from '../../../shared/drill.ts';
+import { took } from '../../lib/format.ts';
+import { drillWords } from '../words/drill.ts';
+
+const words = drillWords.drill;
+
+/** A time of a result. Results of earlier versions lack some. */
+export const timeOf = (ms: number | null | undefined): string => (ms == null ? words.none : took(ms));
+
+/** How long writes stopped: the number on the stopwatch of the drill. */
+export function gapOf({ outcome, gap, write }: StoredDrill): string {
+  if (outcome === 'uninterrupted') return words.noneFailed;
+  return write === null ? words.never : timeOf(gap);
+}
+
+const columns: readonly (readonly [string, (drill: StoredDrill) => string | number | boolean | null | undefined])[] = [
+  ['time', ({ at }) => new Date(at).toISOString()],
+  ['lab', ({ lab }) => lab],
+  ['recipe', ({ recipe }) => recipe],
+  ['way', ({ way }) => way],
+  ['fault', ({ fault }) => fault],
+  ['node', ({ node }) => node],
+  ['was_leader', ({ led }) => led],
+  ['outcome', ({ outcome }) => outcome],
+  ['new_leader_ms', ({ leader }) => leader],
+  ['first_write_ms', ({ write }) => write],
+  ['no_writes_ms', ({ gap }) => gap],
+  ['lost_writes', ({ lost }) => lost],
+];
+
+/** The results as CSV (RFC 4180). Unknown values are empty. */
+export function csvOf(drills: readonly StoredDrill[]): string {
+  const field = (text: string) => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
+  const rows = drills.map((drill) => columns.map(([, valueOf]) => field(String(valueOf(drill) ?? ''))));
+  return [columns.map(([name]) => name), ...rows].map((row) => `${row.join(',')}\r\n`).join('');
+}

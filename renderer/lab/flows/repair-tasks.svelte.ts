@@ -1,0 +1,110 @@
+import { untrack } from 'svelte';
+import { isSound } from '../../../shared/half-formed.ts';
+import { commandOf, type Remedy } from '../../../shared/remedy.ts';
+import { repairsOf } from '../../../shared/repairs.ts';
+import type { Verdict } from '../../../shared/verdict.ts';
+import { remedyTitle } from '../../lib/remedy-title.ts';
+import type { Shell } from '../../lib/shell.svelte.ts';
+import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
+import type { LabState } from '../lab-state.svelte.ts';
+import { labWords } from '../words.ts';
+import type { FlowTasks } from './flow-tasks.svelte.ts';
+
+/** A remedy as a button or a line of a menu. */
+export interface Repair {
+  readonly id: string;
+  readonly title: string;
+  readonly remedy: Remedy;
+  run(): Promise<void>;
+}
+
+interface Parts {
+  readonly tasks: NodeTasks;
+  readonly flows: FlowTasks;
+  typeInto(node: string, command: string): void;
+}
+
+/** What repairs the lab of a screen, and the questions and dialogs of remedies. */
+export class RepairTasks {
+  constructor(
+    private readonly shell: Shell,
+    private readonly lab: LabState,
+    private readonly parts: Parts,
+  ) {}
+
+  /** The one that loses least first. None while a run or a snapshot changes the lab. Reactive. */
+  get all(): readonly Repair[] {
+    const { live, recipe, name } = this.lab;
+    if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
+    return repairsOf(live, recipe?.flows ?? []).map((remedy) => this.of(remedy));
+  }
+
+  /** At most two buttons for a lab that is in trouble. If nothing repairs it, one that shows the warnings or adds fault tolerance. Reactive. */
+  forStrip(verdict: Verdict): readonly Omit<Repair, 'remedy'>[] {
+    const { live, recipe } = this.lab;
+    const isFine = verdict.mark === 'ok' || verdict.mark === 'run';
+    if (live === null || live.runId !== null || isFine) return [];
+    const repairs = this.all;
+    // An election ends by itself.
+    if (repairs.length > 0 || verdict.ground === 'none') return repairs.slice(0, 2);
+    const isTooSmall = verdict.ground === 'warn' && verdict.cells.every(isSound) && recipe?.canResize === true;
+    if (isTooSmall) return [this.of({ do: 'add-member' })];
+    return [{ id: 'cause', title: labWords.strip.why, run: () => Promise.resolve(this.#showCause(verdict)) }];
+  }
+
+  /** Selects what the first warning is about, or else the worst database. Beside a walkthrough, only a selection opens the side panel. */
+  #showCause({ cells }: Verdict): void {
+    while (this.lab.deselect());
+    const worst = cells.find(({ ground }) => ground === 'danger') ?? cells.find(({ ground }) => ground === 'warn');
+    const { database, node } = this.lab.live?.warnings[0] ?? { database: worst?.id, node: undefined };
+    if (database !== undefined) this.lab.selectDatabase(database);
+    else if (node !== undefined) this.lab.selectNode(node);
+    this.lab.resize({ sideShown: true });
+  }
+
+  of(remedy: Remedy): Repair {
+    const { name, recipe } = this.lab;
+    return {
+      id: commandOf(name, remedy),
+      title: remedyTitle(remedy, recipe?.flows ?? []),
+      remedy,
+      run: () => {
+        this.lab.past.live();
+        return this.shell.remedies.apply(name, remedy);
+      },
+    };
+  }
+
+  /** Applies the remedies that were chosen on any screen. For an effect. */
+  readonly watch = (): void => {
+    if (this.lab.live === null || this.lab.recipe === undefined) return;
+    const remedy = this.shell.remedies.take(this.lab.name);
+    if (remedy !== null) untrack(() => void this.#ask(remedy));
+  };
+
+  async #ask(remedy: Remedy): Promise<void> {
+    const { tasks, flows } = this.parts;
+    if (remedy.do === 'flow') {
+      const flow = this.lab.recipe?.flows.find(({ id }) => id === remedy.flow);
+      if (flow !== undefined) flows.ask(flow, remedy.node ?? null, remedy.settings);
+    } else if (remedy.do === 'type') this.#type(remedy.command, remedy.node);
+    else if (remedy.do === 'add-member') await tasks.askToAddMember();
+    else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);
+    else if ('nodes' in remedy) {
+      if (remedy.caution === undefined) for (const node of remedy.nodes) await tasks.act(node, remedy.do);
+      else if (await this.#confirm(remedy, remedy.caution)) await this.shell.remedies.act(this.lab.name, remedy);
+    }
+  }
+
+  #confirm(remedy: Remedy, lead: string): Promise<boolean> {
+    const words = labWords.break;
+    const does = remedyTitle(remedy, []).replace('…', '');
+    return this.shell.questions.ask({ title: words.question(does), lead, keep: words.cancel, go: does, danger: true });
+  }
+
+  #type(command: string, on: string | undefined): void {
+    const members = this.lab.live?.nodes.filter((one) => one.aside === undefined && one.outside !== true) ?? [];
+    const node = on ?? members.find(({ answers, cut }) => answers.answers && !cut)?.name ?? members[0]?.name;
+    if (node !== undefined) this.parts.typeInto(node, command);
+  }
+}

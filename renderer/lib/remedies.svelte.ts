@@ -1,0 +1,45 @@
+import type { Remedy } from '../../shared/remedy.ts';
+import { LabTasks } from './lab-tasks.ts';
+import { asksFirst } from './remedy-title.ts';
+import type { Shell } from './shell.svelte.ts';
+
+/** Applies remedies from any screen. Those with a question or a terminal are passed on to the screen of their lab. */
+export class Remedies {
+  #wanted = $state.raw<{ readonly lab: string; readonly remedy: Remedy } | null>(null);
+
+  constructor(private readonly shell: Shell) {}
+
+  async apply(lab: string, remedy: Remedy): Promise<void> {
+    const { shell } = this;
+    if (remedy.do === 'snapshots') return shell.snapshotDialogs.open('list', lab);
+    if ('nodes' in remedy && !asksFirst(remedy)) return this.act(lab, remedy);
+    if (!(await this.#endFailedRun(lab))) return;
+    if (remedy.do === 'finish') return new LabTasks(shell).finish(lab, remedy.from);
+    this.#wanted = { lab, remedy };
+    shell.router.go({ page: 'lab', lab });
+  }
+
+  /** Starts, resumes etc. all nodes at once, without a question. */
+  async act(lab: string, { do: action, nodes }: Extract<Remedy, { nodes: unknown }>): Promise<void> {
+    const { shell } = this;
+    await Promise.all(nodes.map((node) => shell.attempt(shell.client.call('node.act', { lab, node, action }))));
+  }
+
+  /** The remedy that the screen of this lab has to apply, once. Reactive. */
+  take(lab: string): Remedy | null {
+    const wanted = this.#wanted;
+    if (wanted?.lab !== lab) return null;
+    this.#wanted = null;
+    return wanted.remedy;
+  }
+
+  /** A failed run holds its lab until the user decides. Choosing a remedy keeps what the run has done. @returns whether the lab is free of it */
+  async #endFailedRun(lab: string): Promise<boolean> {
+    const { shell } = this;
+    const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
+    if (failed === undefined) return true;
+    const kept = await shell.attempt(shell.client.call('run.keep', { runId: failed.id }).then(() => true));
+    if (kept === true) shell.leave(lab);
+    return kept === true;
+  }
+}

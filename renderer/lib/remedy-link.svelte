@@ -1,0 +1,41 @@
+<script lang="ts">
+  import type { Remedy } from '../../shared/remedy.ts';
+  import { remedyTitle } from './remedy-title.ts';
+  import { getShell } from './shell.svelte.ts';
+
+  interface Props {
+    lab: string;
+    remedy: Remedy;
+  }
+  let { lab, remedy }: Props = $props();
+
+  const shell = getShell();
+  const recipe = $derived(shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
+  // The list of labs can arrive after the view of one.
+  const flows = $derived(recipe?.flows ?? shell.stores.recipes?.flatMap((one) => one.flows) ?? []);
+</script>
+
+<!-- A button in a sentence, where the command line shows a command. -->
+<button type="button" data-remedy={remedy.do} onclick={() => void shell.remedies.apply(lab, remedy)}
+  >{remedyTitle(remedy, flows)}</button
+>
+
+<style>
+  button {
+    max-width: 100%;
+    min-height: 24px;
+    margin: 1px 0;
+    padding: 2px 8px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-4);
+    background: var(--surface);
+    color: var(--ink);
+    font: var(--regular) var(--t-12) var(--sans);
+    text-align: left;
+    overflow-wrap: anywhere;
+    cursor: pointer;
+  }
+  button:hover {
+    background: var(--hover);
+  }
+</style>

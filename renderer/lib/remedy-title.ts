@@ -1,0 +1,36 @@
+import { flowTitle } from '../../shared/flow-title.ts';
+import type { FlowInfo } from '../../shared/recipe.ts';
+import type { Remedy } from '../../shared/remedy.ts';
+import { listed } from '../../shared/sentences.ts';
+
+const verbs = { start: 'Start', resume: 'Resume', restore: 'Reconnect', restart: 'Restart', kill: 'Kill' } as const;
+
+/** Whether the user is asked before a remedy is applied to nodes. */
+export const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
+  remedy.caution !== undefined || remedy.do === 'restart' || remedy.do === 'kill';
+
+/** The title of a remedy's button, e.g. `Start node-1`, `Promote node-2…`. @param flows of the lab's recipe */
+export function remedyTitle(remedy: Remedy, flows: readonly FlowInfo[]): string {
+  switch (remedy.do) {
+    case 'flow': {
+      const flow = flows.find(({ id }) => id === remedy.flow) ?? { title: remedy.flow };
+      const forced = String(remedy.settings?.['force']) === 'true';
+      return `${flowTitle(flow, remedy.node ?? null)}${forced ? ' by force' : ''}…`;
+    }
+    case 'type':
+      return `Type ${remedy.command}`;
+    case 'finish':
+      return remedy.from === undefined ? 'Finish deploy' : `Finish from action ${remedy.from}`;
+    case 'add-member':
+      return 'Add node…';
+    case 'remove-member':
+      return `Remove ${remedy.node}${remedy.force === true ? ' by force' : ''}…`;
+    case 'snapshots':
+      return 'Snapshots…';
+    default: {
+      const { nodes } = remedy;
+      const which = nodes.length > 2 ? `${nodes.length} nodes` : listed(nodes);
+      return `${verbs[remedy.do]} ${which}${asksFirst(remedy) ? '…' : ''}`;
+    }
+  }
+}

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { commandOf, readRemedy, type Remedy } from './remedy.ts';
+
+test.each<[string, Remedy]>([
+  ['quorate start a node-1', { do: 'start', nodes: ['node-1'] }],
+  ['quorate restore a node-1', { do: 'restore', nodes: ['node-1'] }],
+  ['quorate do a cleanup', { do: 'flow', flow: 'cleanup' }],
+  [
+    'quorate do a remove-raft-node --set address=x:1',
+    { do: 'flow', flow: 'remove-raft-node', settings: { address: 'x:1' } },
+  ],
+  [
+    'quorate do a rejoin node-1 --set how=copy --set force=true',
+    { do: 'flow', flow: 'rejoin', node: 'node-1', settings: { how: 'copy', force: 'true' } },
+  ],
+  ['quorate exec a node-1 -- sv up chassis', { do: 'type', node: 'node-1', command: 'sv up chassis' }],
+  ['quorate finish a', { do: 'finish' }],
+  ['quorate finish a --from 2', { do: 'finish', from: 2 }],
+  ['quorate member add a', { do: 'add-member' }],
+  ['quorate member remove a node-2 --force', { do: 'remove-member', node: 'node-2', force: true }],
+  ['quorate snapshot remove a old', { do: 'snapshots', remove: 'old' }],
+])('%s is the same as its button', (command, remedy) => {
+  expect(commandOf('a', remedy)).toBe(command);
+  expect(readRemedy(command)).toEqual({ lab: 'a', remedy });
+});
+
+test.each([
+  'quorate destroy a',
+  'quorate finish',
+  'quorate start a',
+  'quorate start a node-1 node-2',
+  'quorate member remove a node-2 --keep',
+  'quorate do a promote node-2 --yes',
+  'docker start a node-1',
+])('%s gets no button', (command) => {
+  expect(readRemedy(command)).toBeNull();
+});

@@ -1,0 +1,57 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { recipes } from '../electron/recipes/index.ts';
+import { readRemedy } from '../shared/remedy.ts';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+
+/** Texts that only the command line prints, and those about the commands in walkthrough files. */
+const notOnScreens = /^electron\/(?:cli|setup|walkthroughs)\/|\.test\.ts$|-for-tests\.ts$/;
+
+/** Commands without a button, each with the words of the same text that name another way, or say why there can be none. */
+const withAnotherWay: Readonly<Record<string, RegExp>> = {
+  'quorate doctor': /Check (?:the firewall|whether a member)|Podman is installed/,
+  'quorate doctor --clean': /Free some space/,
+  'quorate script x': /"Copy as script" in the app/,
+  'quorate deploy … --set-file x=FILE': /Write its lines below/,
+  'quorate remote remove x': /Choose another name/,
+  'quorate deploy FILE': /^\s*description: /,
+  // The import of the app reads preseeds itself, and has a button for the similar lab.
+  'quorate deploy lxd --set-file bootstrapPreseed=FILE': /Pass it to a recipe/,
+  'quorate deploy x --nodes x': /The most similar lab/,
+};
+
+const lines = ['electron', 'renderer', 'shared']
+  .flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((path) => `${folder}/${String(path)}`))
+  .map((path) => path.replaceAll('\\', '/'))
+  .filter((path) => /\.(?:ts|svelte)$/.test(path) && !notOnScreens.test(path) && path !== 'shared/remedy.ts')
+  .flatMap((path) =>
+    readFileSync(join(root, path), 'utf8')
+      .split('\n')
+      .map((text, at) => ({ place: `${path}:${at + 1}`, text })),
+  )
+  .filter(({ text }) => !/^\s*(?:\/?\*|\/\/|<!--)/.test(text));
+
+test('no warning or error names a command of the command line as the only way', () => {
+  const commands = lines.flatMap(({ place, text }) =>
+    [...text.replaceAll(/\$\{[^}]*\}/g, 'x').matchAll(/`(?:[A-Z_]+=\w+ )?(quorate [^`]*?)\\?`/g)].map(
+      ([, command = '']) => ({ place, text, command }),
+    ),
+  );
+  expect(commands.length).toBeGreaterThan(5);
+  const stranded = commands.filter(
+    ({ text, command }) => readRemedy(command) === null && withAnotherWay[command]?.test(text) !== true,
+  );
+  expect(stranded.map(({ place, command }) => `${place}: ${command}`)).toEqual([]);
+});
+
+test('every action that a remedy names exists', () => {
+  const known = new Set([...recipes.values()].flatMap(({ info }) => info.flows.map(({ id }) => id)));
+  const named = lines.flatMap(({ text }) =>
+    [...text.matchAll(/(?:flowRemedy\(|consentTo\(|do: 'flow', flow: )'([^']+)'/g)].map(([, id = '']) => id),
+  );
+  expect(named).toContain('recover-quorum');
+  expect(named.filter((id) => !known.has(id))).toEqual([]);
+});

@@ -1,0 +1,136 @@
+import { join } from 'node:path';
+import { expect, test, type Page } from '@playwright/test';
+import type { ServerFacts } from '../../electron/observe/postgres/database-view.ts';
+import { primary, standby } from '../../electron/observe/postgres/servers-for-tests.ts';
+import { PostgresWarnings } from '../../electron/observe/postgres/warnings.ts';
+import { postgres } from '../../electron/recipes/postgres/postgres.ts';
+import type { LabView } from '../../shared/lab.ts';
+import { expectAccessible } from './axe.ts';
+import { root } from './backend.ts';
+import type { Door } from './lab/door.ts';
+import { postgresView } from './lab/postgres-view.ts';
+import { healthy, nodeOn, openScreen, openView, typed } from './lab/screen.ts';
+import { labView, recipe } from './lab/views.ts';
+
+const buttons = (page: Page) => page.getByRole('group', { name: 'Repairs' }).getByRole('button');
+const inputsOf = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
+const killed = (facts: ServerFacts): ServerFacts => ({
+  ...facts,
+  node: { ...facts.node, state: 'stopped' },
+  answers: false,
+});
+
+/** With the states of the nodes, and with the warnings that the observer has after some seconds. */
+function viewOf(all: readonly ServerFacts[]): LabView {
+  const view = postgresView(all);
+  const warnings = new PostgresWarnings(view.name, () => undefined);
+  const at = (now: number) => view.databases.flatMap((database) => warnings.of(database, all, now));
+  at(0);
+  const lasting = at(10_000);
+  warnings.close();
+  const nodes = view.nodes.map((node, index) => ({ ...node, state: all[index]?.node.state ?? node.state }));
+  return { ...view, nodes, warnings: lasting };
+}
+
+const open = (page: Page, all: readonly ServerFacts[]) =>
+  openView(page, viewOf(all), {
+    'recipe.list': () => [{ ...recipe, flows: postgres.info.flows }],
+    'lab.possibleFlows': () => [],
+    'lab.flow': () => ({ runId: 'run-1' }),
+  });
+
+const noPrimary = [
+  killed(primary('node-1', [2, 3])),
+  standby('node-2', 1, { received: '0/3000000' }),
+  standby('node-3', 1, { received: '0/3000100' }),
+];
+
+test('without a primary, the strip and the menu of any node offer to start it, or to promote the standby that has most', async ({
+  page,
+}) => {
+  const door = await open(page, noPrimary);
+  const repairs = ['Start node-1', 'Promote node-3…'];
+  await expect(buttons(page)).toHaveText(repairs);
+  await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
+  await page
+    .getByRole('banner')
+    .getByRole('button', { name: /^Actions/ })
+    .click();
+  await expect(page.getByRole('menuitem')).toHaveText(repairs);
+  await page.getByRole('menuitem', { name: 'Start node-1' }).click();
+  await expect.poll(() => inputsOf(door, 'node.act')).toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'start' }]);
+
+  await buttons(page).last().click();
+  const dialog = page.getByRole('dialog', { name: 'Promote node-3' });
+  await expect(dialog).toContainText('had not yet replicated');
+  await dialog.getByRole('button', { name: 'Promote node-3' }).click();
+  await expect
+    .poll(() => inputsOf(door, 'lab.flow'))
+    .toEqual([{ lab: 'microovn-1', flow: 'promote', node: 'node-3', settings: { others: true, force: false } }]);
+  expect(door.complaints).toEqual([]);
+});
+
+test('it asks before it starts an old primary, and then offers to end the split', async ({ page }) => {
+  const promoted = primary('node-2', [], { timeline: 2 });
+  const door = await open(page, [killed(primary('node-1', [])), promoted]);
+  await buttons(page).getByText('Start node-1…').click();
+  const question = page.getByRole('dialog', { name: 'Start node-1?' });
+  await expect(question).toContainText('split brain');
+  expect(inputsOf(door, 'node.act')).toEqual([]);
+  await question.getByRole('button', { name: 'Start node-1' }).click();
+  await expect.poll(() => inputsOf(door, 'node.act')).toHaveLength(1);
+  door.push(viewOf([primary('node-1', []), promoted]));
+  await expect(buttons(page)).toHaveText(['Make node-1 a standby…']);
+});
+
+test('a warning has buttons instead of commands, with their values', async ({ page }) => {
+  const view = viewOf([primary('node-1', [2]), standby('node-2', 1)]);
+  const fix =
+    'Copy: `quorate do microovn-1 rejoin node-2 --set how=copy --set force=true`. Start it: `quorate exec microovn-1 node-2 -- sv up x`';
+  const door = await open(page, noPrimary);
+  door.push({ ...view, warnings: [{ code: 'a', message: 'It is broken.', fix }] });
+  const warning = page.getByRole('note');
+  await expect(warning.getByRole('button')).toHaveText(['Make node-2 a standby by force…', 'Type sv up x']);
+  await expect(warning).not.toContainText('quorate');
+  await warning.getByRole('button').last().click();
+  await expect.poll(() => typed(door)).toEqual(['node-2: sv up x']);
+  await warning.getByRole('button').first().click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Make node-2 a standby' }).click();
+  await expect.poll(() => inputsOf(door, 'lab.flow')).toMatchObject([{ settings: { how: 'copy', force: true } }]);
+});
+
+test('a healthy lab has no button, and one that is too small offers another node with its effect', async ({ page }) => {
+  const door = await openScreen(page);
+  await expect(buttons(page)).toHaveCount(0);
+  door.push(labView({ nodes: 2 }));
+  await buttons(page).getByText('Add node…').click();
+  await expect(page.getByRole('dialog')).toContainText('creates one more node and joins it to the cluster');
+});
+
+for (const [colorScheme, width] of [
+  ['light', 1440],
+  ['dark', 1024],
+] as const)
+  test(`the buttons fit beside one database and beside three, ${colorScheme}, ${width}`, async ({ page }) => {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height: 800 });
+    const door = await open(page, noPrimary);
+    const three = labView({
+      ...healthy,
+      fate: { 1: 'killed', 2: 'paused' },
+      leaders: { cluster: null, nb: null, sb: null },
+    });
+    for (const [name, view] of [
+      ['one', viewOf(noPrimary)],
+      ['three', three],
+    ] as const) {
+      door.push(view);
+      await expect(page.locator('[data-database]')).toHaveCount(view.databases.length);
+      await expect(buttons(page)).toHaveCount(2);
+      for (const button of await buttons(page).all()) await expect(button).toBeInViewport({ ratio: 1 });
+      await expectAccessible(page, `repairs beside ${name}, ${colorScheme}`);
+      await page.screenshot({
+        path: join(root, 'test', 'output', 'screenshots', `repairs-${name}-${colorScheme}.png`),
+      });
+    }
+  });
