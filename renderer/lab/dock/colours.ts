@@ -85,6 +85,7 @@ export function terminalTheme(theme: 'light' | 'dark', styles: CSSStyleDeclarati
     cursorAccent: token('--term-bg'),
     selectionBackground: token('--accent-soft'),
     selectionForeground: token('--ink'),
-    selectionInactiveBackground: token('--hover'),
+    // A search selects its current match while the terminal has no focus, and a selection covers the highlight.
+    selectionInactiveBackground: matchColours[theme].activeMatchBackground,
   };
 }

@@ -110,7 +110,7 @@ export const screenWords = {
     groups: { databases: 'Databases', canvas: 'Canvas', dock: 'Dock' },
     dock: 'the dock',
     split: 'Split the dock',
-    join: 'Join the dock',
+    join: 'Unsplit the dock',
     typeAll: 'Type in all terminals',
     option: (name: string, isOn: boolean) => `Terminals: ${name} (${isOn ? 'on' : 'off'})`,
     typeOne: 'Stop typing in all terminals',
