@@ -43,7 +43,7 @@ export function labActions(
       { id: `logs:${name}`, title: dockWords.showLogs(name), group: name, run: () => open.openLogs(name) },
       ...tasks.changes(name).map((item): Action => ({
         id: `${item.id}:${name}`,
-        title: `${item.title.replace('…', '')} ${name}${item.title.endsWith('…') ? '…' : ''}`,
+        title: item.title,
         group: name,
         run: item.run,
       })),
