@@ -20,7 +20,7 @@ export const course: readonly { readonly title: string; readonly names: readonly
     names: ['ovn-leaders', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
   },
   { title: 'LXD: run a cluster, and recover it', names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum'] },
-  { title: 'PostgreSQL: replicate and fail over', names: ['shared-database'] },
+  { title: 'PostgreSQL: replicate and fail over', names: ['postgres-failover', 'shared-database'] },
 ];
 
 const order = course.flatMap(({ names }) => names);
