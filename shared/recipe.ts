@@ -70,6 +70,8 @@ export interface LabDocument {
 /** A privilege of a node, and its reason. */
 export interface Privilege {
   readonly text: string;
+  /** Root in a node can use it to take over the machine that the node runs on. */
+  readonly overHost?: true;
   /** Key of a boolean setting. The privilege is only granted if it is on. */
   readonly with?: string;
 }

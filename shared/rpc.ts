@@ -136,6 +136,8 @@ export const callSchemas = {
     ...walkthroughName,
     lab: v.optional(v.string()),
     confirmed: v.optional(v.boolean()),
+    /** The user has also agreed to its rights over the host. */
+    hostRights: v.optional(v.boolean()),
   }),
   /** Shows another step. Changes nothing in the lab. */
   'walkthrough.show': walkthroughStep,

@@ -1,6 +1,7 @@
 import type { DrillAsked } from './drill.ts';
 import type { LabRequest, RequestInput } from './request.ts';
 import type { NodeAction } from './rpc.ts';
+import type { AskedLab } from './walkthrough-rights.ts';
 import { plural } from './sentences.ts';
 
 /**
@@ -176,6 +177,8 @@ export interface WalkthroughFile {
   /** What may not be meant as it is read. It can be started all the same. */
   readonly warnings?: readonly Problem[];
   readonly shipped: boolean;
+  /** The labs that it deploys. Missing if it has mistakes. */
+  readonly labs?: readonly AskedLab[];
   /** Every command that it offers, plus those that its checks run by themselves, in order. */
   readonly commands: readonly { readonly on: string; readonly text: string; readonly byItself: boolean }[];
 }

@@ -109,9 +109,13 @@ export async function confirm(cli: Cli, question: string): Promise<boolean> {
   if (!cli.stdin.isTTY && isInWindowsConsole()) return isYes(await askInWindowsConsole(`${question} [y/N] `));
   if (!cli.stdin.isTTY || !cli.stderr.isTTY) return true;
   const { createInterface } = await import('node:readline/promises');
-  const readline = createInterface({ input: cli.stdin, output: cli.stderr });
+  // The terminal edits the line itself. Readline would send it control characters.
+  const readline = createInterface({ input: cli.stdin, output: cli.stderr, terminal: false });
   try {
-    return isYes(await readline.question(`${question} [y/N] `, { signal: cli.signal }));
+    const ended = new Promise<string>((resolve) => readline.once('close', () => resolve('')));
+    // Ctrl-C and Ctrl-D mean no.
+    const answer = readline.question(`${question} [y/N] `, { signal: cli.signal }).catch(() => '');
+    return isYes(await Promise.race([answer, ended]));
   } finally {
     readline.close();
   }

@@ -92,7 +92,7 @@ function progress(cli: Cli): Reporter {
   const reported = new Map<string, StepView['state']>();
   const isTerminal = cli.stderr.isTTY;
   return (run) => {
-    if (isTerminal) cli.stderr.write('\r\x1b[K');
+    if (isTerminal) cli.stderr.write(Buffer.from('\r\x1b[K'));
     for (const [at, step] of run.steps.entries()) {
       if (reported.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
       reported.set(step.id, step.state);

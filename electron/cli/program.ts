@@ -10,6 +10,7 @@ import type { FilesOptions } from './files.ts';
 import type { LinkOptions } from './link.ts';
 import { addRemoteVerbs } from './remote-verbs.ts';
 import { addSnapshotVerbs } from './snapshot-verbs.ts';
+import { addUsage } from './usage.ts';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
@@ -70,8 +71,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .description('A desktop lab for clusters: real multi-node clusters in local containers.')
     .version(version)
     .enablePositionalOptions()
-    .exitOverride()
-    .showHelpAfterError('(`quorate COMMAND --help` describes a command)');
+    .exitOverride();
 
   program
     .command('deploy')
@@ -153,7 +153,8 @@ export function createProgram(runner: Runner, version: string): Command {
     );
   for (const action of nodeActions)
     program
-      .command(action)
+      .command(action === 'restore' ? 'reconnect' : action)
+      .aliases(action === 'restore' ? [action] : [])
       .description(actionHelp[action])
       .argument('<lab>')
       .argument('[node]', 'the node; default: all nodes of the lab')
@@ -263,9 +264,22 @@ export function createProgram(runner: Runner, version: string): Command {
     );
   program
     .command('recipes')
-    .description('list the recipes with their settings and actions')
+    .description('list the recipes, or explain the settings and actions of one')
+    .argument('[recipe]')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.recipes(cli)));
+    .action((name: string | undefined, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.recipes(cli, name)),
+    );
+  program
+    .command('logs')
+    .description('list the log files of a node, or print the end of one')
+    .argument('<lab>')
+    .argument('<node>')
+    .argument('[file]', 'its path or name, e.g. ovn-northd')
+    .addOption(json())
+    .action((lab: string, node: string, file: string | undefined, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.logs(cli, lab, node, file)),
+    );
   program
     .command('doctor')
     .description('check whether labs can run on this machine, and how to fix it')
@@ -293,5 +307,6 @@ export function createProgram(runner: Runner, version: string): Command {
         cli.write(found.map((word) => `${word}\n`).join(''));
       }),
     );
+  addUsage(program);
   return program;
 }

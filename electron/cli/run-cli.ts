@@ -51,9 +51,16 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = toWireError(thrown);
     if (isJson && !printed) write(`${JSON.stringify({ error } satisfies { error: WireError })}\n`);
-    process.stderr.write(`${errorLines(error).join('\n')}\n`);
+    process.stderr.write(`${asOptions(errorLines(error).join('\n'), words)}\n`);
     return exitCodeOf(error.code);
   }
+}
+
+/** The backend names a setting as lab files do. One that was passed with `--set` is named as it was typed. */
+function asOptions(text: string, words: readonly string[]): string {
+  return text.replaceAll(/`settings\.([\w-]+)`/g, (all, key: string) =>
+    words.some((word) => word.replace(/^--set=/, '').startsWith(`${key}=`)) ? `\`--set ${key}\`` : all,
+  );
 }
 
 function version(): string {

@@ -1,12 +1,23 @@
 import type { RecipeCard } from '../../shared/rpc.ts';
 import type { FlowInfo } from '../../shared/recipe.ts';
 import type { Parameter } from '../../shared/request.ts';
+import { recipes as known } from '../recipes/index.ts';
+import { findRecipe } from '../requests/request.ts';
 import { needEngine, print, type Cli } from './cli.ts';
 
-/** Prints the recipes with their settings. */
-export async function recipes(cli: Cli): Promise<void> {
+/** Prints the recipes with their settings, or one with the help of each. @throws LabError 'input/unknown' */
+export async function recipes(cli: Cli, name?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
-  print(cli, cards, () => cards.flatMap(recipeLines));
+  if (name === undefined) return print(cli, cards, () => cards.flatMap(recipeLines));
+  const { kind } = findRecipe(name, { recipes: known }).info;
+  for (const card of cards.filter((one) => one.kind === kind))
+    print(cli, card, () => [
+      ...recipeLines({ ...card, parameters: [], flows: [] }),
+      ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${kind}\`):`]),
+      ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
+      ...(card.flows.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
+      ...card.flows.flatMap((flow) => [`  ${usageOf(flow)}`, `      ${flow.help}`]),
+    ]);
 }
 
 /** Prints the commands that deploy a lab, or a recipe's default lab, as a shell script. */
@@ -35,7 +46,10 @@ export const usageOf = (flow: FlowInfo) => `${flow.id}${flow.on === 'node' ? ' N
 
 /** A line for each setting, in the form in which it is typed. */
 export function parameterLines(parameters: readonly Parameter[]): string[] {
-  return parameters.map((parameter) => `  --set ${parameter.key}=${valuesOf(parameter)}  ${parameter.title}`);
+  return parameters.map(
+    (parameter) =>
+      `  --set ${parameter.key}=${valuesOf(parameter)}  ${parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title}`,
+  );
 }
 
 function valuesOf(parameter: Parameter): string {

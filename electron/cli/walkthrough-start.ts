@@ -1,8 +1,9 @@
 import { fromWireError } from '../../shared/errors.ts';
 import { isFile } from '../walkthroughs/shipped.ts';
-import { needEngine, note, print, requireConsent, table, type Cli } from './cli.ts';
+import { needEngine, note, print, table, type Cli } from './cli.ts';
 import { firstValue } from './first-value.ts';
 import { followRun } from './follow-run.ts';
+import { consentToFile } from './walkthrough-consent.ts';
 import { resolve } from 'node:path';
 
 /** Prints the walkthroughs that are part of Quorate, with the user's progress. */
@@ -27,14 +28,9 @@ export async function startWalkthrough(
   options: { readonly lab?: string; readonly yes?: true },
 ): Promise<void> {
   const name = isFile(target) ? resolve(target) : target;
-  if (isFile(name)) {
-    const file = await firstValue(cli, 'walkthroughFile', { name }, { what: name });
-    note(cli, 'This walkthrough is not part of Quorate. It can run these commands in its lab:');
-    for (const { on, text } of file.commands) note(cli, `  ${on}: ${text.replaceAll('\n', '\n    ')}`);
-    await requireConsent(cli, options, 'Start it?', 'Nothing was started.');
-  }
+  const hostRights = isFile(name) && (await consent(cli, name, options));
   await needEngine(cli);
-  const asked = { name, confirmed: true, ...(options.lab === undefined ? {} : { lab: options.lab }) };
+  const asked = { name, confirmed: true, hostRights, ...(options.lab === undefined ? {} : { lab: options.lab }) };
   const { lab, runId } = await cli.client.call('walkthrough.start', asked);
   if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
   // It saves the start of the first step, which must not end with this process.
@@ -51,4 +47,14 @@ export async function startWalkthrough(
   if (view?.error) throw fromWireError(view.error);
   print(cli, { lab, step: view?.step.title ?? null }, () => [lab]);
   if (!cli.json) note(cli, `Open ${lab} in the app to continue with "${view?.step.title ?? ''}".`);
+}
+
+/** Returns whether the file gets rights over the host. One with mistakes is refused when it is started. */
+async function consent(cli: Cli, name: string, options: { readonly lab?: string; readonly yes?: true }) {
+  const file = await firstValue(cli, 'walkthroughFile', { name }, { what: name });
+  if (file.walkthrough === null) return false;
+  const { lab } = options;
+  if (lab !== undefined) await needEngine(cli);
+  const existing = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
+  return consentToFile(cli, file, 'Start it?', { ...options, existing });
 }

@@ -1,5 +1,6 @@
 import { Option, type Command } from 'commander';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+import type { ImportOptions } from './walkthrough-import.ts';
 import type { RunOptions } from './walkthrough.ts';
 
 const help = `
@@ -44,9 +45,19 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .argument('<file>')
     .option('--name <name>', 'name of the lab')
     .option('--keep', 'keep the lab')
+    .addOption(new Option('-y, --yes', 'do not ask before a file gets rights over this machine'))
     .addOption(json())
     .action((file: string, options: Options<RunOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runWalkthroughFile(cli, file, options)),
+    );
+  walkthrough
+    .command('import')
+    .description('convert a scenario of Killercoda into a walkthrough')
+    .argument('<scenario>', 'its folder, or its index.json')
+    .option('--recipe <recipe>', 'the lab that it runs in', 'ovn-raft')
+    .option('--out <file>', 'write the walkthrough to this new file instead of printing it')
+    .action((path: string, options: ImportOptions) =>
+      runner.withWorkbench(false, (cli, verbs) => verbs.importWalkthrough(cli, path, options)),
     );
   walkthrough
     .command('record')

@@ -60,3 +60,13 @@ it('run ends with 1 and names a check that was done too early', async () => {
   expect(code).toBe(1);
   expect(stdout).toMatch(/^✗ Join.*\n10-toys\.md:13: /);
 });
+
+it('run asks about rights over the host before anything is created', async () => {
+  const { folder } = await ToyLab.open();
+  const file = join(folder, 'rights.md');
+  const deploy = 'quorate deploy lxd --name $lab --replace --set instances=yes';
+  await writeFile(file, `---\ntitle: A\nminutes: 1\nrecipe: lxd\n---\n## B\n\`\`\`quorate\n${deploy}\n\`\`\`\n`);
+  const { error, stderr } = await commandLine({ client: {} }, 'walkthrough', 'run', file);
+  expect(error).toMatchObject({ code: 'cancelled' });
+  expect(stderr).toMatch(/WARNING.*\n.*SYS_ADMIN[^]*Give it rights over this machine\?/);
+});

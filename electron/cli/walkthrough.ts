@@ -1,14 +1,18 @@
 import { basename } from 'node:path';
+import { askedLabs } from '../../shared/walkthrough-rights.ts';
 import { recipes } from '../recipes/index.ts';
 import { problemLines } from '../walkthroughs/problems.ts';
 import { notesOn, readWalkthrough } from '../walkthroughs/read-walkthrough.ts';
 import { runWalkthrough, type StepReport } from '../walkthroughs/run-walkthrough.ts';
-import { pathOf, textOf } from '../walkthroughs/shipped.ts';
+import { isFile, pathOf, textOf } from '../walkthroughs/shipped.ts';
+import { commandsIn } from '../walkthroughs/walkthrough-files.ts';
 import { needEngine, note, print, type Cli } from './cli.ts';
+import { consentToFile } from './walkthrough-consent.ts';
 
 export interface RunOptions {
   readonly name?: string;
   readonly keep?: true;
+  readonly yes?: true;
 }
 
 /**
@@ -25,6 +29,13 @@ export async function runWalkthroughFile(cli: Cli, name: string, options: RunOpt
   }
   for (const line of problemLines(file, [], warnings)) note(cli, line);
   for (const line of notesOn(walkthrough)) note(cli, `${file}: ${line}`);
+  if (isFile(name))
+    await consentToFile(
+      cli,
+      { labs: askedLabs(walkthrough, recipes), commands: commandsIn(walkthrough) },
+      null,
+      options,
+    );
   await needEngine(cli);
   const steps = await runWalkthrough(walkthrough, {
     client: cli.client,

@@ -286,5 +286,5 @@ export class Labs {
 }
 
 function unknownLab(lab: string): LabError {
-  return new LabError('input/unknown', `There is no lab named ${lab}.`, { field: 'lab' });
+  return new LabError('input/unknown', `There is no lab named ${lab}.`, { field: 'lab', fix: '`quorate list`' });
 }

@@ -19,10 +19,25 @@ export function readInteger(value: Setting, { field, unit, min, max }: Bounds): 
       ...(fix === undefined ? {} : { fix }),
     });
   const withUnit = (limit: number) => (unit === '' ? String(limit) : `${limit} ${unit}`);
-  if (typeof number !== 'number' || !Number.isInteger(number)) throw invalid('a whole number');
+  if (typeof number !== 'number' || !Number.isInteger(number))
+    throw unit === '' ? invalid('a whole number') : invalid(`a whole number of ${unit}`, inUnit(String(value), unit));
   if (number < min) throw invalid(`at least ${withUnit(min)}`, `Use ${min}`);
   if (number > max) throw invalid(`at most ${withUnit(max)}`, `Use ${max}`);
   return number;
+}
+
+/** Factors of the units that people add to a number, by the unit of the setting. */
+const factors: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  ms: { ms: 1, s: 1000 },
+  s: { s: 1, min: 60 },
+  MiB: { m: 1, mb: 1, mib: 1, g: 1024, gb: 1024, gib: 1024 },
+};
+
+/** E.g. `Use 1000` for `1s`. */
+function inUnit(value: string, unit: string): string | undefined {
+  const [, number, given = ''] = /^([\d.]{1,9}) ?([a-z]{1,3})$/.exec(value.toLowerCase()) ?? [];
+  const converted = Number(number) * (factors[unit]?.[given] ?? NaN);
+  return Number.isInteger(converted) ? `Use ${converted}` : undefined;
 }
 
 /**
@@ -70,7 +85,7 @@ export function collectSettings(
 function readSetting(value: Setting, parameter: Parameter, field: string): Setting {
   if (parameter.type === 'integer') return readInteger(value, { ...parameter, field });
   if (parameter.type === 'text') return readText(String(value), parameter, field);
-  const text = parameter.type === 'boolean' ? truthOf(value) : String(value);
+  const text = parameter.type === 'boolean' ? truthOf(value) : choiceOf(String(value), parameter.choices);
   const allowed = parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
   if (!allowed.includes(text)) {
     throw new LabError('input/invalid', `\`${field}\` must be ${allowed.join(' or ')}, not "${shorten(text)}".`, {
@@ -78,6 +93,13 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
     });
   }
   return parameter.type === 'boolean' ? text === 'true' : text;
+}
+
+/** Also finds a choice by what forms call it, e.g. `tls` for `ssl`. */
+function choiceOf(word: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
+  if (choices.some(({ value }) => value === word)) return word;
+  const plain = (text: string) => text.toLowerCase().replace(/^tls$/, 'ssl');
+  return choices.find(({ value, title }) => [value, title].map(plain).includes(plain(word)))?.value ?? word;
 }
 
 /** `true` and `false` for the other words of YAML 1.1, which people also type. */

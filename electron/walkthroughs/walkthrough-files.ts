@@ -1,6 +1,7 @@
 import { watch } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { toWireError } from '../../shared/errors.ts';
+import { askedLabs } from '../../shared/walkthrough-rights.ts';
 import type { Walkthrough, WalkthroughFile } from '../../shared/walkthrough.ts';
 import type { RequestContext } from '../requests/request.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
@@ -33,6 +34,7 @@ export class WalkthroughFiles {
       walkthrough,
       problems,
       warnings,
+      ...(walkthrough === null ? {} : { labs: askedLabs(walkthrough, this.recipes) }),
       shipped: !isFile(name),
       commands: walkthrough === null ? [] : commandsIn(walkthrough),
     };
@@ -76,7 +78,7 @@ export class WalkthroughFiles {
 }
 
 /** Everything that a walkthrough can run in a lab. */
-function commandsIn({ steps }: Walkthrough): WalkthroughFile['commands'] {
+export function commandsIn({ steps }: Walkthrough): WalkthroughFile['commands'] {
   return steps.flatMap(({ blocks }) => [
     ...commandsOf(blocks).map(({ node, text }) => ({ on: node ?? 'quorate', text, byItself: false })),
     ...checksOf(blocks).flatMap((check) => {

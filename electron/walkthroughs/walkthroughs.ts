@@ -12,6 +12,7 @@ import {
 } from '../../shared/walkthrough.ts';
 import { jumpTo } from './change-lab.ts';
 import type { Engine } from '../engines/engine.ts';
+import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';
 import type { KeptFiles } from './kept-files.ts';
 import type { KeptProgress, Progress } from './kept-progress.ts';
 import { Recorders } from './record/recorders.ts';
@@ -51,7 +52,12 @@ export class Walkthroughs {
   }
 
   /** @throws LabError 'input/*' if the walkthrough has mistakes, is not confirmed, or does not fit the lab */
-  async start({ name, lab, confirmed }: CallInput<'walkthrough.start'>): Promise<CallOutput<'walkthrough.start'>> {
+  async start({
+    name,
+    lab,
+    confirmed,
+    hostRights,
+  }: CallInput<'walkthrough.start'>): Promise<CallOutput<'walkthrough.start'>> {
     const file = await this.deps.files.read(name);
     const { walkthrough, problems } = file;
     if (walkthrough === null) {
@@ -70,11 +76,15 @@ export class Walkthroughs {
     const why = request === null ? 'it does not exist' : isOwn ? null : whyUnfit(walkthrough.needs, request);
     if (lab !== undefined && why !== null)
       throw new LabError('input/invalid', `${lab} cannot be used for this walkthrough: ${why}.`, { field: 'lab' });
+    if (hostRights !== true) refuseHostRights(file, lab === undefined ? null : request);
     const { client } = this.deps;
     const deploy = why === null ? null : await client.call('lab.deploy', walkthrough.needs);
     const place = deploy?.lab ?? used ?? '';
     const progress = deploy === null && before?.lab === place ? before : null;
-    const session = this.#open(name, place, file, progress, conditionsOf(walkthrough));
+    const session = this.#open(name, place, file, progress, [
+      ...conditionsOf(walkthrough),
+      ...(hostRights === true ? [hostRightsMark] : []),
+    ]);
     if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
     if (progress === null) {
       session.show(0);
@@ -189,7 +199,7 @@ export class Walkthroughs {
     progress: Progress | null,
     confirmed: readonly string[],
   ): Session | null {
-    const { walkthrough, shipped } = file;
+    const { walkthrough, shipped } = withinRights(file, confirmed);
     if (walkthrough === null) return null;
     this.#close(lab);
     const keep = (next: Progress) => this.deps.progress.keep(name, next);
@@ -208,7 +218,10 @@ export class Walkthroughs {
     // Shipped files do not change while Quorate runs, except for their authors.
     this.#unwatch.set(
       lab,
-      this.deps.files.watch(name, (changed) => session.replace(changed.walkthrough, changed.problems)),
+      this.deps.files.watch(name, (read) => {
+        const changed = withinRights(read, confirmed);
+        session.replace(changed.walkthrough, changed.problems);
+      }),
     );
     this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (labs) => this.#endGone(labs.map((one) => one.name)));
     this.#tell(lab, session);

@@ -1,9 +1,13 @@
 <script lang="ts">
+  import type { LabRequest } from '../../shared/request.ts';
+  import { rightsOf } from '../../shared/walkthrough-rights.ts';
   import type { WalkthroughFile } from '../../shared/walkthrough.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
+  import Notice from '../parts/notice.svelte';
+  import RichText from '../parts/rich-text.svelte';
   import Problems from './problems.svelte';
   import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
@@ -23,6 +27,15 @@
   // The file is read again after each change, so that its author sees here what is left to correct.
   $effect(() => shell.client.subscribe('walkthroughFile', { name }, (value) => (file = value)));
 
+  let existing = $state.raw<LabRequest | null>(null);
+  $effect(() => {
+    if (lab !== undefined)
+      void shell.attempt(shell.client.call('lab.inspect', { lab }).then(({ request }) => (existing = request)));
+  });
+  /** The version of the file whose rights over the host were confirmed. */
+  let allowed = $state.raw<WalkthroughFile | null>(null);
+  const rights = $derived(rightsOf(file?.labs ?? [], existing));
+  const isOverHost = $derived(rights.overHost.length > 0);
   const fileName = $derived(name.split(/[\\/]/).at(-1) ?? name);
   const walkthrough = $derived(file?.walkthrough ?? null);
   const title = $derived(walkthrough === null ? fileName : text.confirm(walkthrough.title));
@@ -30,7 +43,7 @@
 
   async function start(): Promise<void> {
     isStarting = true;
-    const started = await shell.attempt(tasks.startConfirmed(name, lab).then(() => true));
+    const started = await shell.attempt(tasks.startConfirmed(name, lab, isOverHost).then(() => true));
     isStarting = false;
     if (started === true) onClose();
   }
@@ -55,12 +68,34 @@
         <dd><code>{line}</code></dd>
       {/each}
     </dl>
+    {#if file.commands.length === 0}<p>{text.noCommands}</p>{/if}
+    {#each rights.labs as one, index (index)}
+      <div class="lab">
+        <p>{text.fileLab(one.text)}</p>
+        <ul>
+          {#each one.privileges as privilege (privilege)}<li><RichText text={privilege} /></li>{/each}
+        </ul>
+      </div>
+    {/each}
+    {#if isOverHost}
+      <Notice kind="danger" title={text.hostRights} text={rights.overHost.join(' ')}>
+        <label>
+          <input
+            type="checkbox"
+            checked={allowed === file}
+            onchange={(event) => (allowed = event.currentTarget.checked ? file : null)}
+          />
+          {text.allowHostRights}
+        </label>
+      </Notice>
+    {/if}
+    {#if file.warnings?.length}<Problems title={text.fileWarnings} problems={file.warnings} />{/if}
   {/if}
   {#snippet actions()}
     <Button bind:element={safe} onclick={onClose}>{words.common.cancel}</Button>
     <Button
       kind="primary"
-      disabled={walkthrough === null || hasMistakes || !shell.canDeploy}
+      disabled={walkthrough === null || hasMistakes || !shell.canDeploy || (isOverHost && allowed !== file)}
       busy={isStarting}
       onclick={() => void start()}>{text.confirmGo}</Button
     >
@@ -72,9 +107,25 @@
     display: grid;
     grid-template-columns: fit-content(160px) minmax(0, 1fr);
     gap: 4px 16px;
-    max-height: 48vh;
+    max-height: 28vh;
     overflow: auto;
     font: var(--t-12) var(--sans);
+  }
+  .lab {
+    margin: 12px 0;
+    overflow-wrap: anywhere;
+  }
+  .lab ul {
+    padding-left: 20px;
+    color: var(--ink-2);
+    font: var(--t-12) var(--sans);
+    list-style: disc;
+  }
+  label {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    margin-top: 8px;
   }
   dt {
     color: var(--ink-3);

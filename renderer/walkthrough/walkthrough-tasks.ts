@@ -22,9 +22,14 @@ export class WalkthroughTasks {
   }
 
   /** The same for a walkthrough whose commands the user has seen. */
-  async startConfirmed(name: string, lab?: string): Promise<void> {
+  async startConfirmed(name: string, lab?: string, hostRights = false): Promise<void> {
     const { client, router } = this.shell;
-    const asked = { name, confirmed: true, ...(lab === undefined ? {} : { lab }) };
+    const asked = {
+      name,
+      confirmed: true,
+      ...(hostRights ? { hostRights } : {}),
+      ...(lab === undefined ? {} : { lab }),
+    };
     const started = await client.call('walkthrough.start', asked);
     if (started.runId !== null) this.shell.follow(started.lab, started.runId, 'deploy');
     router.go({ page: 'lab', lab: started.lab });

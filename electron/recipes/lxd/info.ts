@@ -136,6 +136,7 @@ function privilegesOf({ title }: Dialect): readonly Privilege[] {
     { text: 'NET_BIND_SERVICE: dnsmasq listens on the ports of DNS and DHCP' },
     {
       text: 'SYS_ADMIN, loop devices, no seccomp filter, full /proc: anyone who is root in such a node can take over this machine',
+      overHost: true,
       with: 'instances',
     },
   ];

@@ -44,6 +44,11 @@ export const walkthroughWords = {
     commands: 'Commands',
     fileMistakes: 'The file has mistakes. Correct them in your editor. This list updates when you save.',
     byItself: (on: string) => `${on}, by itself`,
+    fileWarnings: 'These lines may not be read as they are meant.',
+    fileLab: (lab: string) => `Lab: ${lab}`,
+    noCommands: 'It has no commands.',
+    hostRights: 'This walkthrough gets rights over your machine',
+    allowHostRights: 'I trust its author with my machine',
     confirmGo: 'Start the walkthrough',
 
     record: 'Record a walkthrough',

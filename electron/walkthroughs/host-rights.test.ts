@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { askedLabs } from '../../shared/walkthrough-rights.ts';
+import { recipes } from '../recipes/index.ts';
+import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';
+import { readStep } from './read-for-tests.ts';
+
+function file(front: string) {
+  const walkthrough = readStep('A.', { recipe: 'lxd', front }).walkthrough ?? expect.unreachable();
+  return { walkthrough, problems: [], shipped: false, commands: [], labs: askedLabs(walkthrough, recipes) };
+}
+
+it('refuses rights over the host, whether the file or an existing lab has them', () => {
+  expect(() => refuseHostRights(file('settings: { instances: "yes" }'), null)).toThrow('rights over this machine');
+  expect(() => refuseHostRights(file(''), { settings: { instances: true } })).toThrow('rights over this machine');
+  expect(() => refuseHostRights(file(''), null)).not.toThrow();
+});
+
+it('does not use a file that asks for them after it was confirmed', () => {
+  const asking = file('settings: { instances: true }');
+  expect(withinRights(asking, []).walkthrough).toBeNull();
+  expect(withinRights(asking, [hostRightsMark])).toBe(asking);
+});
