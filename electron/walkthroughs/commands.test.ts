@@ -58,6 +58,12 @@ describe('a command is read as it is meant', () => {
     });
   });
 
+  it('if it is indented and begins with a well-known program, on the default node', () => {
+    expect(readStep('    lxc list\n\nIt prints:\n\n    Nothing\n', { front: 'node: node-1' }).commands).toEqual([
+      'node-1$ lxc list',
+    ]);
+  });
+
   it('with the quotes of a shell in commands of Quorate, one in each line', () => {
     const text = `quorate do "$lab" failure-domain node-1 --set domain="rack 1" # why\nquorate reconnect \${lab} node-2`;
     expect(readStep(fence('bash quorate', text), { recipe: 'lxd' }).blocks).toMatchObject([

@@ -36,6 +36,9 @@ export function readFence(fence: Code, reading: Reading): readonly Block[] {
   if (action !== undefined || text.trim() === '') return sample;
   if (isCommand && defaultNode !== null && marks !== undefined)
     return readOnDefault({ ...asked, isGuess: true }, reading);
+  // An indented block has no language that could say what it is.
+  if (marks === undefined && defaultNode !== null && looksLikeCommand(text, reading))
+    return readOnDefault({ ...asked, firstLine: at.line, isGuess: true }, reading);
   if (isCommand || (language === '' && looksLikeCommand(text, reading))) {
     const how = defaultNode === null && isCommand ? ', or add `node: node-1` to the front matter' : '';
     const fix = `To run it, begin it with \`\`\`${language || 'bash'} node-1${how}. To only show it, with \`\`\`text.`;
