@@ -36,6 +36,12 @@ export const restoreTitle = (lab: string, name: string): string => `Restore ${la
 /** Title of the run that completes an interrupted restore. */
 export const finishRestoreTitle = (lab: string, name: string): string => `Finish restoring ${lab} to ${name}`;
 
+/** The number of the step, if a walkthrough has taken this snapshot to return to its start. Null for a snapshot of the user. */
+export function stepOfSnapshot(name: string): number | null {
+  const step = /^step-(\d+)-[0-9a-f]{6}$/.exec(name)?.[1];
+  return step === undefined ? null : Number(step);
+}
+
 /** The name of the snapshot in the title of such a run. Null for other titles. */
 export function snapshotOfRun(title: string): string | null {
   const named = /^Take snapshot (\S+) of \S+$|^(?:Restore|Finish restoring) \S+ to (\S+)$/.exec(title);

@@ -3,6 +3,9 @@ import type { Client } from '../../shared/rpc.ts';
 import { together } from './recorder/marks.ts';
 import { labWords } from './words.ts';
 
+/** Milliseconds. Times are shown in seconds, so "nothing at 18:45:51, begins at 18:45:51" would make no sense. */
+const almost = 2000;
+
 interface Answered {
   /** The time that is shown. */
   readonly at: number;
@@ -51,7 +54,12 @@ export class Past {
     this.#cursor = at;
     const asked = event ? at + together : at;
     const known = this.#answered;
-    if (known !== null && !known.failed && (known.seen.from ?? -Infinity) <= asked && asked < known.seen.until) {
+    if (
+      known !== null &&
+      known.seen.view !== null &&
+      (known.seen.from ?? -Infinity) <= asked &&
+      asked < known.seen.until
+    ) {
       this.#wanted = null;
       this.#answered = { ...known, at };
       return;
@@ -72,12 +80,19 @@ export class Past {
     for (let next = this.#wanted; next !== null; next = this.#wanted) {
       this.#wanted = null;
       const { at, asked } = next;
-      const answer = await this.client.call('lab.past', { lab: this.lab, at: asked }).then(
+      const answer = await this.#viewAt(asked).then(
         (seen) => ({ at, seen, failed: false }),
         () => ({ at, seen: { view: null, from: null, until: 0 }, failed: true }),
       );
       if (this.#cursor !== null) this.#answered = answer;
     }
     this.#asking = false;
+  }
+
+  /** Just before the recording begins, its first view. */
+  async #viewAt(at: number): Promise<PastView> {
+    const seen = await this.client.call('lab.past', { lab: this.lab, at });
+    if (seen.view !== null || seen.until - at > almost) return seen;
+    return this.client.call('lab.past', { lab: this.lab, at: seen.until });
   }
 }

@@ -19,6 +19,11 @@ it('has a bar for each leader and a gap in between, and is empty without events'
   expect(second?.bars).toEqual([]);
 });
 
+it('begins a new bar when the same node leads in a later term', () => {
+  const [lane] = lanesOf([...record, event(70, 'database', 'term', nb, { was: '4', term: '5' })], databases);
+  expect(lane?.bars.slice(2).map(({ label }) => label)).toEqual(['node-2 · term 4', 'node-2 · term 5']);
+});
+
 it('shows the active server of a database without votes', () => {
   const events = [
     event(1, 'database', 'active', nb, { node: 'node-1' }),

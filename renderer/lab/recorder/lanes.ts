@@ -43,10 +43,16 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
       const last = bars.at(-1);
       if (last?.to === null) bars[bars.length - 1] = { ...last, to: at };
     };
+    let leader = '';
     for (const event of events) {
       if (event.type === 'recorder') close(Date.parse(event.timestamp));
-      const next = event.actor_id === id ? barOf(event) : null;
+      if (event.actor_id !== id) continue;
       const last = bars.at(-1);
+      if (event.action === 'leader' || event.action === 'active') leader = event.attributes['node'] ?? '';
+      const isReelected = event.action === 'term' && last?.to === null && last.kind === 'lead';
+      const next = barOf(
+        isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: leader } } : event,
+      );
       if (next === null || (last?.to === null && last.kind === next.kind && last.label === next.label)) continue;
       close(next.from);
       bars.push(next);

@@ -50,6 +50,12 @@ it('labels a snapshot and a restore, but not what they do to the nodes', () => {
   expect(named([...events, end])).toEqual([...before, [70, 'Restored to before-upgrade']]);
   const failed = run(70, 'end', 'restore-snapshot', restore, { state: 'failed' });
   expect(named([...events, failed])).toEqual([...before, [70, `${restore}: failed`]]);
+
+  const ofSteps = [
+    run(1, 'end', 'take-snapshot', 'Take snapshot step-2-39e9b7 of a', { state: 'done' }),
+    run(9, 'end', 'restore-snapshot', 'Restore a to step-2-39e9b7', { state: 'done' }),
+  ];
+  expect(marksOf(ofSteps).map(({ words }) => words)).toEqual(['Step 2', 'Back to step 2']);
 });
 
 it('steps through the events and back to live, with simultaneous events as one step', () => {

@@ -1,5 +1,8 @@
 <script lang="ts">
+  import ZoomIn from '@lucide/svelte/icons/zoom-in';
+  import ZoomOut from '@lucide/svelte/icons/zoom-out';
   import type { DrillView } from '../../../shared/drill.ts';
+  import Button from '../../parts/button.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { lanesOf, subjectsOf } from './lanes.ts';
@@ -62,15 +65,20 @@
       </p>
     {/if}
   </Tracks>
+  <div class="zoom">
+    <Button kind="quiet" small icon={ZoomIn} name={words.zoomIn} onclick={() => view.zoom(0.5)} />
+    <Button kind="quiet" small icon={ZoomOut} name={words.zoomOut} onclick={() => view.zoom(2)} />
+  </div>
   {#if lab.past.cursor !== null}<Under at={lab.past.cursor} x={view.x(lab.past.cursor)} events={under} />{/if}
 </section>
 
 <style>
   .rec {
     --names: 168px;
+    --zoom: 56px;
     position: relative;
     display: grid;
-    grid-template-columns: var(--names) minmax(0, 1fr);
+    grid-template-columns: var(--names) minmax(0, 1fr) auto;
     background: var(--surface);
     border-top: 1px solid var(--line);
     min-width: 0;
@@ -82,6 +90,11 @@
     border-right: 1px solid var(--line);
     font-size: 12px;
     min-width: 0;
+  }
+  .zoom {
+    display: flex;
+    width: var(--zoom);
+    padding: 4px;
   }
   .head {
     display: flex;

@@ -1,5 +1,5 @@
 import type { LabEvent } from '../../../shared/event.ts';
-import { snapshotOfRun } from '../../../shared/snapshot.ts';
+import { snapshotOfRun, stepOfSnapshot } from '../../../shared/snapshot.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.recorder;
@@ -12,6 +12,8 @@ export function snapshotWords({ action, actor_name: title, attributes }: LabEven
   const name = snapshotOfRun(title);
   if (name === null || (action === 'end' && attributes['state'] !== 'done')) return null;
   const isEnd = action === 'end';
+  const step = stepOfSnapshot(name);
+  if (step !== null) return (attributes['kind'] === 'take-snapshot' ? words.stepBegins : words.backToStep)(step);
   if (attributes['kind'] === 'take-snapshot') return (isEnd ? words.snapshot : words.taking)(name);
   return (isEnd ? words.restored : words.restoring)(name);
 }

@@ -55,7 +55,7 @@
   function onwheel(event: WheelEvent): void {
     if (event.deltaY === 0 || event.shiftKey) return;
     event.preventDefault();
-    view.zoom(event.deltaY > 0);
+    view.zoom(event.deltaY > 0 ? 1.25 : 0.8);
   }
   function onkeydown(event: KeyboardEvent): void {
     const key = keyOf('recorder', event);
@@ -117,7 +117,6 @@
   .tracks {
     position: relative;
     min-width: 0;
-    margin-right: 16px;
     padding: 6px 0 8px;
     overflow: hidden;
     touch-action: none;

@@ -19,7 +19,7 @@
 <!-- The events at the cursor. -->
 <div
   class="under"
-  style="left:clamp(8px, calc(var(--names) + (100% - var(--names) - 16px) * {x.toFixed(
+  style="left:clamp(8px, calc(var(--names) + (100% - var(--names) - var(--zoom)) * {x.toFixed(
     4,
   )} - 152px), calc(100% - 320px))"
 >

@@ -17,14 +17,15 @@ export interface Shown {
 export class RecordWindow {
   /** Width of the tracks in CSS pixels. */
   width = $state(800);
-  /** Milliseconds shown, chosen by the user. Null: everything, up to five minutes. */
+  /** Milliseconds shown, chosen by the user. Null: everything up to five minutes, but always the last event and the minute before it. */
   #chosen = $state<number | null>(null);
 
   constructor(private readonly shown: () => Shown) {}
 
   get reach(): number {
-    const { since, least, present } = this.shown();
-    return this.#chosen ?? Math.min(5 * minute, Math.max(least, since === null ? least : (present - since) * 1.04));
+    const { since, least, present, marks } = this.shown();
+    const most = Math.max(5 * minute, (present - (marks.at(-1)?.at ?? present) + minute) * 1.04);
+    return this.#chosen ?? Math.min(most, Math.max(least, since === null ? least : (present - since) * 1.04));
   }
   /** The time at the right edge. The window follows a cursor that would be outside. */
   get to(): number {
@@ -52,8 +53,9 @@ export class RecordWindow {
     return at >= this.to - this.reach * 0.005 && this.endsNow ? null : at;
   }
 
-  zoom(out: boolean): void {
-    this.#chosen = Math.min(24 * 60 * minute, Math.max(5000, this.reach * (out ? 1.25 : 0.8)));
+  /** @param factor by which the time that is shown grows */
+  zoom(factor: number): void {
+    this.#chosen = Math.min(24 * 60 * minute, Math.max(5000, this.reach * factor));
   }
 
   /** The labels that fit without overlapping. */
