@@ -15,10 +15,17 @@
 
   const words = labWords.lab;
   const lab = getLab();
+
+  /** F6 and the skip link focus the region itself. From there, an arrow key goes to the nodes. */
+  function onkeydown({ key, target, currentTarget }: KeyboardEvent & { currentTarget: HTMLElement }): void {
+    if (target === currentTarget && key.startsWith('Arrow'))
+      currentTarget.querySelector<HTMLElement>('[data-node][tabindex="0"]')?.focus();
+  }
 </script>
 
 <!-- The canvas, with what is shown on top of it. -->
-<main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas}>
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
+<main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
   <Canvas {onOpenShell} {onMenu} />
   <span class="toggle">
     <Button

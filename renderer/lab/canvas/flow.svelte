@@ -160,7 +160,7 @@
     nodeDragThreshold={3}
     panActivationKey={noKey}
     deleteKey={noKey}
-    attributionPosition="top-right"
+    proOptions={{ hideAttribution: true }}
     onmovestart={(event) => {
       if (event !== null) touched = true;
     }}
@@ -206,17 +206,6 @@
   }
   .canvas :global(.svelte-flow__node) {
     pointer-events: none !important;
-  }
-  .canvas :global(.svelte-flow__attribution) {
-    background: none;
-    margin: 8px 40px 0 0;
-    padding: 4px 0;
-    font-size: 11px;
-    line-height: 16px;
-  }
-  .canvas :global(.svelte-flow__attribution a) {
-    color: var(--ink-3);
-    text-decoration: none;
   }
   .canvas :global(.svelte-flow__pane.draggable) {
     cursor: default;

@@ -38,7 +38,11 @@
   {/if}
   <b class="cut" class:off={card.state === 'dead' || card.state === 'stopped' || card.state === 'paused'}>{card.name}</b
   >
-  {#if card.domain !== ''}<span class="domain cut" title="{domainLabel} {card.domain}">{card.domain}</span>{/if}
+  <!-- A small card has room for one of them, and what happened matters more. -->
+  {#if card.domain !== '' && (whole || card.incident === null)}<span
+      class="domain cut"
+      title="{domainLabel} {card.domain}">{card.domain}</span
+    >{/if}
   {#each card.floating as { name, address } (name)}
     <span class="floating cut" title="{name} {address}"
       >{name}{#if whole}&nbsp;<code>{address}</code>{/if}</span
