@@ -141,7 +141,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
 }
 
 /** The card of a recipe. The state of its image is `unknown` while there is no engine. */
-async function cardOf({ info, canary }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
+export async function cardOf({ info, canary }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
   const drills = canary === undefined ? {} : { drills: { database: canary.database } };
   return { ...info, ...drills, image: await state.catch(() => 'unknown' as const) };
 }

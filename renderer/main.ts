@@ -7,6 +7,7 @@ import { Router } from './lib/route.svelte.ts';
 import { Shell } from './lib/shell.svelte.ts';
 import { loadStyles } from './lib/styles.ts';
 import { Theme } from './lib/theme.svelte.ts';
+import { showWholeTexts } from './lib/whole-text.ts';
 
 // Takes the token out of the address before the router reads it.
 const token = takeToken(location, history, sessionStorage);
@@ -16,6 +17,7 @@ const bridge = window.quorate;
 const dial = bridge === undefined ? dialSocket(location.origin, token) : dialBridge(bridge);
 const shell = new Shell(new Connection(dial), new Router(window), theme, bridge ?? null);
 
+showWholeTexts(document);
 await loadStyles(document);
 const target = document.getElementById('app');
 if (target !== null) {

@@ -43,7 +43,7 @@
   title={rest.title ?? name}
 >
   {#if icon}<Icon {icon} size={small ? 14 : 16} />{/if}
-  {@render children?.()}
+  {#if children}<span class="cut">{@render children()}</span>{/if}
 </button>
 
 <style>
@@ -53,6 +53,7 @@
     justify-content: center;
     gap: 6px;
     height: 28px;
+    max-width: 100%;
     padding: 0 12px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-4);

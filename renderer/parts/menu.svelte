@@ -148,6 +148,7 @@
     z-index: 50;
     min-width: 200px;
     max-width: 360px;
+    overflow-wrap: anywhere;
     padding: 4px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-8);

@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import type { DatabaseView } from '../../shared/database.ts';
 import { activeBackup, type SyncCondition } from '../../shared/fakes/replicas.ts';
 import type { LabView } from '../../shared/lab.ts';

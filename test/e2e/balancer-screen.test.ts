@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { activeBackup } from '../../shared/fakes/replicas.ts';
 import type { EntityView, LabView, NodeView } from '../../shared/lab.ts';
 import { expectAccessible } from './axe.ts';

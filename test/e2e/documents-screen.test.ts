@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import type { FollowUp } from '../../shared/request.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';

@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { expectAccessible } from './axe.ts';
 import { healthy, openScreen, typed } from './lab/screen.ts';
 import { labView } from './lab/views.ts';

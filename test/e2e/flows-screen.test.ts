@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { poolRun } from './lab/flow-run.ts';

@@ -1,4 +1,5 @@
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
+import { test } from './layout/test.ts';
 import type { LabView } from '../../shared/lab.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';

@@ -1,4 +1,5 @@
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { withBuildFix } from '../../electron/images/build-fix.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';

@@ -1,4 +1,5 @@
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { nodeOn, openScreen, typed } from './lab/screen.ts';
 
 test('the canvas can be used with the keyboard: arrows, Home, End, Space and Enter, and back from a terminal', async ({

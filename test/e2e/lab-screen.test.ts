@@ -1,4 +1,5 @@
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { createRequire } from 'node:module';
 import { readFileSync } from 'node:fs';
 import { healthy, nodeOn, openScreen } from './lab/screen.ts';

@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { nodeOn, openView } from './lab/screen.ts';
 

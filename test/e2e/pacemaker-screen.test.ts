@@ -1,4 +1,5 @@
-import { expect, test } from '@playwright/test';
+import { expect } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { expectAccessible } from './axe.ts';
 import { addressEvents, pacemakerView } from './lab/pacemaker-view.ts';
 import { nodeOn, openView } from './lab/screen.ts';

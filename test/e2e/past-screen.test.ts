@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { fileURLToPath } from 'node:url';
 import { Door } from './lab/door.ts';
 import { record } from './lab/record.ts';

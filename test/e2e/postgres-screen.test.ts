@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { primary, server, standby } from '../../electron/observe/postgres/servers-for-tests.ts';
 import type { EntityView } from '../../shared/lab.ts';
 import { expectAccessible } from './axe.ts';

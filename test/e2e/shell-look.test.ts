@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { test as base, expect } from '@playwright/test';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
+import { expectFits } from './layout/layout.ts';
 import { screens } from './shell/screens.ts';
 import { setScene, type Scene } from './shell/stage.ts';
 
-/** Checks every state of Home and of a run, and every dialog: with axe in both themes, and that nothing is wider than the window. Also saves screenshots. */
+/** Checks every state of Home and of a run, and every dialog: with axe in both themes, and that nothing is clipped or covered. Also saves screenshots. */
 const test = base.extend<{ door: (scene: Scene) => ReturnType<typeof setScene> }>({
   door: async ({}, use) => {
     const doors: Awaited<ReturnType<typeof setScene>>[] = [];
@@ -38,6 +39,7 @@ for (const { name, scene, hash, act, says } of screens) {
       await expect(page.locator('html')).toHaveAttribute('data-theme', colorScheme);
       await expectAccessible(page, `${name}, ${colorScheme}`);
       expect(await page.evaluate(() => document.documentElement.scrollWidth), name).toBeLessThanOrEqual(width);
+      await expectFits(page, name);
       const path = join(root, 'test', 'output', 'screenshots', `shell-${name}-${width}-${colorScheme}.png`);
       await page.screenshot({ path, animations: 'disabled' });
     }

@@ -1,4 +1,5 @@
-import { expect, test as base } from '@playwright/test';
+import { expect } from '@playwright/test';
+import { test as base } from './layout/test.ts';
 import { LabError } from '../../shared/errors.ts';
 import { labView } from './lab/views.ts';
 import { chooseFile } from './shell/screen.ts';

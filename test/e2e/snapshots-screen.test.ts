@@ -1,4 +1,5 @@
-import { expect, test as base, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test as base } from './layout/test.ts';
 import { LabError } from '../../shared/errors.ts';
 import { restoreTitle, takeTitle } from '../../shared/snapshot.ts';
 import { labView } from './lab/views.ts';

@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import type { Block, WalkthroughCard } from '../../shared/walkthrough.ts';
 import { expectAccessible, ofColours } from './axe.ts';
 import type { Door } from './lab/door.ts';

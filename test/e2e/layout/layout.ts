@@ -13,13 +13,14 @@ const [{ text: source } = { text: '' }] = buildSync({
   entryPoints: [fileURLToPath(new URL('in-page/faults.ts', import.meta.url))],
   bundle: true,
   write: false,
-  globalName: 'globalThis.layout',
+  globalName: 'layout',
+  footer: { js: 'globalThis.layout = layout;' },
 }).outputFiles;
 
 /** What is clipped, covered or printed over something else in the current window. */
 export async function faultsOf(page: Page): Promise<string[]> {
   if (!(await page.evaluate(() => 'layout' in globalThis))) await page.evaluate(source);
-  return page.evaluate(async () => {
+  return page.evaluate(() => {
     // Of the fonts that the page can get, DejaVu is the widest.
     document.documentElement.style.setProperty('--sans', '"DejaVu Sans"');
     document.documentElement.style.setProperty('--mono', '"DejaVu Sans Mono"');
@@ -28,22 +29,26 @@ export async function faultsOf(page: Page): Promise<string[]> {
 }
 
 /**
- * Expects a sound layout in both {@link windows}. The test goes on after a fault, so that one run lists all of them.
+ * Expects no fault in the current window. The test goes on after one, so that a run lists all of them.
  * @param where e.g. `Home, with six labs`
  */
-export async function expectLayout(page: Page, where: string): Promise<void> {
-  const before = page.viewportSize();
-  const isCurrent = ({ width }: { width: number }) => Number(width === before?.width);
-  for (const size of windows.toSorted((a, b) => isCurrent(a) - isCurrent(b))) {
-    await page.setViewportSize(size);
-    // The canvas and menus find their places a few frames after a change of size.
-    const message = `layout of ${where}, ${size.width} wide`;
-    await expect
-      .configure({ soft: true })
-      .poll(() => settled(page).then(() => faultsOf(page)), { message, timeout: 4000, intervals: [500] })
-      .toEqual([]);
+export async function expectFits(page: Page, where: string): Promise<void> {
+  const message = `layout of ${where}, ${page.viewportSize()?.width} wide`;
+  let faults: string[] = [];
+  // The canvas and menus find their places a few frames after a change, so only a fault that stays counts.
+  for (let look = 0; look < 3; look++) {
+    await settled(page);
+    if ((faults = await faultsOf(page)).length === 0) break;
   }
-  if (before !== null) await page.setViewportSize(before);
+  expect.soft(faults, message).toEqual([]);
+}
+
+/** The same in both {@link windows}. */
+export async function expectFitsBoth(page: Page, where: string): Promise<void> {
+  for (const size of windows) {
+    await page.setViewportSize(size);
+    await expectFits(page, where);
+  }
 }
 
 /** Waits until the page has reacted to its size, and nothing moves any more. */

@@ -53,6 +53,7 @@ export function visiblePart(box: Box, around: readonly Element[]): Box {
 export const isShown = (element: Element): boolean =>
   element.checkVisibility({ opacityProperty: true, visibilityProperty: true }) &&
   element.closest('.unseen, .xterm, [inert]') === null &&
+  getComputedStyle(element).clipPath !== 'inset(50%)' &&
   isLarger(element.getBoundingClientRect(), 1);
 
 /** E.g. `button.tab "Logs"`. */

@@ -1,9 +1,11 @@
 import { clippers, common, isLarger, isShown, nameOf, overflowOf, slack, visiblePart, type Box } from './boxes.ts';
 
-/** One line of a text node. */
+/** A word, or the part of it that is on one line. */
 interface Line {
   readonly element: Element;
   readonly box: Box;
+  /** The word, if it is a node or an option that is wrapped after its hyphen. */
+  readonly torn: string | null;
   readonly around: readonly Element[];
 }
 
@@ -11,7 +13,8 @@ interface Line {
 export function textFaults(scope: Element): string[] {
   const lines = linesIn(scope);
   const overflows = lines.flatMap((line) => {
-    const fault = overflowFault(line, 'x') ?? overflowFault(line, 'y');
+    const fault =
+      line.torn !== null ? `wraps within ${line.torn}` : (overflowFault(line, 'x') ?? overflowFault(line, 'y'));
     return fault === null ? [] : `${nameOf(line.element)} ${fault}`;
   });
   return [...overflows, ...overlaps(lines)];
@@ -29,7 +32,9 @@ function linesIn(scope: Element): Line[] {
     for (const { 0: word, index } of (textContent ?? '').matchAll(/\S+/g)) {
       range.setStart(walker.currentNode, index);
       range.setEnd(walker.currentNode, index + word.length);
-      for (const box of range.getClientRects()) lines.push({ element, box: inked(box), around });
+      const boxes = [...range.getClientRects()];
+      const isTorn = /^(node-\d+\W*|--?[a-z]+)$/.test(word) && boxes.some(({ top }) => top !== boxes[0]?.top);
+      for (const box of boxes) lines.push({ element, box: inked(box), around, torn: isTorn ? word : null });
     }
   }
   return lines;
@@ -86,6 +91,8 @@ function overlaps(lines: readonly Line[]): string[] {
   return shown.flatMap((one, index) =>
     shown
       .slice(index + 1)
+      // A word that ends in an ellipsis has two boxes.
+      .filter((other) => other.element !== one.element)
       .filter((other) => isLarger(common(one.box, other.box), slack) && layerOf(one) === layerOf(other))
       .map((other) => `${nameOf(one.element)} and ${nameOf(other.element)} are printed over each other`),
   );

@@ -1,0 +1,26 @@
+<script lang="ts">
+  interface Props {
+    /** A sentence or a command. */
+    text: string;
+  }
+  let { text }: Props = $props();
+
+  /** Words with a hyphen at the odd places, and the text between them at the even ones. */
+  const parts = $derived(text.split(/(?<!\S)([^\s-]*-\S+)/));
+</script>
+
+<!-- Browsers wrap after a hyphen, which tears `node-2` and `--force` apart. A word that is longer than a line still wraps. -->
+{#each parts as part, at (at)}{#if at % 2 === 1}<span>{part}</span>{:else}{part}{/if}{/each}
+
+<style>
+  span {
+    display: inline-block;
+    max-width: 100%;
+    text-indent: 0;
+    text-decoration: inherit;
+  }
+  /* An ellipsis can only replace the end of inline text. */
+  :global(.cut) span {
+    display: inline;
+  }
+</style>

@@ -1,0 +1,38 @@
+import { test } from '@playwright/test';
+import { nodeOn } from './lab/screen.ts';
+import { labs, openLab } from './layout/labs.ts';
+import { expectFits, windows } from './layout/layout.ts';
+import { close, walkMenus } from './layout/walk.ts';
+
+test.describe.configure({ mode: 'parallel' });
+
+for (const viewport of windows)
+  test.describe(`${viewport.width} wide`, () => {
+    test.use({ viewport, reducedMotion: 'reduce' });
+
+    for (const [name, view] of Object.entries(labs))
+      test(`nothing is clipped or covered in any panel, menu or dialog: ${name}`, async ({ page }) => {
+        await openLab(page, view());
+        const seen = new Set<string>();
+        await expectFits(page, 'the lab');
+        await walkMenus(page, page.getByRole('banner'), seen);
+
+        for (const node of ['node-1', 'node-2']) {
+          await nodeOn(page, node).click({ position: { x: 4, y: 4 } });
+          await expectFits(page, `the panel of ${node}`);
+        }
+        await walkMenus(page, page.getByRole('complementary'), seen);
+
+        await page.getByRole('region', { name: 'Quorum' }).locator('[aria-pressed]').first().click();
+        await expectFits(page, 'the panel of a database');
+        for (const tab of await page.getByRole('tab').all()) {
+          await tab.click();
+          await expectFits(page, `the tab "${await tab.innerText()}"`);
+        }
+
+        await page.locator('button.find').click();
+        await page.getByRole('dialog').waitFor();
+        await expectFits(page, 'the palette');
+        await close(page, page.getByRole('dialog'));
+      });
+  });
