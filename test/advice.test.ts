@@ -14,6 +14,7 @@ const notOnScreens = /^electron\/(?:cli|setup|walkthroughs)\/|\.test\.ts$|-for-t
 const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate doctor': /Check (?:the firewall|whether a member)|Podman is installed/,
   'quorate doctor --clean': /Free some space/,
+  'quorate list': /Home lists the labs/,
   'quorate script x': /"Copy as script" in the app/,
   'quorate deploy … --set-file x=FILE': /Write its lines below/,
   'quorate remote remove x': /Choose another name/,

@@ -286,5 +286,8 @@ export class Labs {
 }
 
 function unknownLab(lab: string): LabError {
-  return new LabError('input/unknown', `There is no lab named ${lab}.`, { field: 'lab', fix: '`quorate list`' });
+  return new LabError('input/unknown', `There is no lab named ${lab}.`, {
+    field: 'lab',
+    fix: 'Home lists the labs, and so does `quorate list`.',
+  });
 }

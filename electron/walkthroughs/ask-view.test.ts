@@ -182,7 +182,7 @@ it('does not take a missing leader for another one', () => {
 
 it.each([
   ['', 'A condition begins with a field of `quorate inspect --json`, e.g. `members.node-2`.'],
-  ['members is 3', '"is 3" was not understood. Available: != <= >= = < >'],
+  ['members is 3', '"is 3" is not an operator. Available: != <= >= = < >'],
   ['members >= many', '`>=` needs a number, not "many".'],
   ['members =', 'A value is missing after `=`.'],
   ['not members = 3', '`not` cannot be combined with a comparison. Use `!=`.'],

@@ -119,7 +119,7 @@ test('actions planned after a deploy are shown until they are done or skipped, a
   const after = side(page).getByRole('region', { name: 'After the deploy' });
   await expect(after.getByRole('listitem')).toHaveText([
     /Set cluster\.max_voters, value 5\s*done/,
-    /Create a storage pool, name data, early true\s*started, but not known to be finished\s*Repeat from here/,
+    /Create a storage pool, name data, early true\s*started, result unknown\s*Repeat from here/,
     /Set failure domain on node-2, domain rack-2\s*not started\s*Continue here/,
   ]);
   await after.getByRole('button', { name: /^Continue here: "Set failure domain/ }).click();
