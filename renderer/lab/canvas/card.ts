@@ -133,7 +133,7 @@ function incidentOf(node: NodeView, state: CardState): Card['incident'] {
 function memberOf(view: LabView, node: NodeView): CardMember | null {
   const member = view.members.find(({ name }) => name === node.name);
   if (view.databases.length !== 1 || member === undefined || member.status === null || !member.answers) return null;
-  const odd = !isOnline(member.status);
+  const odd = !isOnline(member.status) && member.outdated !== true;
   return {
     status: member.status,
     odd,

@@ -7,6 +7,7 @@
   import { getCanvas } from './canvas-state.svelte.ts';
   import Lines from './lines.svelte';
   import { logicalDrawing, type PortPill } from './logical.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
 
   const lab = getLab();
   const canvas = getCanvas();
@@ -43,14 +44,15 @@
       off={isOff(port)}
     />
   {/each}
-  {#if drawing.bars.length === 0}
+  <!-- A deploy that is still running may create a switch. -->
+  {#if drawing.bars.length === 0 && (lab.view?.runId === null || !logical.nb.answers)}
     <BeneathNote x={canvas.center} y={canvas.floor + 36}>
       {#if logical.nb.observedAt === null}
         {words.noResponseYet(northbound)}
       {:else if !logical.nb.answers}
         {words.silent(northbound)}
       {:else}
-        <b>{words.noSwitch}</b> {words.emptyNorthbound} <code>{first}</code>
+        <b>{words.noSwitch}</b> {words.emptyNorthbound} <code><Unbroken text={first} /></code>
       {/if}
     </BeneathNote>
   {:else if drawing.more}
