@@ -69,6 +69,7 @@
     min-height: 16px;
     margin-top: 4px;
     color: var(--ink-3);
+    overflow-wrap: anywhere;
   }
   p:has(> :global(.btn)) {
     align-items: center;

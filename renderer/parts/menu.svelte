@@ -9,6 +9,7 @@
   import type { Snippet } from 'svelte';
   import { isLetter } from '../lib/letter.ts';
   import Icon from './icon.svelte';
+  import Unbroken from './unbroken.svelte';
 
   interface Props {
     items: readonly MenuEntry[];
@@ -85,7 +86,7 @@
         <span class="words">
           <span>{item.title}</span>
           {#if item.note}<small>{item.note}</small>{/if}
-          {#each item.lines ?? [] as line (line)}<code>{line}</code>{/each}
+          {#each item.lines ?? [] as line (line)}<code><Unbroken text={line} /></code>{/each}
         </span>
         {#if item.keys}<kbd>{item.keys}</kbd>{/if}
       </DropdownMenu.Item>

@@ -2,6 +2,7 @@
   import { readRemedy } from '../../shared/remedy.ts';
   import { pieces } from '../lib/pieces.ts';
   import RemedyLink from '../lib/remedy-link.svelte';
+  import Unbroken from './unbroken.svelte';
 
   interface Props {
     /** A sentence. Text in backticks is shown as code, or as a button if it is a command of Quorate. */
@@ -12,8 +13,8 @@
 
 {#each pieces(text) as piece, index (index)}{@const found = piece.code
     ? readRemedy(piece.text)
-    : null}{#if found !== null}<RemedyLink {...found} />{:else if piece.code}<code>{piece.text}</code
-    >{:else}{piece.text}{/if}{/each}
+    : null}{#if found !== null}<RemedyLink {...found} />{:else if piece.code}<code><Unbroken text={piece.text} /></code
+    >{:else}<Unbroken text={piece.text} />{/if}{/each}
 
 <style>
   code {

@@ -16,6 +16,7 @@
   span {
     display: inline-block;
     max-width: 100%;
+    word-break: break-all;
     text-indent: 0;
     text-decoration: inherit;
   }

@@ -9,6 +9,7 @@
   import CopyButton from '../parts/copy-button.svelte';
   import Mark from '../parts/mark.svelte';
   import { markOf } from './run-text.ts';
+  import Unbroken from '../parts/unbroken.svelte';
 
   interface Props {
     runId: string;
@@ -67,7 +68,7 @@
       class:clamped
       aria-expanded={open && !clamped}
       onclick={() => (chosen = clamped || !open)}
-      title={open && !clamped ? undefined : line}><code>{line}</code></button
+      title={open && !clamped ? undefined : line}><code><Unbroken text={line} /></code></button
     >
     {#if command.hasSecret}
       <Button

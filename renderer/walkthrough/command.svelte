@@ -9,7 +9,7 @@
   import Action from './action.svelte';
   import CommandOutcome from './command-outcome.svelte';
   import { getWalkthrough } from './context.ts';
-  import Unbroken from './unbroken.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
 
   interface Props {
     command: CommandBlock;

@@ -10,6 +10,7 @@
   import RichText from '../parts/rich-text.svelte';
   import Problems from './problems.svelte';
   import { WalkthroughTasks } from './walkthrough-tasks.ts';
+  import Unbroken from '../parts/unbroken.svelte';
 
   interface Props {
     name: string;
@@ -65,7 +66,7 @@
     <dl tabindex="0" aria-label={text.commands}>
       {#each file.commands as { on, text: line, byItself }, index (index)}
         <dt>{byItself ? text.byItself(on) : on}</dt>
-        <dd><code>{line}</code></dd>
+        <dd><code><Unbroken text={line} /></code></dd>
       {/each}
     </dl>
     {#if file.commands.length === 0}<p>{text.noCommands}</p>{/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Inline } from '../../shared/walkthrough.ts';
+  import Unbroken from '../parts/unbroken.svelte';
   import Self from './inline.svelte';
   import { getWalkthrough } from './context.ts';
 
@@ -12,8 +13,8 @@
 </script>
 
 {#each content as part, index (index)}
-  {#if part.type === 'text'}{part.text}
-  {:else if part.type === 'code'}<code>{part.text}</code>
+  {#if part.type === 'text'}<Unbroken text={part.text} />
+  {:else if part.type === 'code'}<code><Unbroken text={part.text} /></code>
   {:else if part.type === 'link'}<button
       class="words link"
       title={part.url}

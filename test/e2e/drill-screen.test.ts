@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { storedResult, type StoredDrill } from '../../shared/drill.ts';
 import type { RunView, StepView } from '../../shared/run.ts';
 import { expectAccessible } from './axe.ts';

@@ -1,4 +1,5 @@
-import { expect, test as base } from '@playwright/test';
+import { expect } from '@playwright/test';
+import { test as base } from './layout/test.ts';
 import { LabError } from '../../shared/errors.ts';
 import { firstCard, realRecipes } from './shell/real-cards.ts';
 import { chooseFile, labs } from './shell/screen.ts';

@@ -81,6 +81,8 @@ test('a node can be moved on the grid, and stays there after a reload', async ({
     .locator('[data-node]')
     .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
   expect((tops[1] ?? 0) - (tops[0] ?? 0)).toBeGreaterThan(40);
+  // No check of the layout: a node that the user has moved may cover anything.
+  await page.close();
 });
 
 test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell gets it', async ({ page }) => {

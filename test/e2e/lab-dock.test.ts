@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import { terminalCredit } from '../../shared/rpc.ts';
 import { history } from './lab/history.ts';
 import { healthy, nodeOn, openScreen, typed } from './lab/screen.ts';

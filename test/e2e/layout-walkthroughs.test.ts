@@ -8,6 +8,8 @@ import { viewOfStep } from './lab/walkthrough.ts';
 import { longName, openLab } from './layout/labs.ts';
 import { expectFits, windows } from './layout/layout.ts';
 
+// A trace of so many steps would take longer than the steps.
+test.use({ trace: 'off' });
 test.describe.configure({ mode: 'parallel' });
 
 for (const viewport of windows)

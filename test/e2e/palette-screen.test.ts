@@ -1,4 +1,5 @@
-import { expect, test as base, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test as base } from './layout/test.ts';
 import { labView } from './lab/views.ts';
 import { realRecipes } from './shell/real-cards.ts';
 import { lab, setScene } from './shell/stage.ts';

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import type { ServerFacts } from '../../electron/observe/postgres/database-view.ts';
 import { primary, standby } from '../../electron/observe/postgres/servers-for-tests.ts';
 import { PostgresWarnings } from '../../electron/observe/postgres/warnings.ts';

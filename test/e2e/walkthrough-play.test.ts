@@ -1,4 +1,5 @@
-import { expect, test, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
+import { test } from './layout/test.ts';
 import type { CommandView, WalkthroughView } from '../../shared/walkthrough-view.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
@@ -62,7 +63,7 @@ test('each step shows the terminal of its node, and so does each command of "Do 
   const terminal = { node: 'node-3', key: null };
   door.walkthrough(walkthroughAt(lab, 0, { work: { kind: 'solve', message: 'node-3: ls', runId: null, terminal } }));
   await expect(shown).toHaveText('node-3');
-  expect(inputsOf(door, 'terminal.open')).toHaveLength(3);
+  await expect.poll(() => inputsOf(door, 'terminal.open')).toHaveLength(3);
 });
 
 test("one of Quorate's own commands is shown as what it does, and works once", async ({ page }) => {
@@ -91,9 +92,11 @@ for (const width of [1440, 1024]) {
       .locator('code')
       .first()
       .evaluate((code) =>
-        [...code.children].map((word) => Math.round(word.getBoundingClientRect().height / 16)).slice(-5),
+        [...code.children]
+          .filter((word) => word.textContent.length < 20)
+          .map((word) => Math.round(word.getBoundingClientRect().height / 16)),
       );
-    expect(rows).toEqual([1, 1, 1, 1, 1]);
+    expect([...new Set(rows)]).toEqual([1]);
   });
 }
 

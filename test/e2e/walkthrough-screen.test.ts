@@ -227,3 +227,32 @@ test('the learner can start a walkthrough that fits the open lab from its menu a
   await options.click();
   await expect.poll(() => inputsOf(door, 'walkthrough.start')).toEqual([start, start]);
 });
+
+test('rights over the host need a confirmation of their own', async ({ page }) => {
+  const needs = { recipe: 'lxd', nodes: 1, settings: { instances: true } };
+  const own = { title: 'My own', summary: '', minutes: 1, needs };
+  const privileges = [
+    { text: 'NET_ADMIN: bridges' },
+    { text: 'SYS_ADMIN', with: 'instances', overHost: true } as const,
+  ];
+  const door = await setScene({
+    walkthroughs: [{ ...own, name: '/own.md', recipeTitle: 'LXD', steps: ['One'], shipped: false, progress: null }],
+    walkthroughFile: {
+      walkthrough: { ...own, steps: [] },
+      problems: [],
+      shipped: false,
+      labs: [{ title: 'LXD', needs, privileges }],
+      commands: [{ on: 'node-1', text: 'lxc list', byItself: false }],
+    },
+  });
+  await page.goto(door.url);
+  await page.getByRole('button', { name: 'Start: My own' }).last().click();
+  const question = page.getByRole('dialog', { name: 'Start "My own"?' });
+  const start = question.getByRole('button', { name: 'Start the walkthrough' });
+  await expect(question).toContainText('LXD, 1 node, instances=true');
+  await expect(question.getByRole('group', { name: /rights over your machine/ })).toContainText('SYS_ADMIN');
+  await expect(start).toBeDisabled();
+  await question.getByRole('checkbox').check();
+  await expect(start).toBeEnabled();
+  await door.close();
+});

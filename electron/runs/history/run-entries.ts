@@ -1,5 +1,6 @@
 import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/history.ts';
 import type { CommandView, RunState, RunView, StepView } from '../../../shared/run.ts';
+import { snapshotOfRun, stepOfSnapshot } from '../../../shared/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { Step } from '../../flows/step.ts';
 import type { LiveRun } from '../live-run.ts';
@@ -7,9 +8,6 @@ import type { History } from './history.ts';
 
 /** Steps whose lines describe one piece of work, which has only one duration. */
 const timedAsOne: readonly Step['kind'][] = ['work', 'copy'];
-
-/** The name of a snapshot that a walkthrough takes by itself, as a word of a title. */
-const stepSnapshot = / step-\d+-[0-9a-f]{6} /;
 
 const states: Readonly<Record<RunState, HistoryState>> = {
   running: 'running',
@@ -23,7 +21,7 @@ const states: Readonly<Record<RunState, HistoryState>> = {
 
 /** Keeps a run in the history of its lab, and removes that history if the run leaves no lab. */
 export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: LiveRun): void {
-  if (run.kind === 'take-snapshot' && stepSnapshot.test(run.view().title)) return;
+  if (run.kind === 'take-snapshot' && stepOfSnapshot(snapshotOfRun(run.view().title) ?? '') !== null) return;
   const isGone = async () => {
     // If the engine does not say, the lab may still exist.
     const found = await engine.list(run.lab).catch(() => null);

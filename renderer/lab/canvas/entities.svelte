@@ -8,6 +8,7 @@
   import { getCanvas } from './canvas-state.svelte.ts';
   import { entityDrawing } from './entities.ts';
   import Lines from './lines.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
 
   const lab = getLab();
   const canvas = getCanvas();
@@ -38,7 +39,8 @@
     <BeneathNote x={canvas.center} y={canvas.floor + 32}>
       {#if unformed}
         <b>{words.unformed}</b>
-        {#if forms !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry} <code>{forms}</code>{/if}
+        {#if forms !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
+          <code><Unbroken text={forms} /></code>{/if}
       {:else if entities.source === ''}{words.unasked}
       {:else if entities.observedAt === null}{words.noResponseYet(entities.source)}
       {:else if old}{words.silent(entities.source)}

@@ -231,9 +231,9 @@
     transform: scale(var(--inverse)) translate(0, -24px);
     transform-origin: 0 0;
   }
-  /* Left of the Svelte Flow attribution. */
+  /* Left of the button for the side panel. */
   .label.end {
-    transform: translateX(-100%) scale(var(--inverse)) translate(-104px, -24px);
+    transform: translateX(-100%) scale(var(--inverse)) translate(-40px, -24px);
     transform-origin: 100% 0;
   }
   .wire {

@@ -16,6 +16,7 @@
   import { isMeasuring, lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
   import DrillResults from './drill-results.svelte';
   import Ticks from './ticks.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
 
   interface Props {
     drill: DrillView;
@@ -40,7 +41,7 @@
 {#snippet lines(all: DrillView['remedy'])}
   <ul class="lines">
     {#each all as { on, line }, index (index)}
-      <li><span class="dim">{on}</span><code>{line}</code></li>
+      <li><span class="dim">{on}</span><code><Unbroken text={line} /></code></li>
     {/each}
   </ul>
 {/snippet}

@@ -17,14 +17,14 @@ export interface Shown {
 export class RecordWindow {
   /** Width of the tracks in CSS pixels. */
   width = $state(800);
-  /** Milliseconds shown, chosen by the user. Null: everything up to five minutes, but always the last event and the minute before it. */
+  /** Milliseconds shown, chosen by the user. Null: everything up to five minutes, and more if the last event is older. */
   #chosen = $state<number | null>(null);
 
   constructor(private readonly shown: () => Shown) {}
 
   get reach(): number {
     const { since, least, present, marks } = this.shown();
-    const most = Math.max(5 * minute, (present - (marks.at(-1)?.at ?? present) + minute) * 1.04);
+    const most = Math.max(5 * minute, (present - (marks.at(-1)?.at ?? present)) * 1.1);
     return this.#chosen ?? Math.min(most, Math.max(least, since === null ? least : (present - since) * 1.04));
   }
   /** The time at the right edge. The window follows a cursor that would be outside. */

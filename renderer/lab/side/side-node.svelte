@@ -18,6 +18,7 @@
   import Replicas from './replicas.svelte';
   import Section from './section.svelte';
   import Warnings from './warnings.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
 
   interface Props {
     node: NodeView;
@@ -111,7 +112,7 @@
       {#each commands as command (command)}
         <li>
           <button onclick={() => onTry(node.name, command)} title={words.typeInto(node.name)}>
-            <code>{command}</code><Icon icon={SquareTerminal} size={14} />
+            <code><Unbroken text={command} /></code><Icon icon={SquareTerminal} size={14} />
           </button>
         </li>
       {/each}

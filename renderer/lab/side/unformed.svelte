@@ -2,6 +2,7 @@
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
 
   const lab = getLab();
   const words = labWords.entities;
@@ -15,7 +16,7 @@
   <p>
     <b>{words.unformed}</b>
     {isAsked ? words.unformedText : words.unfinished}
-    {#if isAsked && command !== undefined}{words.unformedTry} <code>{command}</code>.{/if}
+    {#if isAsked && command !== undefined}{words.unformedTry} <code><Unbroken text={command} /></code>.{/if}
   </p>
 </div>
 

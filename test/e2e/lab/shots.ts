@@ -23,7 +23,7 @@ const states: Readonly<
       readonly database?: string;
       readonly shells?: number;
       readonly kill?: boolean;
-      /** The open Do menu, the dialog of a flow (by its title), or its run. */
+      /** The open Actions menu, the dialog of a flow (by its title), or its run. */
       readonly flow?: string;
       /** The dialog of preseeds with one of them. With `form`: the form of another lab that is filled in with them. */
       readonly documents?: string;
@@ -108,16 +108,16 @@ function viewOf({ lxd, address, ...shape }: (typeof states)[string]): LabView {
   return lxd === undefined ? labView(shape) : lxdView(lxd);
 }
 
-/** Opens the Do menu of the lab or of the selected node, the dialog of a flow, or its run. */
+/** Opens the Actions menu of the lab or of the selected node, the dialog of a flow, or its run. */
 async function showFlow(page: Page, door: Door, flow: string): Promise<void> {
   if (flow === 'node')
     return page
       .getByRole('complementary')
-      .getByRole('button', { name: /^Do on/ })
+      .getByRole('button', { name: /^Actions/ })
       .click();
   await page
     .getByRole('banner')
-    .getByRole('button', { name: /^Do on/ })
+    .getByRole('button', { name: /^Actions/ })
     .click();
   if (flow === 'menu') return;
   const isRun = flow === 'run';

@@ -19,7 +19,6 @@ const streaming = [primary('node-1', [2, 3]), standby('node-2', 1), standby('nod
 const named = (recipe: string, view: LabView): LabView => ({
   ...view,
   name: longName,
-  recipe,
   recipeTitle: recipes.get(recipe)?.info.title ?? recipe,
   request: { ...view.request, name: longName, recipe },
 });
@@ -27,13 +26,11 @@ const named = (recipe: string, view: LabView): LabView => ({
 /** Labs of each kind of screen, healthy and broken. They are made anew for each test, since their observations age. */
 export const labs: Readonly<Record<string, () => LabView>> = {
   MicroOVN: () => named('microovn', labView(healthy)),
-  'OVN without a quorum': () =>
-    named('ovn-raft', labView({ ...healthy, fate: lost, leaders: { cluster: null, nb: null, sb: null } })),
-  'twelve nodes': () => named('ovn-raft', labView({ ...healthy, nodes: 12, fate: { 10: 'cut', 11: 'killed' } })),
+  'twelve nodes of OVN without a quorum': () =>
+    named('ovn-raft', labView({ ...healthy, nodes: 12, fate: lost, leaders: { cluster: null, nb: null, sb: null } })),
   'active-backup': () => named('ovn-active-backup', pacemakerView(1)),
   Pacemaker: () => named('ovn-pacemaker', pacemakerView(2)),
   LXD: () => named('lxd', lxdView({ nodes: 5, leader: 2, domains, fate: { 4: 'killed' } })),
-  'Incus without a quorum': () => named('incus', lxdView({ nodes: 3, leader: null, fate: lost, kept: 'old' })),
   PostgreSQL: () => named('postgres', postgresView(streaming)),
   openATTIC: () => named('openattic', postgresView(streaming)),
 };

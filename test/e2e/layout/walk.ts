@@ -1,9 +1,12 @@
 import { expect, type Locator, type Page } from '@playwright/test';
 import { expectFits } from './layout.ts';
 
-/** Checks every menu in this part of the page, and the dialog of each item that has one. */
-export async function walkMenus(page: Page, within: Locator, seen: Set<string>): Promise<void> {
-  for (const trigger of await within.locator('[aria-haspopup="menu"]:visible').all()) {
+/**
+ * Checks the menus of these buttons, and the dialog of each item that has one.
+ * @param seen titles of the items that need not be opened again
+ */
+export async function walkMenus(page: Page, buttons: Locator, seen: Set<string>): Promise<void> {
+  for (const trigger of await buttons.all()) {
     await trigger.click();
     const menu = page.getByRole('menu');
     await expectFits(page, `the menu "${await menu.getAttribute('aria-label')}"`);

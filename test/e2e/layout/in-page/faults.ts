@@ -2,9 +2,9 @@ import { isShown } from './boxes.ts';
 import { controlFaults } from './controls.ts';
 import { textFaults } from './texts.ts';
 
-/** What is wrong with the layout of the page. A menu or dialog is meant to cover the rest, so then only the topmost one counts. */
+/** What is wrong with the layout of the page. A menu, a dialog or the skip link is meant to cover the rest, so then only the topmost one counts. */
 export function layoutFaults(): string[] {
-  const layers = document.querySelectorAll('[role="dialog"], [role="alertdialog"], [role="menu"]');
+  const layers = document.querySelectorAll('[role="dialog"], [role="alertdialog"], [role="menu"], .skip:focus');
   const scope = [...layers].findLast(isShown) ?? document.body;
   return [...new Set([...controlFaults(scope), ...textFaults(scope)])];
 }
