@@ -20,6 +20,7 @@ import type { LiveRun } from './runs/live-run.ts';
 import { Runs } from './runs/runs.ts';
 import { DamagedFiles } from './state/damaged-files.ts';
 import { stateFolder } from './user-folders.ts';
+import { commandEvent } from './terminals/command-event.ts';
 import { Terminals } from './terminals/terminals.ts';
 import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
 
@@ -58,7 +59,10 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
   });
   const labs = new Labs({ engine, recipes });
-  const terminals = new Terminals({ engine });
+  const terminals = new Terminals({
+    engine,
+    onEntered: (lab, node, text) => labs.record(lab, commandEvent(node, text)),
+  });
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
   const drills = new DrillHistory(drillsFile(thisHost()));
   const saveDrill = drills.keep.bind(drills);

@@ -5,13 +5,13 @@
 export interface LabEvent {
   /** When the backend noticed it: ISO 8601 in UTC with milliseconds. */
   readonly timestamp: string;
-  readonly type: 'node' | 'database' | 'member' | 'entity' | 'run' | 'recorder';
+  readonly type: 'node' | 'database' | 'member' | 'entity' | 'run' | 'terminal' | 'recorder';
   /**
    * node: `start` `die` `stop` `kill` `pause` `unpause` `cut` `restore` `create` `destroy` `silent` `answers`,
    * and when the host of the node is lost or back, `unreachable` `reachable`;
    * database: `leader` `no-leader`, without votes `active` `none-active` `split`; `term` `role` `replica-added`
    * `replica-removed`; member: `added` `removed` `role` `status`; entity (an object of the product): `added`
-   * `removed` `state` `on` (the nodes that have it); run: `start` `step` `end`; recorder: `start` `stop`.
+   * `removed` `state` `on` (the nodes that have it); run: `start` `step` `end`; terminal: `command`; recorder: `start` `stop`.
    */
   readonly action: string;
   /** Engine id of the node, id of the database, id of the run, kind and name of the entity. */

@@ -24,6 +24,9 @@ export interface OpenTerminal extends ScreenSize {
   readonly key: string;
 }
 
+/** Called when a command starts in a terminal. */
+type OnEntered = (lab: string, node: string, text: string) => void;
+
 type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
 
 /**
@@ -33,13 +36,15 @@ type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
 export class Terminals {
   readonly shells: LabShells;
   readonly #engine: TerminalEngine;
+  readonly #onEntered: OnEntered | undefined;
   readonly #byId = new Map<string, Terminal>();
   readonly #opening = new Map<string, Promise<Terminal>>();
   /** Labs whose nodes are being replaced by new ones with the same names. */
   readonly #beingReplaced = new Set<string>();
   #events: AbortController | null = null;
 
-  constructor(deps: { readonly engine: TerminalEngine }) {
+  constructor(deps: { readonly engine: TerminalEngine; readonly onEntered?: OnEntered }) {
+    this.#onEntered = deps.onEntered;
     this.#engine = deps.engine;
     this.shells = new LabShells(deps.engine, (lab) => this.#of(lab));
   }
@@ -130,7 +135,10 @@ export class Terminals {
       lab,
       node,
       size: { cols, rows },
-      onCommand: (text) => this.shells.started(terminal, text),
+      onCommand: (text) => {
+        this.#onEntered?.(lab, node, text);
+        return this.shells.started(terminal, text);
+      },
       onIdle: () => this.shells.becameIdle(),
     });
     this.#byId.set(terminal.terminalId, terminal);

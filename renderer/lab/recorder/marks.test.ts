@@ -71,3 +71,8 @@ it('lists the events near the cursor, or the last one before it', () => {
   expect(eventsAt(record, start + 60_250, 300).map((one) => one.action)).toEqual(['kill', 'die', 'no-leader']);
   expect(eventsAt(record, start + 50_000, 300).map((one) => one.action)).toEqual(['leader']);
 });
+
+it('labels a command of a terminal with its beginning', () => {
+  const entered = event(1, 'terminal', 'command', 'node-2', { command: 'ovn-nbctl --wait=hv ls-add my-switch' });
+  expect(marksOf([entered]).map(({ words }) => words)).toEqual(['node-2: ovn-nbctl --wait=hv ls-…']);
+});

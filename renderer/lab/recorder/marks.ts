@@ -17,6 +17,7 @@ function eventWords(event: LabEvent): string | null {
     if (action === 'removed') return words.left(name);
     return words.nodeDid(name, attributes['is'] ?? action);
   }
+  if (type === 'terminal') return words.entered(name, shortened(attributes['command'] ?? ''));
   if (type === 'run' && action === 'step') return null;
   const ofSnapshot = type === 'run' ? snapshotWords(event) : null;
   if (ofSnapshot !== null) return ofSnapshot;
@@ -24,12 +25,16 @@ function eventWords(event: LabEvent): string | null {
   return null;
 }
 
+/** The beginning of a command. The list at the cursor has all of it. */
+const shortened = (command: string): string => (command.length > 24 ? `${command.slice(0, 23)}…` : command);
+
 /** An event as a sentence, for the list at the cursor. */
 export function eventSentence(event: LabEvent): string {
   const { type, action, actor_name: name, attributes } = event;
   const of = (key: string): string => attributes[key] ?? '';
   const term = of('term') === '' ? '' : words.sentenceTerm(of('term'));
   if (type === 'recorder') return words.observing[action] ?? action;
+  if (type === 'terminal') return words.entered(name, of('command'));
   if (type === 'database' && action === 'leader') return words.leads(name, of('node'), term);
   if (type === 'database' && action === 'split') return words.splits(name, of('nodes'));
   if (type === 'database' && action === 'active') return words.isActive(name, of('node'));

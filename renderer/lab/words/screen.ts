@@ -85,6 +85,7 @@ export const screenWords = {
     runDid: (run: string, what: string) => `${run}: ${what}`,
     snapshot: (name: string) => `Snapshot ${name}`,
     taking: (name: string) => `Taking snapshot ${name}`,
+    entered: (node: string, command: string) => `${node}: ${command}`,
     stepBegins: (step: number) => `Step ${String(step)}`,
     backToStep: (step: number) => `Back to step ${String(step)}`,
     zoomIn: 'Show less time',
