@@ -1,0 +1,145 @@
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import type { RequestInput } from '../../shared/request.ts';
+import type { NodeAction } from '../../shared/rpc.ts';
+import { expect, freshName, test, useApp } from './app.ts';
+import { root } from './backend.ts';
+import { inNode } from './docker.ts';
+import { LabPage } from './lab-page.ts';
+import { finished } from './runs.ts';
+
+const app = useApp();
+const slow = { timeout: 90_000 };
+let name = '';
+
+test.describe.configure({ timeout: 400_000 });
+test.afterEach(async () => {
+  await finished(app.client, (await app.client.call('lab.destroy', { lab: name })).runId);
+});
+
+const act = (action: NodeAction, ...nodes: readonly string[]) =>
+  Promise.all(nodes.map((node) => app.client.call('node.act', { lab: name, node, action })));
+const buttons = (page: Page) => page.getByRole('group', { name: 'Repairs' }).getByRole('button');
+const steps = (page: Page) => page.locator('[data-region="steps"]');
+const picture = (page: Page, of: string) =>
+  page.screenshot({ path: join(root, 'test', 'output', 'screenshots', `repair-${of}.png`) });
+
+async function open(page: Page, input: Omit<RequestInput, 'name'>): Promise<LabPage> {
+  name = await app.deploy({ ...input, name: freshName('repair') });
+  await app.open(page, `/lab/${name}`);
+  return new LabPage(page);
+}
+
+/** Presses a button that ends with "…", and confirms its dialog. */
+async function confirm(page: Page, title: string, where = buttons(page)): Promise<void> {
+  await where.filter({ hasText: title }).click(slow);
+  await page.getByRole('dialog').getByRole('button').last().click();
+}
+
+async function closeSteps(page: Page): Promise<void> {
+  await expect(steps(page)).toContainText(': Done', slow);
+  await page.getByRole('button', { name: 'Close the steps' }).click();
+}
+
+test('postgres: the strip leads from a dead primary through a split back to a primary with standbys', async ({
+  page,
+}) => {
+  const lab = await open(page, { recipe: 'postgres' });
+  const sql = (node: string, statement: string) =>
+    inNode(name, node, 'runuser', '-u', 'postgres', '--', 'psql', '-XAtc', statement);
+  await expect(lab.verdict).toHaveText('Can lose only node-2 or node-3', slow);
+  await lab.select('node-1');
+  await act('kill', 'node-1');
+  await expect(buttons(page)).toHaveText(['Start node-1', 'Promote node-2…'], slow);
+  await picture(page, 'postgres-no-primary');
+  await confirm(page, 'Promote node-2…');
+  await closeSteps(page);
+
+  await page
+    .getByRole('banner')
+    .getByRole('button', { name: /^Actions/ })
+    .click();
+  await confirm(page, 'Start node-1…', page.getByRole('menuitem'));
+  await expect(lab.verdict).toHaveText('PostgreSQL is split', slow);
+  await sql('node-1', 'CREATE TABLE only_here AS SELECT 1');
+  await expect(buttons(page)).toHaveText(['Make node-1 a standby…']);
+  await picture(page, 'postgres-split');
+  await confirm(page, 'Make node-1 a standby…');
+  await expect(steps(page)).toContainText('Data would be lost', slow);
+  await picture(page, 'postgres-refused');
+  await confirm(page, 'Make node-1 a standby by force…', page.getByRole('button'));
+  await closeSteps(page);
+  await expect(lab.verdict).toHaveText('Can lose only node-1 or node-3', slow);
+});
+
+test('lxd: without a quorum, the menu has no action that needs the database, and the strip recovers it', async ({
+  page,
+}) => {
+  const lab = await open(page, { recipe: 'lxd' });
+  await lab.ready();
+  await act('kill', 'node-1', 'node-2');
+  const repairs = ['Start node-1 and node-2', 'Recover the quorum with node-3…'];
+  await expect(buttons(page)).toHaveText(repairs, slow);
+  await page
+    .getByRole('banner')
+    .getByRole('button', { name: /^Actions/ })
+    .click();
+  await expect(page.getByRole('menuitem')).toHaveText(repairs, slow);
+  await picture(page, 'lxd-no-quorum');
+  await page.keyboard.press('Escape');
+  await confirm(page, 'Recover the quorum with node-3…');
+  await closeSteps(page);
+  await expect(lab.verdict).toHaveText('Single node, no redundancy', slow);
+});
+
+test('ovn-raft: a deploy shows no warning, and the strip starts, resumes and reconnects nodes', async ({ page }) => {
+  await app.open(page);
+  const started = await app.client.call('lab.deploy', { recipe: 'ovn-raft', name: freshName('repair') });
+  name = started.lab;
+  const coloured = new Set<string>();
+  await page.exposeFunction('sawColour', (text: string) => coloured.add(text));
+  await page.evaluate((lab) => {
+    const report = (globalThis as unknown as { sawColour: (text: string) => void }).sawColour;
+    new MutationObserver(() => {
+      for (const one of document.querySelectorAll('[data-region="strip"] :is(.verdict, .cell):is(.warn, .danger)'))
+        report(one.textContent);
+    }).observe(document.body, { subtree: true, attributes: true, childList: true });
+    location.hash = `/lab/${lab}`;
+  }, name);
+  await finished(app.client, started.runId);
+  const lab = new LabPage(page);
+  await lab.ready();
+  expect([...coloured]).toEqual([]);
+
+  await Promise.all([act('kill', 'node-1'), act('pause', 'node-2')]);
+  await expect(buttons(page)).toHaveText(['Start node-1', 'Resume node-2'], slow);
+  await picture(page, 'ovn-no-quorum');
+  await buttons(page).getByText('Resume node-2').click();
+  await expect(lab.verdict).toHaveText('Cannot lose another node', slow);
+  await buttons(page).getByText('Start node-1').click();
+  await lab.ready();
+  await act('cut', 'node-3');
+  await buttons(page).getByText('Reconnect node-3').click();
+  await lab.ready();
+  await expect(buttons(page)).toHaveCount(0);
+});
+
+test('microovn by hand: only members count, and no step has a warning', async ({ page }) => {
+  const lab = await open(page, { recipe: 'microovn', settings: { form: false } });
+  const microovn = async (node: string, ...words: readonly string[]) =>
+    (await inNode(name, node, 'microovn', 'cluster', ...words)).trim();
+  const shows = async (headline: string, detail: string, of: string) => {
+    await expect(lab.verdict).toHaveText(headline, slow);
+    await expect(lab.strip).toContainText(detail, slow);
+    await expect(lab.strip.locator('.warn, .danger')).toHaveCount(0);
+    expect((await app.client.call('lab.inspect', { lab: name })).warnings).toEqual([]);
+    await picture(page, `by-hand-${of}`);
+  };
+  await shows('Not formed yet', 'No node is a member', '0');
+  await microovn('node-1', 'bootstrap');
+  await shows('Single node, no redundancy', 'node-2 and node-3 are not members yet', '1');
+  await microovn('node-2', 'join', await microovn('node-1', 'add', 'node-2'));
+  await shows('Cannot lose a node', 'node-3 is not a member yet', '2');
+  await microovn('node-3', 'join', await microovn('node-1', 'add', 'node-3'));
+  await shows('Can lose any 1 node', '3 of 3 nodes respond', '3');
+});
