@@ -90,7 +90,7 @@ test('a disconnected node still responds, is missing for the others, and can be 
   await expect(lab.node('node-3')).toHaveAccessibleName(/^node-3, network cut/);
   await expect(lab.verdict).toHaveText(/Cannot lose|Electing/, { timeout: 60_000 });
   await lab.select('node-3');
-  await expect(lab.side).toContainText('(cut)');
+  await expect(lab.side).toContainText('(disconnected)');
   await lab.side.getByRole('button', { name: 'Reconnect', exact: true }).click();
   await expect(lab.node('node-3')).toHaveAccessibleName(/^node-3, running/);
   await lab.ready();
