@@ -22,7 +22,11 @@ const panel = (page: Page) => page.getByRole('complementary', { name: 'Drill: ki
 /** The stored result of the drill in these tests. */
 const kept: StoredDrill = {
   ...{ lab: 'microovn-1', recipe: 'microovn', fault: 'kill', node: 'node-1', led: true, outcome: 'recovered' },
-  ...{ at: 1_795_000_000_000, leader: 1310, write: 1340, gap: 1360, lost: 0 },
+  at: 1_795_000_000_000,
+  leader: 1310,
+  write: 1340,
+  gap: 1360,
+  lost: 0,
 };
 const missing = (what: string): never => {
   throw new Error(`The test has no ${what}.`);
