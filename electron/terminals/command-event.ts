@@ -1,6 +1,6 @@
 import type { LabEvent } from '../../shared/event.ts';
-import { tokenPattern } from '../walkthroughs/is-secret.ts';
-import { maskPasswords } from '../walkthroughs/record/mask-secrets.ts';
+import { tokenPattern } from '../secrets/is-secret.ts';
+import { maskPasswords } from '../secrets/mask-passwords.ts';
 
 /** Characters of a command that an event keeps. A pasted script can have thousands. */
 const longest = 200;

@@ -7,7 +7,7 @@ import type { IdleShell } from '../terminals/lab-shells.ts';
 import { brokenPipe, type CommandEnd } from '../terminals/shell-commands.ts';
 import { assignments } from '../terminals/shell-hooks.ts';
 import { whyFailed, type CommandResult } from './command-result.ts';
-import { isSecret } from './is-secret.ts';
+import { isSecret } from '../secrets/is-secret.ts';
 import { performAction } from './perform-action.ts';
 import { fillIn, variablesIn, withVariables } from './variables.ts';
 

@@ -1,7 +1,8 @@
 import { stringify } from 'yaml';
 import type { LabRequest, Setting } from '../../../shared/request.ts';
 import type { RecipeInfo } from '../../../shared/recipe.ts';
-import { maskPasswords, maskSecrets, type DraftCommand } from './mask-secrets.ts';
+import { maskPasswords } from '../../secrets/mask-passwords.ts';
+import { maskSecrets, type DraftCommand } from './mask-secrets.ts';
 import type { Deed } from './history.ts';
 import type { Recording } from './recording.ts';
 import { proposeChecks } from './true-conditions.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { maskPasswords } from './mask-secrets.ts';
+import { maskPasswords } from './mask-passwords.ts';
 
 it.each([
   'pg_basebackup --no-password -D /data',
