@@ -36,7 +36,7 @@ test('a real problem of such a cluster is still shown', () => {
 });
 
 test('a deploy that was interrupted needs attention', () => {
-  const warnings = [{ code: 'node/not-a-member', message: '', remedies: [{ do: 'finish' } as const] }];
+  const warnings = [{ code: 'node/not-a-member', message: '', remedies: [{ do: 'finish' }] }] as const;
   expect(verdictOf(lab(1, { state: 'incomplete', warnings }), 0)).toMatchObject({ mark: 'warn', ground: 'warn' });
   expect(verdictOf(lab(1, { state: 'incomplete' }), 0)).toMatchObject({ mark: 'ok', ground: 'none' });
 });

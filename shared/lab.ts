@@ -1,6 +1,7 @@
 import type { DatabaseView } from './database.ts';
 import type { Advice } from './remedy.ts';
 import type { LabRequest } from './request.ts';
+import type { WarningCode } from './warning-codes.ts';
 
 /** A time in milliseconds since 1970, by the clock of the backend. */
 export type Millis = number;
@@ -195,8 +196,7 @@ export interface LogicalView {
 
 /** A warning for the user. `node` and `database` say where to show it. */
 export interface Warning extends Advice {
-  /** Never changes, e.g. `node/not-a-member`. */
-  readonly code: string;
+  readonly code: WarningCode;
   readonly message: string;
   readonly node?: string;
   readonly database?: string;

@@ -1,4 +1,5 @@
 import type { Privilege, RecipeInfo } from './recipe.ts';
+import { hasMachines, type LabRequest } from './request.ts';
 import { plural } from './sentences.ts';
 import { labsOf, type LabNeeds, type Walkthrough } from './walkthrough.ts';
 
@@ -31,17 +32,22 @@ export function askedLabs(
   });
 }
 
-/** @param existing the lab that is used instead of a new one. It can have more rights than the file asks for */
-export function rightsOf(asked: readonly AskedLab[], existing: Pick<LabNeeds, 'settings'> | null = null): Rights {
+/** What decides the rights of a lab that exists. */
+export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
+
+/** @param existing the lab that is used instead of a new one. It can have more rights than the file asks for, and containers instead of machines */
+export function rightsOf(asked: readonly AskedLab[], existing: ExistingLab | null = null): Rights {
   const overHost = new Set<string>();
   const labs = asked.map(({ title, needs, privileges }, index) => {
-    const isOn = (key: string) => [needs, index === 0 ? existing : null].some((lab) => lab?.settings?.[key] === true);
-    const granted = privileges.filter((one) => needs.on !== 'vm' && (one.with === undefined || isOn(one.with)));
+    const used = index === 0 ? existing : null;
+    const isVirtual = used === null ? needs.on === 'vm' : hasMachines(used);
+    const isOn = (key: string) => [needs, used].some((lab) => lab?.settings?.[key] === true);
+    const granted = privileges.filter((one) => !isVirtual && (one.with === undefined || isOn(one.with)));
     for (const one of granted) if (one.overHost === true) overHost.add(one.text);
     const parts = [
       title,
       `${needs.nodes} ${plural(needs.nodes, 'node', 'nodes')}`,
-      ...(needs.on === 'vm' ? ['virtual machines'] : []),
+      ...(isVirtual ? ['virtual machines'] : []),
       ...(needs.memoryMiB === undefined ? [] : [`${needs.memoryMiB} MiB each`]),
       ...pairs(needs.settings),
       ...(needs.then ?? []).map((next) => ['then', next.do, next.on ?? [], pairs(next.with)].flat().join(' ')),

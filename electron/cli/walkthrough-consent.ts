@@ -1,5 +1,5 @@
-import { rightsOf } from '../../shared/walkthrough-rights.ts';
-import type { LabNeeds, WalkthroughFile } from '../../shared/walkthrough.ts';
+import { rightsOf, type ExistingLab } from '../../shared/walkthrough-rights.ts';
+import type { WalkthroughFile } from '../../shared/walkthrough.ts';
 import { note, requireConsent, type Cli } from './cli.ts';
 
 /**
@@ -12,7 +12,7 @@ export async function consentToFile(
   cli: Cli,
   { labs = [], commands }: Pick<WalkthroughFile, 'labs' | 'commands'>,
   question: string | null,
-  options: { readonly yes?: true; readonly existing?: Pick<LabNeeds, 'settings'> | null },
+  options: { readonly yes?: true; readonly existing?: ExistingLab | null },
 ): Promise<boolean> {
   const rights = rightsOf(labs, options.existing);
   const isOverHost = rights.overHost.length > 0;
@@ -23,9 +23,10 @@ export async function consentToFile(
   }
   for (const { text, privileges } of rights.labs) {
     note(cli, `Lab: ${text.replaceAll('\n', '\n    ')}`);
-    for (const privilege of privileges) note(cli, `  ${privilege}`);
+    if (privileges.length > 0) note(cli, '  Its nodes get:');
+    for (const privilege of privileges) note(cli, `    ${privilege}`);
   }
-  for (const right of rights.overHost) note(cli, `\nWARNING: it gets rights over this machine.\n  ${right}\n`);
+  for (const right of rights.overHost) note(cli, `\nWARNING: it gets rights over this machine.\n  ${right}.\n`);
   if (question !== null) await requireConsent(cli, options, question, 'Nothing was started.');
   if (isOverHost) await requireConsent(cli, options, 'Give it rights over this machine?', 'Nothing was started.');
   return isOverHost;

@@ -51,7 +51,7 @@ it('warns of a host that does not respond, and names its nodes', () => {
 });
 
 describe('a lab in which node-2 is not a member', () => {
-  const warnings = ['port/unbound', 'database/even-voters'].map((code) => ({ code, message: '' }));
+  const warnings = (['port/unbound', 'database/even-voters'] as const).map((code) => ({ code, message: '' }));
   const viewOf = (more: Partial<ViewParts>) =>
     labView({
       lab: 'a',

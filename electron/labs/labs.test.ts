@@ -48,7 +48,7 @@ test('inspect waits for warnings that need time, and a plan does not', async () 
   expect((await lab.labs.inspect('a', { timeout: 5000 })).warnings).toEqual([]);
   const inspecting = lab.labs.inspect('a', { timeout: 5000, warnings: true });
   lab.script.update({});
-  const split = { code: 'database/split', message: 'OVN NB is split.' };
+  const split = { code: 'database/split', message: 'OVN NB is split.' } as const;
   setTimeout(() => {
     lab.script.awaitsWarnings = false;
     lab.script.update({ warnings: [split] });

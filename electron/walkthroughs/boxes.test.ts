@@ -33,7 +33,7 @@ describe('a box that is not read as a check is named with its line', () => {
     ]);
   });
 
-  it.each([`- ${check}`, `- [] Yes`, `'''text\n- [ ] ${check}\n'''`])('as a warning: %j', (text) => {
+  it.each([`- ${check}`, `- [o] ${check}`, `- [] Yes`, `'''text\n- [ ] ${check}\n'''`])('as a warning: %j', (text) => {
     expect(after(text)).toMatchObject({ mistakes: [], warnings: [expect.stringMatching(/^1[45]: /)] });
   });
 
@@ -77,10 +77,29 @@ describe('conditions', () => {
     ['nodes[state=stopped]', 'exists even if it is empty'],
     ['nodes.node-1.state = “stopped”', 'is not one value'],
     ['node-1$ grep –q a b', 'long dash'],
+    ['not warnings.database/spilt', 'Did you mean "database/split"?'],
+    ['warnings[code=replica/behnd] = 0', 'Did you mean "replica/behind"?'],
+    ['warnings[database=north] = 0', 'is never "north"'],
+    ['nodes.node-1[state=stopped]', 'cannot have a filter'],
+    ['nodes.node-1.answers = true', 'answers.answers'],
+    ['nodes.node-1.services = ovn', 'is a list'],
+    ['nodes.node-1.state = none', 'is never "none"'],
+    ['databases.nb.replicas.node-1.sync.lag.bytes = 1kB', 'is a number'],
+    ['logical.switches.$name', 'not a name of `find`'],
+    ['request.settings.transprt = ssl', 'has no setting "transprt"'],
+    ['tunnels.node-1', 'have no names'],
+    ['node-1$ # ls', 'always done'],
+    ['node-1$ grep "a b', 'lacks its closing "'],
+    ['test -e a', 'is not a condition'],
     ['constructor', 'There is no field'],
   ])('refuse %s', (condition, words) => {
     expect(after(`- [ ] Done \`${condition}\``).mistakes).toEqual([expect.stringContaining(words)]);
   });
+
+  it.each(['not warnings.replica/cannot-write', 'warnings.node-2', 'tunnels[from=node-1].*.state = up'])(
+    'accept %s',
+    (condition) => expect(after(`- [ ] Done \`${condition}\``)).toMatchObject({ mistakes: [], warnings: [] }),
+  );
 
   it('refuse OVN in a lab without it, and two conditions in one check', () => {
     expect(after(`- [ ] ${check}`, 'lxd').mistakes).toEqual([expect.stringContaining('has no OVN')]);

@@ -1,13 +1,9 @@
 import type { List, ListItem, PhrasingContent } from 'mdast';
 import type { Block, Check, Choice, Inline } from '../../shared/walkthrough.ts';
-import { looksLikeCondition, whyNoField } from './check-fields.ts';
-import { readCondition } from './conditions.ts';
-import { whyNeverTrue, whyUnlikely } from './field-values.ts';
+import { checkCondition } from './check-condition.ts';
+import { looksLikeCondition } from './check-fields.ts';
 import { readInline, wordsOf } from './inline.ts';
-import { refuseUnknownNode } from './node-names.ts';
-import type { Add } from './problems.ts';
 import type { Reading } from './reading.ts';
-import { whyNotTypable } from './shell-text.ts';
 
 /** Whether a list consists of checks or choices. */
 export const hasBoxes = ({ children }: List): boolean => children.some(({ checked }) => typeof checked === 'boolean');
@@ -69,9 +65,7 @@ function endsInCondition(item: ListItem): boolean {
 
 /** Finds a check whose box was forgotten. */
 export function warnOfMissingBox(item: ListItem, reading: Reading): void {
-  const [first] = phrasesOf(item);
-  // A box that is spelt wrongly has its own message.
-  if (!endsInCondition(item) || (first?.type === 'text' && /^\s*[[(☐]/.test(first.value))) return;
+  if (!endsInCondition(item)) return;
   const message = 'This item ends in a condition, but it is not checked.';
   reading.problems.warn(item.position?.start, message, 'To make it a check, begin it with `- [ ] `.');
 }
@@ -116,7 +110,9 @@ function readCheck(item: ListItem, reading: Reading): readonly Check[] {
   const last = phrases.at(-1);
   if (last?.type !== 'inlineCode') {
     const fix = 'End it with one, e.g. `members.node-2`. For a question, mark the right answer with `[x]`.';
-    problems.add(place, 'This check has no condition.', fix);
+    if (codesIn(readInline(phrases, reading)).some(looksLikeCondition))
+      problems.add(place, 'The condition of a check must be at its end, and plain code.');
+    else problems.add(place, 'This check has no condition.', fix);
     return [];
   }
   if (item.checked === true)
@@ -141,19 +137,8 @@ function readCheck(item: ListItem, reading: Reading): readonly Check[] {
   return [{ id: reading.nextId('check'), content: trimmed(content), condition: last.value, line: place?.line ?? 1 }];
 }
 
-function checkCondition(text: string, reading: Reading, add: Add, warn: Add): void {
-  const condition = readCondition(text);
-  if (typeof condition === 'string') return add(condition);
-  if (condition.kind === 'command') {
-    refuseUnknownNode(condition.node, reading, add);
-    for (const { why } of whyNotTypable(condition.command)) add(...why);
-    return;
-  }
-  const why = whyNoField(condition, reading) ?? whyNeverTrue(condition, reading);
-  if (why !== null) return add(...why);
-  const doubt = whyUnlikely(condition, reading);
-  if (doubt !== null) warn(...doubt);
-}
+const codesIn = (content: readonly Inline[]): readonly string[] =>
+  content.flatMap((part) => ('content' in part ? codesIn(part.content) : part.type === 'code' ? [part.text] : []));
 
 /** Without the space before the condition. */
 function trimmed(content: readonly Inline[]): readonly Inline[] {

@@ -16,12 +16,39 @@ describe('a command is read as it is meant', () => {
     ['console node-1', 'root@node-1:~# ls \\\n  -l\ntotal 0', 'ls \\\n  -l'],
     ['console node-1', '[root@server ~]# cat <<EOF\n> $ a\n> EOF\nb', 'cat <<EOF\n$ a\nEOF'],
     ['bash node-1', '# Lists the files\nls', '# Lists the files\nls'],
-    ['bash node-1', "sudo ls | sudo tee 'sudo a'", "ls | tee 'sudo a'"],
+    ['bash node-1', 'sudo -u postgres id | sudo tee a', 'sudo -u postgres id | sudo tee a'],
+    ['console node-1', '➜  ~ ls', 'ls'],
+    ['console node-1', '$ diff a b\n> rm a', 'diff a b'],
+    ['console node-1', '$ for i in 1 2\n> do echo $i\n> done\n1', 'for i in 1 2\ndo echo $i\ndone'],
+    ['console node-1', '$ if true; then\n  ls\nfi\na', 'if true; then\n  ls\nfi'],
+    [
+      'bash node-1',
+      "echo $((a<<b)) $HOME $PGDATA | awk '{print $n}'",
+      "echo $((a<<b)) $HOME $PGDATA | awk '{print $n}'",
+    ],
     ['bash node-1', 'echo "“a” – <b>" it’s', 'echo "“a” – <b>" it’s'],
     ['bash node-1', "cat <<'END'\n<name> it's\n# ls\nEND", "cat <<'END'\n<name> it's\n# ls\nEND"],
     ['yaml node-1', 'cat > a <<EOF\nkey: 1\nEOF', 'cat > a <<EOF\nkey: 1\nEOF'],
   ])('%s: %j', (info, text, typed) => {
     expect(readStep(fence(info, text))).toMatchObject({ mistakes: [], warnings: [], commands: [`node-1$ ${typed}`] });
+  });
+
+  it('without the comments of a file that it printed', () => {
+    expect(readStep(fence('console node-1', '$ cat a\n# rm this line'))).toMatchObject({
+      commands: ['node-1$ cat a'],
+      warnings: [expect.stringMatching(/^12: This line is a comment/)],
+    });
+  });
+
+  it('with a variable of the shell that is similar to a saved one', () => {
+    const body = fence('bash node-1 save=pid', 'ls') + fence('bash node-1', 'echo $PWD $IP');
+    expect(readStep(body)).toMatchObject({ mistakes: [], warnings: [] });
+  });
+
+  it('on a node that was removed and added again', () => {
+    const own = fence('bash quorate', 'quorate member remove $lab node-3\nquorate member add $lab');
+    expect(readStep(own + fence('bash node-3', 'ls'))).toMatchObject({ mistakes: [], warnings: [] });
+    expect(readStep(own + fence('bash node-4', 'ls')).mistakes).toEqual([expect.stringContaining('no node "node-4"')]);
   });
 
   it('with what it printed as a sample, and `save` for the last one', () => {
@@ -90,6 +117,10 @@ describe('what cannot work is a mistake in its line', () => {
     [fence('bash node-1 node-2', 'ls'), /^10: A command runs on one node/],
     [fence('bash node-1 fail', 'ls'), /^10: "fail" is not an option/],
     [fence('bash node-1 sav=a', 'ls'), /^10: "sav=a" is not an option/],
+    [fence('bash node-1 [fails]', 'ls'), /^10: "\[fails\]" is not an option/],
+    [fence('bash node-1', 'ssh <user@host>'), /^11: The shell reads `<user@host>`/],
+    [fence('bash node-1', 'ip route add <net>/24'), /^11: The shell reads `<net>`/],
+    [fence('bash node-1', 'ls && quorate kill $lab'), /^11: The nodes have no `quorate`/],
     [fence('bash fails', 'ls'), /^10: This command names no node/],
     ['`ls`{{exec}}', /^10: This command names no node/],
     ["'''\nout\n\n## Two\n", /^10: This fence is not closed/],
@@ -121,7 +152,18 @@ describe('what looks like a command and does not run gets a warning', () => {
     ['$ ovn-nbctl show\n', /^10: This looks like a command/],
     [fence('bash node-1', 'ls\n# ovn-nbctl show'), /^12: This line is a comment/],
     [fence('console node-1', '$ ls\novn-nbctl show'), /^12: This line has no prompt/],
-    [fence('bash node-1', 'sudo -u postgres id'), /^10: The nodes have no `sudo`/],
+    [fence('bash node-1', '> ovn-nbctl show'), /^10: `>` is not read as a prompt/],
+    [fence('bash node-1', 'ls \\ \n  -l'), /^10: A space after/],
+    [fence('bash node-1', 'ls |'), /^10: This command lacks its next line/],
+    [fence('bash node-1', 'while true; do ls'), /^10: This command lacks its closing done/],
+    [fence('bash node-1', 'join "$token"'), /^10: No earlier command saves \$token/],
+    [fence('bash node-1', 'IP=1') + fence('bash node-1', 'ping $IP'), /^13: \$IP is set by another command/],
+    [fence('bash node-1 user=postgres', 'id'), /^10: "user=postgres" has no effect/],
+    [
+      fence('bash quorate', 'quorate member remove $lab node-3') + fence('bash node-3', 'ls'),
+      /^13: An earlier command removes node-3/,
+    ],
+    ['##Two', /^10: This is not read as a step/],
     ["'''bash node-1\nls\n", /^10: This fence is not closed/],
   ])('%j', (body, warning) => {
     expect(readStep(body)).toMatchObject({ mistakes: [], warnings: [expect.stringMatching(warning)] });

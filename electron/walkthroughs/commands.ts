@@ -1,15 +1,15 @@
 import type { Place } from '../../shared/errors.ts';
 import type { Block, CommandBlock } from '../../shared/walkthrough.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { checkCommand } from './check-command.ts';
 import { isSession, isShell, type FenceWords } from './fence-words.ts';
 import { refuseUnknownNode } from './node-names.ts';
 import { readOwn } from './own-command.ts';
 import type { Add, Why } from './problems.ts';
 import { looksLikeCommand, readPassages, type Passage } from './prompts.ts';
 import type { Reading } from './reading.ts';
-import { scanShell, whyNotTypable, withoutSudo } from './shell-text.ts';
+import { scanShell } from './shell-text.ts';
 import { isSql, sqlPassages } from './sql.ts';
-import { variablesIn } from './variables.ts';
+import { whyNotTypable } from './typable.ts';
 
 /** A text that is meant to run. */
 export interface Asked extends FenceWords {
@@ -65,20 +65,12 @@ function commandOf(
 ): CommandBlock {
   const at = { line: command.line, column: 1 };
   const add: Add = (...why) => reading.problems.add(at, ...why);
-  const text = withoutSudo(command.text);
-  const { bare, open } = scanShell(text);
-  if (command.node !== null && open !== null) reading.problems.warn(at, `This command lacks its closing ${open}.`);
-  if (/(?:^|[|;&(])\s*sudo /m.test(bare))
-    reading.problems.warn(
-      at,
-      'The nodes have no `sudo`.',
-      'Commands run as root. For another user: `runuser -u USER --`.',
-    );
-  refuseMisspelt(text, reading, add);
-  const action = command.node === null && isReadable ? readOwn(text, reading, add) : null;
+  const { text, node } = command;
+  if (node !== null) checkCommand({ node, text }, reading, add, (...why) => reading.problems.warn(at, ...why));
+  const action = node === null && isReadable ? readOwn(command, reading, add) : null;
   // It cannot use its own output, so the name is only known from here on.
   if (command.save !== null) reading.saved.add(command.save);
-  return { ...command, type: 'command', id: reading.nextId('command'), text, action };
+  return { ...command, type: 'command', id: reading.nextId('command'), action };
 }
 
 /** No shell runs Quorate's own commands, so each is a block. */
@@ -128,14 +120,4 @@ function faultsOf(
     ...faults,
     { line: 0, why: [`This prompt is of ${host}, but the fence names ${on}.`, 'Write a fence for each node.'] },
   ];
-}
-
-/** Finds names of saved values that are misspelt. Other unknown variables can belong to the shell. */
-function refuseMisspelt(text: string, { saved, nodes }: Reading, add: Add): void {
-  for (const name of variablesIn(text)) {
-    const isAssigned = new RegExp(`\\b${name}=|\\b(for|read)\\b[^\\n]*\\b${name}\\b`).test(text);
-    if (saved.has(name) || nodes.includes(`$${name}`) || name === 'lab' || isAssigned) continue;
-    const near = didYouMean(name, [...saved]);
-    if (near !== null) add(`No earlier command saves $${name}.`, `Did you mean $${near}?`);
-  }
 }

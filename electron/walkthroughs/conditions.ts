@@ -1,3 +1,5 @@
+import { viewFields } from './view-facts.ts';
+
 /** What a check asks: a part of the lab's view, or whether a command succeeds. */
 export type Condition = ViewCondition | { readonly kind: 'command'; readonly node: string; readonly command: string };
 
@@ -30,18 +32,20 @@ export type Operator = (typeof operators)[number];
 export function readCondition(text: string): Condition | string {
   const typed = /^([a-z][a-z0-9-]*|\$\w+)\$\s*(\S[\s\S]*)$/.exec(text.trim());
   if (typed !== null) return { kind: 'command', node: typed[1] ?? '', command: typed[2] ?? '' };
-  const not = /^not\s+/.exec(text.trim());
+  const not = /^not\s+/i.exec(text.trim());
   const rest = text.trim().slice(not?.[0].length ?? 0);
   const { path, end } = readPath(rest);
   if (path.length === 0) return 'A condition begins with a field of `quorate inspect --json`, e.g. `members.node-2`.';
   const left = rest.slice(end).trim();
   if (left.startsWith('[')) return 'A filter is written as `[key=value]`, and knows no other operator.';
   if (/^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1)
-    return 'A command is checked like this: `node-1$ COMMAND`. A field of a node: `nodes.node-1.state = stopped`.';
+    return `A condition cannot begin with the name of a node alone. ${forms}`;
   if (left === '') return { kind: 'view', path, compare: null, not: not !== null };
   const written = /^[!=<>~≠≤≥]+/.exec(left)?.[0] ?? '';
   const operator = operators.find((one) => one === (written === '==' ? '=' : written));
   if (joined.test(` ${left}`) && written === '') return oneEach;
+  if (written === '' && !Object.hasOwn(viewFields, path[0]?.name ?? ''))
+    return `"${rest}" is not a condition. ${forms}`;
   if (operator === undefined) return `"${written || left}" is not an operator. Available: ${operators.join(' ')}`;
   if (not !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
   const given = left.slice(written.length).trim();
@@ -53,6 +57,8 @@ export function readCondition(text: string): Condition | string {
   if (/^[<>]/.test(operator) && Number.isNaN(Number(value))) return `\`${operator}\` needs a number, not "${value}".`;
   return { kind: 'view', path, compare: { operator, value }, not: false };
 }
+
+const forms = 'Write e.g. `nodes.node-1.state = stopped`, `not members.node-2`, or `node-1$ COMMAND`.';
 
 /** A second condition or value after the first. A text such as `up and running` is one value. */
 const joined = /\s(?:and|or)\s+(?:not\s+)?(?:\S+[.[]\S|\S+\s*[!=<>]|node-\d|\d)|&&|\|\||[,;]\s*[a-z]+[.[]\S/i;

@@ -24,7 +24,11 @@ export function readFence(fence: Code, reading: Reading): readonly Block[] {
   const sample = [{ type: 'sample', text }] as const;
   const marks = /^(?:`{3,}|~{3,})/.exec(markdown.lines[at.line - 1]?.slice(at.column - 1) ?? '')?.[0];
   if (marks !== undefined && !isClosed(fence, marks, reading)) return sample;
-  const words = readFenceWords(`${fence.lang ?? ''} ${fence.meta ?? ''}`.trim(), (...why) => problems.add(at, ...why));
+  const words = readFenceWords(
+    `${fence.lang ?? ''} ${fence.meta ?? ''}`.trim(),
+    (...why) => problems.add(at, ...why),
+    (...why) => problems.warn(at, ...why),
+  );
   const asked: Omit<Asked, 'on'> = { ...words, text, at, firstLine: at.line + 1, isGuess: false };
   if (words.on !== null) return readCommands({ ...asked, on: words.on }, reading);
   const action = markdown.actions.get(end.line);

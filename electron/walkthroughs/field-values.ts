@@ -1,14 +1,13 @@
 import type { ReplicaKind } from '../../shared/database.ts';
 import type { LabState, NodeState, TunnelView } from '../../shared/lab.ts';
 import type { QuorumState } from '../../shared/quorum.ts';
+import { warningCodes } from '../../shared/warning-codes.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';
-import { allFields, type Field, type Fields } from './check-fields.ts';
+import { allFields, unknownName, type Field, type Fields, type Lab } from './check-fields.ts';
 import type { Operator, ViewCondition } from './conditions.ts';
 import { isAside, whyNoNode } from './node-names.ts';
 import type { Why } from './problems.ts';
-import type { Reading } from './reading.ts';
-
-type Lab = Pick<Reading, 'nodes' | 'recipe'>;
+import { variablesIn } from './variables.ts';
 
 /** The compiler checks that a list has every value of its type. */
 const every =
@@ -17,7 +16,7 @@ const every =
     values;
 
 /** What a field can contain, by the name of its list or parent and its own. Other fields contain any text. */
-const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | undefined>> = {
+const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'database' | undefined>> = {
   '.state': every<LabState>()('forming', 'complete', 'incomplete', 'unknown'),
   'nodes.state': every<NodeState>()('created', 'running', 'paused', 'stopped', 'gone', 'unreachable'),
   'tunnels.state': every<TunnelView['state']>()('up', 'half', 'down', 'unknown'),
@@ -26,6 +25,10 @@ const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | un
     ...(['leader', 'voter', 'candidate', 'joining', 'active', 'standby', 'spare'] as const),
     ...(['frozen', 'unknown', 'gone', 'stopped', 'none'] as const),
   ),
+  'warnings.code': warningCodes,
+  ...all('database', 'databases.id warnings.database'),
+  ...all('node', 'nodes.name sync.node'),
+  ...all('number', 'sync.behind lag.bytes'),
   ...all('number', 'request.nodes request.memoryMiB nodes.exitCode databases.electionTimer replicas.term'),
   ...all(
     'number',
@@ -64,7 +67,7 @@ interface Comparison {
 /** Follows a path whose fields exist. Returns its filters and its comparison, and what it ends in. */
 function follow({ path, compare }: ViewCondition) {
   const comparisons: Comparison[] = [];
-  let [fields, parent, key] = [allFields as Fields, '', ''];
+  let [fields, parent, key] = [allFields, '', ''];
   let field: Field | undefined;
   let end: 'value' | 'list' | 'item' | 'any' = 'item';
   for (const { name, where } of path) {
@@ -91,6 +94,20 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
   const root = path[0]?.name ?? '';
   if (['logical', 'tunnels'].includes(root) && lab.recipe?.databases.some(({ id }) => id === 'nb') === false)
     return [`${lab.recipe.title} has no OVN, so "${root}" is always empty.`];
+  const texts = [...path.flatMap((one) => [one.name, ...one.where.map(({ value }) => value)]), compare?.value ?? ''];
+  const unknown = [...variablesIn(texts.join(' '))].find((one) => !lab.nodes.includes(`$${one}`));
+  if (unknown !== undefined && lab.recipe !== null)
+    return [
+      `$${unknown} is not a name of \`find\`.`,
+      'Saved outputs can only be used in the check of a command: `node-1$ COMMAND`.',
+    ];
+  const setting = path[1]?.name === 'settings' && root === 'request' ? path[2]?.name : undefined;
+  if (setting !== undefined && lab.recipe?.parameters.some((one) => one.key === setting) === false)
+    return [`${lab.recipe.title} has no setting "${setting}".`];
+  if (key === 'nodes.answers' && end === 'item')
+    return ['"answers" is always there.', 'Write `answers.answers` to ask whether a node responds.'];
+  if (key === 'nodes.services' && compare !== null && !/^\d+$/.test(compare.value))
+    return ['"services" is a list, so it can only be compared with a number of items.'];
   if (end === 'list' && compare === null)
     return [`"${name}" is a list, which exists even if it is empty.`, 'Compare its length, e.g. with `>= 1` or `= 0`.'];
   if (end === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
@@ -103,20 +120,18 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
 
 function whyNoValue({ key, field, operator, value }: Comparison, lab: Lab): Why | null {
   const name = key.slice(key.indexOf('.') + 1);
-  const known = Array.isArray(field) ? ['true', 'false'] : values[key];
+  const kind = Array.isArray(field) ? ['true', 'false'] : values[key];
+  const known = kind === 'database' ? lab.recipe?.databases.map(({ id }) => id) : kind;
   if (known === 'number')
     return value === 'none' || /^-?\d+(?:\.\d+)?$/.test(value)
       ? null
       : [`"${name}" is a number, so it is never "${value}".`];
   if (known !== undefined && /[<>]/.test(operator)) return [`"${name}" is not a number.`, 'Use `=` or `!=`.'];
-  if (known === undefined || value === 'none') return null;
+  // A state is never missing.
+  if (known === undefined || (value === 'none' && name !== 'state')) return null;
   if (known === 'node') return isAside(value, lab) ? null : whyNoNode(value, lab);
   if (has(known, value)) return null;
-  const near = didYouMean(value, known);
-  return [
-    `"${name}" is never "${value}".`,
-    `${near === null ? '' : `Did you mean "${near}"? `}Available: ${known.join(', ')}.`,
-  ];
+  return unknownName(value, known, `"${name}" is never`);
 }
 
 /** Why a condition is probably not meant as it is written, although a lab could fulfil it. Null if there is no such reason. */

@@ -15,6 +15,13 @@ it('refuses rights over the host, whether the file or an existing lab has them',
   expect(() => refuseHostRights(file(''), null)).not.toThrow();
 });
 
+it('needs none on virtual machines, unless the existing lab has containers', () => {
+  const virtual = file('on: vm\nsettings: { instances: true }');
+  expect(() => refuseHostRights(virtual, null)).not.toThrow();
+  expect(() => refuseHostRights(virtual, { on: 'vm', settings: { instances: true } })).not.toThrow();
+  expect(() => refuseHostRights(virtual, { settings: { instances: true } })).toThrow('rights over this machine');
+});
+
 it('does not use a file that asks for them after it was confirmed', () => {
   const asking = file('settings: { instances: true }');
   expect(withinRights(asking, []).walkthrough).toBeNull();

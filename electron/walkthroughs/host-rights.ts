@@ -1,15 +1,15 @@
 import { LabError } from '../../shared/errors.ts';
-import { rightsOf } from '../../shared/walkthrough-rights.ts';
-import type { LabNeeds, WalkthroughFile } from '../../shared/walkthrough.ts';
+import { rightsOf, type ExistingLab } from '../../shared/walkthrough-rights.ts';
+import type { WalkthroughFile } from '../../shared/walkthrough.ts';
 
 /** Stands among the confirmed conditions of a walkthrough if rights over the host were confirmed, too. No condition looks like this. */
 export const hostRightsMark = '(rights over the host)';
 
-const overHost = ({ shipped, labs = [] }: WalkthroughFile, existing: Pick<LabNeeds, 'settings'> | null = null) =>
+const overHost = ({ shipped, labs = [] }: WalkthroughFile, existing: ExistingLab | null = null) =>
   shipped ? [] : rightsOf(labs, existing).overHost;
 
 /** @throws LabError 'input/invalid' if the file of somebody else would get rights over the host */
-export function refuseHostRights(file: WalkthroughFile, existing: Pick<LabNeeds, 'settings'> | null): void {
+export function refuseHostRights(file: WalkthroughFile, existing: ExistingLab | null): void {
   const rights = overHost(file, existing);
   if (rights.length === 0) return;
   throw new LabError('input/invalid', 'This walkthrough gets rights over this machine.', {

@@ -15,6 +15,7 @@ async function imported(steps: readonly object[]) {
     join(folder, 'a.md'),
     '# Go\nRun `ls`{{exec}}.\n\n```\ntouch a\n```{{exec}}\n\n```bash\nrm a\n```{{copy}}',
   );
+  await writeFile(join(folder, 'b.md'), '`ls`{{exec interrupt}} [Open]({{TRAFFIC_HOST1_80}})');
   await writeFile(join(folder, 'a.sh'), '#!/bin/bash\ntest -e a\n');
   return importKillercoda(folder, 'ovn-raft');
 }
@@ -26,6 +27,13 @@ it('converts steps, commands and scripts that verify', async () => {
   expect(warnings).toEqual([]);
   expect(commandsOf(blocks).map((command) => command.text)).toEqual(['ls', 'touch a']);
   expect(checksOf(blocks)).toMatchObject([{ condition: 'node-1$ test -e a' }]);
+});
+
+it('says what it cannot convert', async () => {
+  expect((await imported([{ title: 'One', text: 'b.md', verify: 'a.sh' }])).notes).toEqual([
+    expect.stringMatching(/^"One" presses Ctrl-C/),
+    expect.stringMatching(/^"One" uses an address/),
+  ]);
 });
 
 it('reads no file outside the scenario', async () => {

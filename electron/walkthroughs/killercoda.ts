@@ -1,5 +1,5 @@
 import { realpath } from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import * as v from 'valibot';
 import { stringify } from 'yaml';
 import { LabError } from '../../shared/errors.ts';
@@ -7,7 +7,7 @@ import { readTextFile } from '../files/read-text-file.ts';
 import { convertText, fenced } from './killercoda-text.ts';
 
 const text = v.optional(v.string());
-const page = v.object({
+const pageFiles = v.object({
   title: text,
   text,
   verify: text,
@@ -21,12 +21,19 @@ const scenario = v.object({
   title: v.string(),
   description: text,
   details: v.object({
-    intro: v.optional(page),
-    steps: v.optional(v.array(page), []),
-    finish: v.optional(page),
+    intro: v.optional(pageFiles),
+    steps: v.optional(v.array(pageFiles), []),
+    finish: v.optional(pageFiles),
     assets: v.optional(v.unknown()),
   }),
 });
+
+/** What Killercoda's pages can do and walkthroughs cannot. */
+const unconverted: readonly (readonly [RegExp, string])[] = [
+  [/\{\{exec(?:ute)? interrupt/, 'presses Ctrl-C before a command. Here each command has to end by itself.'],
+  [/\{\{TRAFFIC_|\[\[HOST\d*_/, 'uses an address that only Killercoda fills in. Replace or remove it.'],
+  [/\{\{exec(?:ute)? HOST[2-9]/, 'runs a command on another machine. Change its node.'],
+];
 
 /**
  * Converts a scenario of Killercoda into the text of a walkthrough. `notes` says what has to be done by hand.
@@ -55,7 +62,9 @@ export async function importKillercoda(
       const source = await readWithin(folder, script);
       if (/^\s*[^#\s]/m.test(source)) parts.push('First prepare the node:', fenced('bash node-1', asScript(source)));
     }
-    const body = convertText(await readWithin(folder, one.text));
+    const page = await readWithin(folder, one.text);
+    const body = convertText(page);
+    for (const [pattern, what] of unconverted) if (pattern.test(page)) notes.push(`"${name}" ${what}`);
     parts.push(body);
     const verify = await readWithin(folder, one.verify);
     if (verify === '') continue;
@@ -102,7 +111,7 @@ async function readWithin(folder: string, name: string | undefined): Promise<str
   if (name === undefined || name === '') return '';
   const path = await realpath(join(folder, name)).catch(() => join(folder, name));
   const inside = relative(folder, path);
-  if (inside.startsWith('..') || isAbsolute(inside))
+  if (inside.split(sep)[0] === '..' || isAbsolute(inside))
     throw new LabError('input/invalid', `The scenario names "${name}", which is outside its folder.`);
   try {
     return (await readTextFile(path, 'the file')).text.trim();

@@ -48,5 +48,6 @@ export function refuseLeftovers({ markdown, boxes, problems }: Reading): void {
     else if (hasBox && hasCondition) problems.add(at, 'This box is not at the start of a list item.', fix);
     else if (firstBox.test(line))
       problems.warn(at, 'This box is only shown.', 'Checks and answers begin with `- [ ] ` or `- [x] `.');
+    else if (/^##\p{L}/u.test(line)) problems.warn(at, 'This is not read as a step.', 'Put a space after `##`.');
   }
 }

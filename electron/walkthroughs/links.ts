@@ -30,7 +30,9 @@ export function readLink(
   if (reading.recipe === null || (near === null && !/^(?:node|leader|database)-\w+$|^\$/.test(id))) return content;
   const isHeading = reading.markdown.lines.some((line) => line.startsWith('#') && anchorOf(line) === id);
   const fix = near === null ? `Available: ${known.map((one) => `#${one}`).join(', ')}.` : `Did you mean #${near}?`;
-  if (!isHeading) reading.problems.add(at, `"${url}" is nothing on the screen.`, fix);
+  // Other names can also be meant as anchors of a page, e.g. `#database-setup`.
+  const report = /^(?:node-\d+$|\$)/.test(id) ? 'add' : 'warn';
+  if (!isHeading) reading.problems[report](at, `"${url}" is nothing on the screen.`, fix);
   return content;
 }
 

@@ -5,7 +5,7 @@ import type { Reading } from './reading.ts';
 /** Says that the lab has no such node. Null if it has, or if its recipe and so its nodes are unknown. */
 export function whyNoNode(node: string, { nodes, recipe }: Pick<Reading, 'nodes' | 'recipe'>): Why | null {
   if (recipe === null || nodes.includes(node)) return null;
-  const near = didYouMean(node, [...nodes, 'quorate']);
+  const near = node === 'quorate' ? null : didYouMean(node, [...nodes, 'quorate']);
   const all = `This lab has ${nodes.join(', ')}.`;
   return [`There is no node "${node}".`, near === null || /\d/.test(node) ? all : `Did you mean "${near}"? ${all}`];
 }

@@ -1,7 +1,7 @@
 import { targetWords } from '../../shared/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import { nodeLimits, type LabRequest, type RequestInput } from '../../shared/request.ts';
-import type { LabAction } from '../../shared/walkthrough.ts';
+import type { CommandBlock, LabAction } from '../../shared/walkthrough.ts';
 import { readAskedFlow } from '../requests/read-next.ts';
 import { readRequest } from '../requests/request.ts';
 import { isAside, nodeNames, refuseUnknownNode } from './node-names.ts';
@@ -11,21 +11,25 @@ import type { Reading } from './reading.ts';
 import { variablesIn } from './variables.ts';
 
 /** Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a mistake. */
-export function readOwn(text: string, reading: Reading, add: Add): LabAction | null {
+export function readOwn(
+  { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
+  reading: Reading,
+  add: Add,
+): LabAction | null {
   const action = readAction(text);
   if (typeof action === 'string') {
     add(action);
     return null;
   }
-  const { recipe, nodes } = reading;
+  const { recipe, nodes, removed } = reading;
   for (const name of variablesIn(text))
     if (reading.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
   if (action.verb === 'deploy') return readDeploy(action.input, reading, add);
   if (recipe?.canResize === false && (action.verb === 'add-member' || action.verb === 'remove-member'))
     add(`Nodes cannot be added to or removed from ${recipe.title}.`);
   if (action.verb === 'add-member') {
-    const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name));
-    if (added !== undefined) nodes.push(added);
+    const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
+    if (added !== undefined && !removed.delete(added)) nodes.push(added);
   } else if (action.verb === 'flow') {
     if (recipe !== null) refuseUnknownFlow(action, reading, recipe, add);
   } else if (action.verb === 'drill') {
@@ -35,6 +39,7 @@ export function readOwn(text: string, reading: Reading, add: Add): LabAction | n
         add(message, `Use leader, follower or a node. ${fix ?? ''}`),
       );
   } else if (action.node !== null && !isAside(action.node, reading)) refuseUnknownNode(action.node, reading, add);
+  if (action.verb === 'remove-member' && !fails) removed.add(action.node);
   return action;
 }
 

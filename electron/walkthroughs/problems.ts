@@ -19,11 +19,16 @@ export class Problems {
 
   /** The mistakes, in the order of the file. */
   get all(): readonly Problem[] {
-    return inOrder(this.#mistakes, 'mistake');
+    return inOrder([...this.#mistakes.values()], 'mistake');
   }
 
+  /** Without those of lines that have a mistake, which mostly say the same again. */
   get warnings(): readonly Problem[] {
-    return inOrder(this.#warnings, 'warning');
+    const wrong = new Set([...this.#mistakes.values()].map(({ line }) => line));
+    return inOrder(
+      [...this.#warnings.values()].filter(({ line }) => !wrong.has(line)),
+      'warning',
+    );
   }
 }
 
@@ -32,9 +37,9 @@ function keep(found: Map<string, Problem>, at: Place | undefined, message: strin
   found.set(`${line}:${column}:${message}`, { line, column, message, ...(fix === undefined ? {} : { fix }) });
 }
 
-function inOrder(found: ReadonlyMap<string, Problem>, kind: 'mistake' | 'warning'): readonly Problem[] {
+function inOrder(found: readonly Problem[], kind: 'mistake' | 'warning'): readonly Problem[] {
   return firstProblems(
-    [...found.values()].sort((a, b) => a.line - b.line || a.column - b.column),
+    found.toSorted((a, b) => a.line - b.line || a.column - b.column),
     kind,
   );
 }

@@ -12,9 +12,9 @@ export interface Passage {
   readonly host?: string | undefined;
 }
 
-/** `$ `, `root@node-1:~# `, `[root@node-1 ~]# `, `node-1$ `, `~/lab$ `. A `#` alone can also begin a comment. */
+/** `$ `, `root@node-1:~# `, `[root@node-1 ~]# `, `node-1$ `, `~/lab$ `, `➜  ~ `. A `#` alone can also begin a comment. */
 const prompt =
-  /^\s*(?:(?:\(\S+\) )?(?:\[?[\w.-]+@([\w.-]+)(?::[^\s$#]*| [^\s\]]*\])? ?[$#%]|(node-?\d+)(?::[^\s$#]*)? ?[$#>]|~[\w/.-]* ?[$#])|[$%❯])(?:[ \u00a0]+|$)/;
+  /^\s*(?:(?:\(\S+\) )?(?:\[?[\w.-]+@([\w.-]+)(?::[^\s$#]*| [^\s\]]*\])? ?[$#%]|(node-?\d+)(?::[^\s$#]*)? ?[$#>]|~[\w/.-]* ?[$#])|[$%❯]|➜ +\S+(?: git:\(\S+\)(?: ✗)?)?)(?:[ \u00a0]+|$)/;
 
 /** Programs with which commands of tutorials begin, and sentences hardly ever do. */
 const programs =
@@ -59,6 +59,8 @@ export function readPassages(
       if (bare[index]?.trim() === '' && (isRoot(line) || (isSession && /^# [a-z]/.test(line)))) warn(index, comment);
     return [{ is: 'command', text, line: 0 }];
   }
+  // Beside other prompts, a line with `#` can also be a comment in a file that was printed, which must not run.
+  const isHashPrompt = !lines.some((line) => prompt.test(line));
   const passages: Passage[] = [];
   const append = (passage: Passage) => {
     const last = passages.at(-1);
@@ -68,9 +70,10 @@ export function readPassages(
   for (let index = 0; index < lines.length; index += 1) {
     const line = lines[index] ?? '';
     const typed = prompt.exec(line);
-    const first = typed === null ? (isRoot(line) ? afterHash(line) : undefined) : line.slice(typed[0].length);
+    const first =
+      typed === null ? (isHashPrompt && isRoot(line) ? afterHash(line) : undefined) : line.slice(typed[0].length);
     if (first === undefined) {
-      if (/^# [a-z]/.test(line) && isSession) warn(index, comment);
+      if (isRoot(line) || (isHashPrompt && isSession && /^# [a-z]/.test(line))) warn(index, comment);
       else if (looksLikeCommand(line, reading) && /^\S+ [a-z-]/.test(line) && passages.at(-1)?.is === 'command')
         warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
       if (line.trim() !== '' || passages.at(-1)?.is === 'output') append({ is: 'output', text: line, line: index });
@@ -86,14 +89,14 @@ export function readPassages(
 /** Most lines of one command after a prompt. */
 const longest = 400;
 
-/** A command continues after `\`, and in quotes and here-documents, where a terminal shows `> `. */
+/** A command continues after `\`, and in quotes, here-documents and loops, where a terminal shows `> `. */
 function withNextLines(first: string, next: readonly string[]): readonly string[] {
   const command = [first];
-  let { open } = scanShell(first);
+  let { open, missing } = scanShell(first);
   for (const line of next) {
-    if (open === null && !/(?:\\|\||&&)\s*$/.test(command.at(-1) ?? '') && !line.startsWith('> ')) break;
+    if (missing === null || (open === null && prompt.test(line))) break;
     command.push(line.replace(/^>(?: |$)/, ''));
-    if (open === null || line.includes(open)) ({ open } = scanShell(command.join('\n')));
+    if (open === null || line.includes(open)) ({ open, missing } = scanShell(command.join('\n')));
   }
   return command;
 }

@@ -26,7 +26,7 @@ export function readAction(line: string): AskedAction | string {
   const [program, verb = '', ...rest] = typed;
   if (program !== 'quorate') return 'Commands for `quorate` begin with `quorate`.';
   if (!verbs.some((known) => known === verb)) {
-    const near = didYouMean(verb, verbs);
+    const near = verb === '' ? null : didYouMean(verb, verbs);
     return near === null
       ? `"${verb}" is not available in walkthroughs. Available: ${verbs.join(', ')}.`
       : `There is no command "${verb}". Did you mean "${near}"?`;
@@ -98,8 +98,10 @@ function deployOf(args: string[]): AskedAction | string {
 }
 
 function memberOf(sub: string, args: string[]): AskedAction | string {
-  if (sub === 'add')
-    return args.length > 0 ? `${tooMany(args)} The new node gets the first free name.` : { verb: 'add-member' };
+  if (sub === 'add') {
+    const { positionals: names } = parse(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
+    return names.length > 0 ? `${tooMany(names)} The new node gets the first free name.` : { verb: 'add-member' };
+  }
   if (sub !== 'remove') return 'Use `quorate member add $lab` or `quorate member remove $lab NODE`.';
   const { values, positionals } = parse(args, { force: { type: 'boolean' }, yes: { type: 'boolean', short: 'y' } });
   const [node, ...more] = positionals;

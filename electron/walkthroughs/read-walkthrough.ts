@@ -88,13 +88,16 @@ function readings(
   let recipe = front?.recipe ?? null;
   const found = Object.keys(front?.find ?? {}).map((name) => `$${name}`);
   const nodes = [...nodeNames(front?.needs.nodes ?? 0), ...found];
-  const [saved, boxes] = [new Set<string>(), new Set<number>()];
+  const [saved, assigned, removed] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const boxes = new Set<number>();
   return (step) => {
     const counts = { command: 0, check: 0, question: 0 };
     return {
       ...given,
       nodes,
       saved,
+      assigned,
+      removed,
       boxes,
       defaultNode: front?.defaultNode ?? null,
       get recipe() {
@@ -102,6 +105,7 @@ function readings(
       },
       replaceLab: (next, count) => {
         recipe = next;
+        removed.clear();
         nodes.splice(0, nodes.length, ...nodeNames(count), ...found);
       },
       nextId: (kind) => `${step}.${kind}-${(counts[kind] += 1)}`,

@@ -15,6 +15,10 @@ export interface Reading {
   readonly defaultNode: string | null;
   /** Names of outputs that earlier commands save. */
   readonly saved: Set<string>;
+  /** Variables that earlier commands set in their shell. */
+  readonly assigned: Set<string>;
+  /** Those of `nodes` that earlier commands have removed. Checks can still ask for them. */
+  readonly removed: Set<string>;
   /** Lines whose box was read as a check or a choice. */
   readonly boxes: Set<number>;
   /** Continues with another lab, which a command deploys in place of this one. */

@@ -73,13 +73,14 @@
     {#each rights.labs as one, index (index)}
       <div class="lab">
         <p>{text.fileLab(one.text)}</p>
+        {#if one.privileges.length > 0}<p>{text.privileges}</p>{/if}
         <ul>
           {#each one.privileges as privilege (privilege)}<li><RichText text={privilege} /></li>{/each}
         </ul>
       </div>
     {/each}
     {#if isOverHost}
-      <Notice kind="danger" title={text.hostRights} text={rights.overHost.join(' ')}>
+      <Notice kind="danger" title={text.hostRights} text={rights.overHost.map((right) => `${right}.`).join(' ')}>
         <label>
           <input
             type="checkbox"

@@ -71,7 +71,7 @@ test('if the load balancer is down, the databases are shown as unreachable altho
   page,
 }) => {
   const message = 'balancer does not run, so clients cannot reach the databases, and standbys do not replicate.';
-  const warnings = [{ code: 'balancer/away', message, fix: 'Start balancer', node: 'balancer' }];
+  const warnings = [{ code: 'balancer/away' as const, message, fix: 'Start balancer', node: 'balancer' }];
   const door = await openView(page, view(['node-1']));
   const silent = { source: 'show stat of HAProxy', observedAt: Date.now(), answers: false };
   const ended = { state: 'stopped' as const, ended: 'killed', exitCode: 137, usage: null, answers: silent };

@@ -89,7 +89,7 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
   const fix =
     'Copy: `quorate do microovn-1 rejoin node-2 --set how=copy --set force=true`. Start it: `quorate exec microovn-1 node-2 -- sv up x`';
   const door = await open(page, noPrimary);
-  door.push({ ...view, warnings: [{ code: 'a', message: 'It is broken.', fix }] });
+  door.push({ ...view, warnings: [{ code: 'database/split', message: 'It is broken.', fix }] });
   const warning = page.getByRole('note');
   await expect(warning.getByRole('button')).toHaveText(['Make node-2 a standby by force…', 'Type sv up x']);
   await expect(warning).not.toContainText('quorate');

@@ -227,7 +227,9 @@ function unmet(view: LabView, id: string, { canLose, warning, inSync }: Fault, l
     (ground === 'danger') === isDown &&
     (isDown || state === 'quorum') &&
     (inSync === undefined || inSync === ready) &&
-    (warning === undefined ? own.every((code) => !code.startsWith('replica/')) : codes.includes(warning));
+    (warning === undefined
+      ? own.every((code) => !code.startsWith('replica/'))
+      : codes.some((code) => code === warning));
   if (isRight) return null;
   return `"${text}" (${detail}), can lose ${expendable.join() || 'none'}, ${ready} in sync; warnings: ${codes.join(', ') || 'none'}`;
 }

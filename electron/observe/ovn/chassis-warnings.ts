@@ -149,7 +149,7 @@ export class ChassisWarnings {
     const [node, others] = worst;
     const which = others.length === 1 ? 'tunnel' : 'tunnels';
     const names = others.length > 4 ? `${others.length} other nodes` : listed(others);
-    const warning = {
+    const warning: Warning = {
       code: 'tunnel/down',
       message: `Packets do not cross ${node}'s ${which} to ${names}, although the nodes are running.`,
       fix: `Check that ovn-encap-ip is each node's address on ${this.options.lab}-underlay, and that nothing drops UDP port 6081 there.`,

@@ -176,7 +176,7 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
   return [
     ...[...promoted]
       .filter(([, nodes]) => nodes.length > 1)
-      .map(([resource, nodes]) => ({
+      .map(([resource, nodes]): Warning => ({
         code: 'resource/two-promoted',
         message: `${resource} is promoted on ${listed(nodes)} at the same time, and both take writes: after a network failure, neither side was fenced (stonith-enabled=false).`,
         fix: 'Before you reconnect them, kill the node whose writes can be lost. Then start it: it comes back as a backup. Otherwise Pacemaker chooses which writes are lost.',
@@ -184,7 +184,7 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
       })),
     ...holders
       .filter(({ nodes }) => nodes.length > 1)
-      .map(({ name, nodes }) => ({
+      .map(({ name, nodes }): Warning => ({
         code: 'address/twice',
         message: `${listed(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
         fix: 'Reconnect them.',

@@ -46,6 +46,7 @@ export const walkthroughWords = {
     byItself: (on: string) => `${on}, by itself`,
     fileWarnings: 'These lines may not be read as they are meant.',
     fileLab: (lab: string) => `Lab: ${lab}`,
+    privileges: 'Its nodes get:',
     noCommands: 'It has no commands.',
     hostRights: 'This walkthrough gets rights over your machine',
     allowHostRights: 'I trust its author with my machine',

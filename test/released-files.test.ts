@@ -1,0 +1,23 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { recipes } from '../electron/recipes/index.ts';
+import { checkFile } from '../electron/requests/check-file.ts';
+import { readWalkthrough } from '../electron/walkthroughs/read-walkthrough.ts';
+
+/** Each JSON file is what the commit 57292c8 made of the file with its name. Never write them again with a later version. */
+const fixture = (name: string) => readFileSync(new URL(`fixtures/released/${name}`, import.meta.url), 'utf8');
+
+it('reads a walkthrough as the release did, with the ids that stored progress has', () => {
+  expect(readWalkthrough(fixture('walkthrough.md'), recipes)).toMatchObject({
+    problems: [],
+    warnings: [],
+    walkthrough: JSON.parse(fixture('walkthrough.json')) as unknown,
+  });
+});
+
+it('reads a lab file as the release did', () => {
+  expect(checkFile({ text: fixture('lab.quorate.yaml'), note: null }, 'lab.quorate.yaml', recipes)).toMatchObject({
+    problems: [],
+    lab: JSON.parse(fixture('lab.json')) as unknown,
+  });
+});
