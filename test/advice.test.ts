@@ -56,3 +56,9 @@ test('every action that a remedy names exists', () => {
   expect(named).toContain('recover-quorum');
   expect(named.filter((id) => !known.has(id))).toEqual([]);
 });
+
+test('no text names an action by its id in brackets, which the app does not show', () => {
+  const known = [...recipes.values()].flatMap(({ info }) => info.flows.map(({ id }) => id));
+  const named = lines.filter(({ text }) => known.some((id) => text.replaceAll('\\', '').includes(`(\`${id}\`)`)));
+  expect(named.map(({ place }) => place)).toEqual([]);
+});

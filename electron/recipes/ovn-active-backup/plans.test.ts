@@ -182,8 +182,8 @@ describe('demote, repoint and mend', () => {
     const asked = (id: string, node: string, source: string) => refusal(() => plan(id, present, node, { source }));
     expect(asked('repoint', 'node-2', 'node-2')).toMatchObject({ field: 'settings.source' });
     expect(asked('repoint', 'node-2', '; rm -rf /')).toMatchObject({ code: 'input/unknown', field: 'settings.source' });
-    expect(asked('repoint', 'node-1', 'node-2').fix).toBe('Demote it instead (`demote`).');
-    expect(asked('demote', 'node-2', 'node-1').fix).toBe('Change its source instead (`repoint`).');
+    expect(asked('repoint', 'node-1', 'node-2').fix).toBe('Demote it instead.');
+    expect(asked('demote', 'node-2', 'node-1').fix).toBe('Change its source instead.');
   });
 
   it('repair a split by demoting the other server, also for its next start', () => {

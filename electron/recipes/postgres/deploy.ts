@@ -148,7 +148,7 @@ function stateOf(lab: Lab, nodes: readonly string[]): State {
   if (leaders.length > 1)
     throw new LabError('input/invalid', `${listed(leaders)} are primaries.`, {
       field: 'lab',
-      fix: 'Make one of them a standby first (`rejoin`).',
+      fix: 'Make one of them a standby first.',
     });
   // The last known role of a stopped server is that of its files.
   const [only, second] = stopped.filter((node) => replicaOn(database, node)?.leads === true);

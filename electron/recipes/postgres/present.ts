@@ -42,7 +42,7 @@ export function primaryOf(database: DatabaseView): string {
     throw new LabError('input/invalid', 'There is no primary now.', { field: 'node', fix: 'Promote a standby first.' });
   throw new LabError('input/invalid', `${listed(leaders)} are primaries now.`, {
     field: 'node',
-    fix: 'Make one of them a standby first (`rejoin`).',
+    fix: 'Make one of them a standby first.',
   });
 }
 

@@ -38,12 +38,11 @@ export function removeSteps(lab: Removal): readonly Step[] {
   if (found.nodes.length <= 1) throw refuse(`${node} is the only node.`, `Destroy ${request.name} instead.`);
   const database = databaseOf(lab);
   const { leaders } = quorumOf(database);
-  if (leaders.length === 1 && leaders[0] === node)
-    throw refuse(`${node} is the primary.`, 'Promote a standby first (`promote`).');
+  if (leaders.length === 1 && leaders[0] === node) throw refuse(`${node} is the primary.`, 'Promote a standby first.');
   if (database.commitsNeed?.includes(node) === true)
     throw refuse(
       `Commits wait for ${node}, so clients could no longer write.`,
-      'Add another standby, or turn off synchronous replication first (`synchronous`).',
+      'Add another standby, or turn off synchronous replication first.',
     );
   return [
     ...keepWrites(lab, database),

@@ -187,7 +187,7 @@ function refuseWithout({ request }: Pick<FlowRequest, 'request'>): void {
     `${request.name} was deployed without "Run instances", so its nodes cannot start any.`,
     {
       field: 'flow',
-      fix: 'Deploy a lab with "Run instances" (`--set instances=true`), or create the instance without starting it (`create-instance`).',
+      fix: 'Deploy a lab with "Run instances" (`--set instances=true`), or create the instance without starting it.',
     },
   );
 }

@@ -49,7 +49,7 @@ function plan(asked: FlowRequest): readonly Step[] {
     const titles = listed(wanted.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is already active for ${titles}.`, {
       field: 'node',
-      fix: 'If a backup does not follow it, change its source (`repoint`). If northd does not run, start it (`start-northd`).',
+      fix: 'If a backup does not follow it, change its source. If northd does not run, start it.',
     });
   }
   const place = placeFor(asked, node);

@@ -72,7 +72,7 @@ function change(asked: FlowRequest, demotes: boolean): readonly Step[] {
     const titles = listed(wanted.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is not ${demotes ? 'active' : 'a backup'} for ${titles}.`, {
       field: 'node',
-      fix: demotes ? 'Change its source instead (`repoint`).' : 'Demote it instead (`demote`).',
+      fix: demotes ? 'Change its source instead.' : 'Demote it instead.',
     });
   }
   if (demotes) refuseLast(view, node, which, source.node);

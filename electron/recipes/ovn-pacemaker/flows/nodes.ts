@@ -1,4 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
+import { flowRemedy, quoted } from '../../../../shared/remedy.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
 import { consentTo, forceParameter } from '../../losses.ts';
@@ -25,7 +26,7 @@ export const nodeFlows: readonly RecipeFlow[] = [
       if (statusOf(view, node)?.startsWith('standby') === true)
         throw new LabError('input/invalid', `${node} is already in standby.`, {
           field: 'node',
-          fix: 'End its standby (`unstandby`).',
+          fix: `To end its standby: ${quoted(asked.request.name, flowRemedy('unstandby', node))}`,
         });
       const others = (view?.members ?? []).filter(({ name, status }) => name !== node && status === 'online');
       return [

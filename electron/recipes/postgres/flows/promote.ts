@@ -95,7 +95,7 @@ function promotionOf(asked: FlowRequest): Promotion {
   if (own?.leads === true)
     throw new LabError('input/invalid', `${node} is already a primary.`, {
       field: 'node',
-      fix: 'If another node does not follow it, make that node a standby (`rejoin`).',
+      fix: 'If another node does not follow it, make that node a standby.',
     });
   refuseBlocked(own);
   const all = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];

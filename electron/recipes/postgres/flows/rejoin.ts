@@ -117,7 +117,7 @@ function otherPrimary(database: DatabaseView, node: string): string {
   if (leaders.join() === node)
     throw new LabError('input/invalid', `${node} is the only primary.`, {
       field: 'node',
-      fix: 'Promote a standby instead (`promote`). This node then follows it.',
+      fix: 'Promote a standby instead. This node then follows it.',
     });
   return primaryOf(database);
 }
