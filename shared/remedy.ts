@@ -33,6 +33,9 @@ export const flowRemedy = (flow: string, node?: string): Remedy => ({
   ...(node === undefined ? {} : { node }),
 });
 
+/** On the command line, `restore` could be taken for that of a snapshot. */
+const verbOf = (action: (typeof nodeRemedies)[number]) => (action === 'restore' ? 'reconnect' : action);
+
 /** The command line for a remedy, e.g. `quorate do pg rejoin node-1 --set how=copy`. */
 export function commandOf(lab: string, remedy: Remedy): string {
   switch (remedy.do) {
@@ -41,7 +44,7 @@ export function commandOf(lab: string, remedy: Remedy): string {
     case 'restore':
     case 'restart':
     case 'kill':
-      return remedy.nodes.map((node) => `quorate ${remedy.do} ${lab} ${node}`).join(' && ');
+      return remedy.nodes.map((node) => `quorate ${verbOf(remedy.do)} ${lab} ${node}`).join(' && ');
     case 'flow': {
       const sets = Object.entries(remedy.settings ?? {}).map(([key, value]) => `--set ${key}=${String(value)}`);
       return ['quorate do', lab, remedy.flow, ...(remedy.node === undefined ? [] : [remedy.node]), ...sets].join(' ');
@@ -75,7 +78,7 @@ export function readRemedy(command: string): { readonly lab: string; readonly re
 
 function remedyOf(verb: string, words: readonly string[]): Remedy | null {
   const [first = '', second] = words;
-  const onNode = nodeRemedies.find((one) => one === verb);
+  const onNode = nodeRemedies.find((one) => verbOf(one) === verb);
   if (onNode !== undefined) return { do: onNode, nodes: [first] };
   switch (verb) {
     case 'do': {

@@ -37,7 +37,7 @@ test('brings back voters, the stopped ones together', () => {
   expect(offered(lab(['stopped', 'stopped', 'paused', 'cut', 'running'], database))).toEqual([
     'start a node-1 && start a node-2',
     'resume a node-3',
-    'restore a node-4',
+    'reconnect a node-4',
   ]);
 });
 
@@ -50,7 +50,9 @@ test('finishes a lab with nodes that were never started', () => {
 });
 
 test('starting the old primary comes before a promotion, because it loses nothing', () => {
-  const warnings = [{ code: '', message: '', remedies: [{ do: 'flow', flow: 'promote', node: 'node-2' } as const] }];
+  const warnings = [
+    { code: 'database/no-active', message: '', remedies: [{ do: 'flow', flow: 'promote', node: 'node-2' }] },
+  ] as const;
   const judged = lab(['stopped', 'running', 'running'], activeBackup(['dead', 'backup', 'backup']), { warnings });
   expect(offered(judged)).toEqual(['start a node-1', 'do a promote node-2']);
 });
@@ -80,7 +82,7 @@ test('with a manager, starts the old server as a backup, but does not join the s
     'start a node-1',
   ]);
   expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2, managed)))).toEqual([]);
-  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2)))).toEqual(['restore a node-1']);
+  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2)))).toEqual(['reconnect a node-1']);
 });
 
 test('starts a stopped server with the action of the recipe, or else restarts its node', () => {

@@ -1,8 +1,9 @@
+import { LabError } from '../../shared/errors.ts';
 import type { NodeAction } from '../../shared/rpc.ts';
 import { requireConsent, needEngine, note, print, type Cli } from './cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
-import { LabError } from '../../shared/errors.ts';
+import { unknownLab } from './unknown-lab.ts';
 
 /** What is printed after each action. */
 const done: Readonly<Record<NodeAction, string>> = {
@@ -74,7 +75,7 @@ function readFrom(text: string): number {
 async function allNodes(cli: Cli, lab: string): Promise<string[]> {
   const found = (await labSummaries(cli)).find((candidate) => candidate.name === lab);
   if (found) return found.nodes.map((node) => node.name);
-  throw new LabError('input/unknown', `There is no lab "${lab}".`, { field: 'lab', fix: '`quorate list`' });
+  throw unknownLab(lab);
 }
 
 /** Waits for all calls, then throws the first error. */

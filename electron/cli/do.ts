@@ -7,7 +7,8 @@ import { requireConsent, needEngine, print, type Cli } from './cli.ts';
 import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
-import { parameterLines, usageOf } from './show.ts';
+import { flowLines } from './show.ts';
+import { unknownLab } from './unknown-lab.ts';
 
 export interface DoOptions {
   /** `key=value` */
@@ -46,8 +47,7 @@ export async function doFlow(
 export async function flowsOf(cli: Cli, lab: string): Promise<readonly FlowInfo[]> {
   const labs = await labSummaries(cli);
   const found = labs.find(({ name }) => name === lab);
-  if (found === undefined)
-    throw new LabError('input/unknown', `There is no lab "${lab}".`, { field: 'lab', fix: '`quorate list`' });
+  if (found === undefined) throw unknownLab(lab);
   const cards = await cli.client.call('recipe.list', {});
   return cards.find(({ kind }) => kind === found.recipe)?.flows ?? [];
 }
@@ -71,16 +71,6 @@ function listLines(lab: string, flows: readonly FlowInfo[]): string[] {
     group,
     ...flows.filter((flow) => flow.group === group).flatMap((flow) => flowLines(flow).map((line) => `  ${line}`)),
   ]);
-}
-
-/** A flow with its usage, description and settings. */
-function flowLines(flow: FlowInfo): string[] {
-  return [
-    `${usageOf(flow)}  ${flow.title}`,
-    `    ${flow.help}`,
-    ...parameterLines(flow.parameters).map((line) => `  ${line}`),
-    ...(flow.loses === undefined ? [] : [`    Loses: ${flow.loses}`]),
-  ];
 }
 
 /** The commands with their output. The result of a step that waited is beside its title. */

@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 import { needEngine, type Cli } from './cli.ts';
+import { unknownLab } from './unknown-lab.ts';
 
 /**
  * Finds a running node, for commands that connect to its streams.
@@ -15,7 +16,7 @@ export async function runningNode(cli: Cli, lab: string, name: string): Promise<
 export async function runningNodeOf(engine: Engine, lab: string, name: string): Promise<FoundNode> {
   const { nodes, missing } = await engine.list(lab);
   if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
-  if (nodes.length === 0) throw new LabError('input/unknown', `There is no lab "${lab}".`, { fix: '`quorate list`' });
+  if (nodes.length === 0) throw unknownLab(lab);
   const node = nodes.find((candidate) => candidate.node === name);
   if (!node) {
     const known = nodes.map((candidate) => candidate.node).join(', ');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { EntityView, LabView } from '../../shared/lab.ts';
-import { database, replica } from '../../shared/fakes/replicas.ts';
+import { cluster, database, replica } from '../../shared/fakes/replicas.ts';
 import type { Cli } from './cli.ts';
 import { inspect } from './inspect.ts';
 
@@ -117,4 +117,18 @@ it('lists degraded links', async () => {
   const text = await printed([], { networks: [{ ...network, links }] });
   expect(text).toContain('link in mgmt, node-1 to node-2: 50 ms later, 10 % lost\n');
   expect(text).toContain('link in mgmt, node-2 to node-1: everything lost\n');
+});
+
+it('prints the headline and what repairs the lab', async () => {
+  const nodes = [1, 2, 3].map((number) => ({
+    ...{ name: `node-${number}`, state: number === 3 ? 'stopped' : 'running', cut: number === 2 },
+    ...{ addresses: [], services: [], answers: { answers: number === 1 } },
+  }));
+  const databases = [cluster(['up', 'cut', 'silent'], false)];
+  const lines = await printed([], { nodes, databases } as unknown as LabView);
+  expect(lines.split('\n').slice(1, 4)).toEqual([
+    expect.stringMatching(/^OVN NB has no quorum \(.*2 are needed\)$/),
+    '  fix: quorate start a node-3',
+    '   or: quorate reconnect a node-2',
+  ]);
 });

@@ -7,21 +7,24 @@ import { linkWords } from '../../shared/link-words.ts';
 import { databaseWords } from '../../shared/strip-cell.ts';
 import { needEngine, print, table, type Cli } from './cli.ts';
 import { followUpLines } from './follow-ups.ts';
+import { headlineLines, headlineOf, type Headline } from './headline.ts';
 
 /** Prints the state of a lab, once every source has responded or timed out. */
 export async function inspect(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
-  const value = followUps.length === 0 ? view : { ...view, followUps };
-  print(cli, value, () => [...viewLines(view), ...followUpLines(lab, followUps)]);
+  const headline = headlineOf(view);
+  const value = { ...view, ...headline, ...(followUps.length === 0 ? {} : { followUps }) };
+  print(cli, value, () => [...viewLines(view, headline), ...followUpLines(lab, followUps)]);
 }
 
-function viewLines(view: LabView): string[] {
+function viewLines(view: LabView, headline: Headline): string[] {
   const outside = new Set(view.nodes.filter((node) => isOutside(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
   return [
     `${view.name} (${view.recipeTitle}), ${view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
+    ...headlineLines(headline),
     '',
     ...table([
       ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES'],

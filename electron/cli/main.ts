@@ -1,10 +1,8 @@
-import { guardOutput } from './guard-output.ts';
 import { runCli } from './run-cli.ts';
 
 /** The command line as a process. It is bundled into `dist/cli.cjs`, which `../cli.ts` starts. */
 const unread = new AbortController();
 let unwritten = false;
-for (const stream of [process.stdout, process.stderr]) guardOutput(stream);
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
     // The reader closed the pipe, as in `quorate events LAB | head -1`, so the command shuts down cleanly.

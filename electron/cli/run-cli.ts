@@ -6,7 +6,9 @@ import { interruptSignal } from '../interrupt.ts';
 import { packageRoot } from '../package-root.ts';
 import { errorLines } from './cli.ts';
 import { exitCodeOf } from './exit-code.ts';
+import { guardOutput } from './guard-output.ts';
 import { createProgram } from './program.ts';
+import { withOptionNames } from './usage.ts';
 
 /**
  * Runs one command line and returns its exit code: 0 done, 1 failed, 2 bad input, 3 no engine; `exec` and
@@ -15,6 +17,7 @@ import { createProgram } from './program.ts';
  * @param unread aborts when the reader of the output is gone. This ends a command like Ctrl-C
  */
 export async function runCli(words: readonly string[], unread: AbortSignal): Promise<number> {
+  for (const stream of [process.stdout, process.stderr]) guardOutput(stream);
   const signal = AbortSignal.any([interruptSignal(), unread]);
   let code = 0;
   let isJson = false;
@@ -51,16 +54,9 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = toWireError(thrown);
     if (isJson && !printed) write(`${JSON.stringify({ error } satisfies { error: WireError })}\n`);
-    process.stderr.write(`${asOptions(errorLines(error).join('\n'), words)}\n`);
+    process.stderr.write(`${withOptionNames(errorLines(error).join('\n'), words)}\n`);
     return exitCodeOf(error.code);
   }
-}
-
-/** The backend names a setting as lab files do. One that was passed with `--set` is named as it was typed. */
-function asOptions(text: string, words: readonly string[]): string {
-  return text.replaceAll(/`settings\.([\w-]+)`/g, (all, key: string) =>
-    words.some((word) => word.replace(/^--set=/, '').startsWith(`${key}=`)) ? `\`--set ${key}\`` : all,
-  );
 }
 
 function version(): string {

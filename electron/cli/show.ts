@@ -5,10 +5,12 @@ import { recipes as known } from '../recipes/index.ts';
 import { findRecipe } from '../requests/request.ts';
 import { needEngine, print, type Cli } from './cli.ts';
 
+const more = '`quorate recipes NAME` explains the settings and actions of a recipe.';
+
 /** Prints the recipes with their settings, or one with the help of each. @throws LabError 'input/unknown' */
 export async function recipes(cli: Cli, name?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
-  if (name === undefined) return print(cli, cards, () => cards.flatMap(recipeLines));
+  if (name === undefined) return print(cli, cards, () => [...cards.flatMap(recipeLines), '', more]);
   const { kind } = findRecipe(name, { recipes: known }).info;
   for (const card of cards.filter((one) => one.kind === kind))
     print(cli, card, () => [
@@ -16,7 +18,7 @@ export async function recipes(cli: Cli, name?: string): Promise<void> {
       ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${kind}\`):`]),
       ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
       ...(card.flows.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
-      ...card.flows.flatMap((flow) => [`  ${usageOf(flow)}`, `      ${flow.help}`]),
+      ...card.flows.flatMap((flow) => flowLines(flow).map((line) => `  ${line}`)),
     ]);
 }
 
@@ -41,11 +43,21 @@ function recipeLines(card: RecipeCard): string[] {
   ];
 }
 
+/** A flow with its usage, description and settings. */
+export function flowLines(flow: FlowInfo): string[] {
+  return [
+    `${usageOf(flow)}  ${flow.title}`,
+    `    ${flow.help}`,
+    ...parameterLines(flow.parameters).map((line) => `  ${line}`),
+    ...(flow.loses === undefined ? [] : [`    Loses: ${flow.loses}`]),
+  ];
+}
+
 /** The arguments for a flow after `quorate do LAB`. */
-export const usageOf = (flow: FlowInfo) => `${flow.id}${flow.on === 'node' ? ' NODE' : ''}`;
+const usageOf = (flow: FlowInfo) => `${flow.id}${flow.on === 'node' ? ' NODE' : ''}`;
 
 /** A line for each setting, in the form in which it is typed. */
-export function parameterLines(parameters: readonly Parameter[]): string[] {
+function parameterLines(parameters: readonly Parameter[]): string[] {
   return parameters.map(
     (parameter) =>
       `  --set ${parameter.key}=${valuesOf(parameter)}  ${parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title}`,

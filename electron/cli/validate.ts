@@ -6,7 +6,7 @@ import { readTextFile } from '../files/read-text-file.ts';
 import { recipes } from '../recipes/index.ts';
 import { checkFile } from '../requests/check-file.ts';
 import { problemLines } from '../walkthroughs/problems.ts';
-import { pathOf } from '../walkthroughs/shipped.ts';
+import { pathOf, shippedNames } from '../walkthroughs/shipped.ts';
 import { note, print, type Cli } from './cli.ts';
 
 /**
@@ -14,7 +14,7 @@ import { note, print, type Cli } from './cli.ts';
  * @param name a file, or a walkthrough that is part of Quorate
  */
 export async function validate(cli: Cli, name: string): Promise<number> {
-  const path = existsSync(name) ? name : await pathOf(name);
+  const path = !existsSync(name) && (await shippedNames()).includes(name) ? await pathOf(name) : name;
   const checked = checkFile(await readTextFile(path, 'the file'), path, recipes);
   const { kind, problems, warnings = [], notes } = checked;
   const file = basename(path);

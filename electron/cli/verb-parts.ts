@@ -23,5 +23,11 @@ export const json = () => new Option('--json', 'print JSON');
 /** The option `--yes`. */
 export const yes = () => new Option('-y, --yes', 'do not ask for confirmation');
 
+/** The option `--keep`. */
+export const keep = () => new Option('--keep', 'if the command fails, keep what was created');
+
+/** Parses an option that can be repeated. */
+export const collect = (text: string, all: readonly string[]) => [...all, text];
+
 /** Whether `--json` was passed. */
 export const wantsJson = (options: Options<object>) => options.json === true;

@@ -1,4 +1,4 @@
-/** What the commands do. `program.ts` only describes them, so that `--help`, `--version` and `exec` need not load all this. */
+/** What the commands do. `program.ts` and the files `*-verbs.ts` only describe them, so that `--help`, `--version` and `exec` need not load all this. */
 export { addMember, change, finish, removeMember } from './change.ts';
 export { candidates, verbsOf } from './complete.ts';
 export { deploy } from './deploy.ts';

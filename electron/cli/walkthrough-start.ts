@@ -1,10 +1,10 @@
+import { resolve } from 'node:path';
 import { fromWireError } from '../../shared/errors.ts';
 import { isFile } from '../walkthroughs/shipped.ts';
 import { needEngine, note, print, table, type Cli } from './cli.ts';
 import { firstValue } from './first-value.ts';
 import { followRun } from './follow-run.ts';
 import { consentToFile } from './walkthrough-consent.ts';
-import { resolve } from 'node:path';
 
 /** Prints the walkthroughs that are part of Quorate, with the user's progress. */
 export async function listWalkthroughs(cli: Cli): Promise<void> {
