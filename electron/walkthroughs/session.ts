@@ -1,15 +1,15 @@
-import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import type { CheckView, StepProgress, WalkthroughView, WalkthroughWork } from '../../shared/walkthrough-view.ts';
-import type { CommandBlock, Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
+import type { StepProgress, WalkthroughView, WalkthroughWork } from '../../shared/walkthrough-view.ts';
+import type { Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
+import { Answers } from './answers.ts';
 import type { Progress } from './kept-progress.ts';
 import type { LabShell } from './lab-shell.ts';
-import { LiveChecks } from './live-checks.ts';
-import { PassedChecks } from './passed-checks.ts';
+import { SessionWork, type Say } from './session-work.ts';
 import { nextInCourse } from './shipped.ts';
+import { StepChecks } from './step-checks.ts';
 import { StepCommands, type StepCommandsDeps } from './step-commands.ts';
 import { StepNodes } from './step-nodes.ts';
 import { StepSnapshots } from './step-snapshots.ts';
-import { checksOf, questionsOf, tasksOf } from './tasks.ts';
 
 export interface SessionDeps extends StepCommandsDeps {
   /** Stores how far the user is. */
@@ -27,9 +27,6 @@ export interface SessionStart {
   readonly progress: Progress | null;
 }
 
-/** Says what is being done. */
-type Say = (message: string, runId?: string, terminal?: WalkthroughWork['terminal']) => void;
-
 /** A walkthrough in a lab. Its checks run while it has watchers. */
 export class Session {
   readonly nodes: StepNodes;
@@ -38,16 +35,13 @@ export class Session {
   readonly snapshots: StepSnapshots;
   readonly #watchers = new Set<(view: WalkthroughView) => void>();
   readonly #done: Set<string>;
-  readonly #answers: Map<string, readonly number[]>;
-  readonly #passed = new PassedChecks();
+  readonly #answers: Answers;
+  readonly #checks: StepChecks;
+  readonly #work = new SessionWork(() => this.#tell());
   #problems: readonly Problem[] = [];
   #at: number;
   #hasEnded = false;
-  #checks: LiveChecks | null = null;
   #finding: AbortController | null = null;
-  #views: Readonly<Record<string, CheckView>> = {};
-  #work: WalkthroughWork | null = null;
-  #error: WireError | null = null;
 
   constructor(
     private readonly deps: SessionDeps,
@@ -61,7 +55,9 @@ export class Session {
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#done = new Set(progress?.done);
-    this.#answers = new Map(Object.entries(progress?.answers ?? {}));
+    this.#answers = new Answers(progress?.answers);
+    const mayRun = (condition: string) => start.confirmed?.includes(condition) !== false;
+    this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#checked());
     this.#at = indexIn(walkthrough, progress?.step, progress?.at ?? 0);
   }
 
@@ -117,20 +113,20 @@ export class Session {
       step,
       steps: walkthrough.steps.map((one, index) => this.#progressOf(one, index)),
       firstNode: commands.current.find((one) => one.node !== null && !commands.states.isDone(one))?.node ?? null,
-      checks: this.#views,
+      checks: this.#checks.views,
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
-      answers: Object.fromEntries(questionsOf(step.blocks).map(({ id }) => [id, this.#answers.get(id) ?? []])),
+      answers: this.#answers.of(step),
       complete: this.#isComplete(),
       waiting: this.nodes.lacks(this.#at),
       end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: nextInCourse(name) } : null,
-      work: this.#work,
-      error: this.#error,
+      work: this.#work.current,
+      error: this.#work.error,
       problems: this.#problems,
     };
   }
 
   get isWorking(): boolean {
-    return this.#work !== null;
+    return this.#work.current !== null;
   }
 
   get isWatched(): boolean {
@@ -152,10 +148,10 @@ export class Session {
   #turnTo(index: number, hasEnded: boolean): void {
     const isLeft = hasEnded || index !== this.#at;
     if (isLeft && this.#isComplete()) this.#done.add(this.step.id);
-    if (this.#work?.kind === 'jump') this.#passed.clear();
+    if (this.#work.current?.kind === 'jump') this.#checks.forget();
     this.#at = index;
     this.#hasEnded = hasEnded;
-    this.#error = null;
+    this.#work.forgetError();
     this.#keep();
     this.#observe();
     this.#tell();
@@ -172,41 +168,18 @@ export class Session {
   }
 
   answer(question: string, choice: number): void {
-    const found = questionsOf(this.step.blocks).find(({ id }) => id === question);
-    if (found?.choices[choice] === undefined)
-      throw new LabError('input/unknown', 'There is no such answer in this step.', { field: 'choice' });
-    this.#answers.set(question, [...new Set([...(this.#answers.get(question) ?? []), choice])]);
+    this.#answers.choose(this.step, question, choice);
     this.#keep();
     this.#tell();
   }
 
-  /** A command of the current step. @throws LabError 'input/unknown' */
-  command(id: string): CommandBlock {
-    const found = this.commands.current.find((command) => command.id === id);
-    if (found !== undefined) return found;
-    throw new LabError('input/unknown', 'There is no such command in this step.', { field: 'command' });
-  }
-
   /** Does something with the lab, one thing at a time, and shows what. @throws LabError 'lab/busy' */
   async work(kind: WalkthroughWork['kind'], act: (say: Say) => Promise<void>): Promise<void> {
-    if (this.#work !== null) throw new LabError('lab/busy', `The walkthrough is busy: ${this.#work.message}.`);
-    const say: Say = (message, runId, terminal) => {
-      this.#work = { kind, message, runId: runId ?? null, ...(terminal === undefined ? {} : { terminal }) };
-      this.#tell();
-    };
-    this.#error = null;
     this.#finding?.abort();
-    say('');
     try {
-      await act(say);
-    } catch (thrown) {
-      const error = toWireError(thrown);
-      if (error.code !== 'cancelled') this.#error = error;
-      throw thrown;
+      await this.#work.run(kind, act);
     } finally {
-      this.#work = null;
-      if (this.nodes.lacks(this.#at) && this.#error === null) this.#observe();
-      this.#tell();
+      if (this.nodes.lacks(this.#at) && this.#work.error === null) this.#observe();
     }
   }
 
@@ -231,52 +204,34 @@ export class Session {
   #observe(): void {
     this.#rest();
     if (!this.isWatched || this.#hasEnded) return;
-    if (this.nodes.lacks(this.#at)) return this.#find();
-    const { client } = this.deps;
-    const onChange = (views: Readonly<Record<string, CheckView>>) => {
-      const hasBegun = (command: CommandBlock) => this.commands.states.of(command).state !== 'todo';
-      this.#views = this.#passed.keep(tasksOf(this.step.blocks), views, hasBegun);
-      if (this.#isComplete() && !this.#done.has(this.step.id)) {
-        this.#done.add(this.step.id);
-        this.#keep();
-      }
-      this.#tell();
-    };
-    const checks = checksOf(this.step.blocks);
-    if (checks.length === 0) return;
-    const mayRun = (condition: string) => this.start.confirmed?.includes(condition) !== false;
-    this.#checks = new LiveChecks({ shell: this.shell, client, checks, mayRun, onChange });
-    this.#views = this.#checks.views;
+    if (this.nodes.lacks(this.#at)) this.#find();
+    else this.#checks.ask(this.step);
+  }
+
+  #checked(): void {
+    if (this.#isComplete() && !this.#done.has(this.step.id)) {
+      this.#done.add(this.step.id);
+      this.#keep();
+    }
+    this.#tell();
   }
 
   /** Nodes are not looked up while the lab is deployed or restored: others would have their parts afterwards. */
   #find(): void {
-    if (this.#work !== null) return;
+    if (this.isWorking) return;
     const { signal } = (this.#finding = new AbortController());
     this.ready(signal).catch((thrown: unknown) => {
-      if (signal.aborted) return;
-      this.#error = toWireError(thrown);
-      this.#tell();
+      if (!signal.aborted) this.#work.fail(toWireError(thrown));
     });
   }
 
   #rest(): void {
     this.#finding?.abort();
-    this.#checks?.close();
-    this.#checks = null;
-    this.#views = {};
+    this.#checks.stop();
   }
 
   #isComplete(): boolean {
-    const { step } = this;
-    const isAnswered = questionsOf(step.blocks).every(({ id, choices }) =>
-      choices.every(({ right }, index) => !right || this.#answers.get(id)?.includes(index) === true),
-    );
-    return (
-      isAnswered &&
-      !this.nodes.lacks(this.#at) &&
-      checksOf(step.blocks).every(({ id }) => this.#views[id]?.state === 'done')
-    );
+    return this.#answers.areRight(this.step) && !this.nodes.lacks(this.#at) && this.#checks.areDone(this.step);
   }
 
   #progressOf({ id, title }: WalkthroughStep, index: number): StepProgress {
@@ -293,12 +248,14 @@ export class Session {
       step: this.step.id,
       at: this.#at,
       done: [...this.#done],
-      answers: Object.fromEntries([...this.#answers].map(([id, choices]) => [id, [...choices]])),
+      answers: this.#answers.all,
       ...(this.start.confirmed === null ? {} : { confirmed: [...this.start.confirmed] }),
     };
     this.deps.keep(progress).catch((thrown: unknown) => {
-      this.#error = { code: 'internal', message: `Your progress could not be saved: ${toWireError(thrown).message}` };
-      this.#tell();
+      this.#work.fail({
+        code: 'internal',
+        message: `Your progress could not be saved: ${toWireError(thrown).message}`,
+      });
     });
   }
 

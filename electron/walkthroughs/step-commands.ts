@@ -47,6 +47,13 @@ export class StepCommands {
     return commandsOf(steps[at]?.blocks ?? []);
   }
 
+  /** One of the step that is shown. @throws LabError 'input/unknown' */
+  withId(id: string): CommandBlock {
+    const found = this.current.find((command) => command.id === id);
+    if (found !== undefined) return found;
+    throw new LabError('input/unknown', 'There is no such command in this step.', { field: 'command' });
+  }
+
   /** Resolves when the terminals have the saved values as variables. */
   shared(): Promise<void> {
     return this.deps.terminals.share(this.lab, this.shell.variables);

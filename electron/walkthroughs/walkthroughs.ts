@@ -109,7 +109,7 @@ export class Walkthroughs {
   async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
     const session = await this.#find(lab);
     await session.ready(this.#closing.signal);
-    const command = session.command(id);
+    const command = session.commands.withId(id);
     if (command.node === null)
       throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
     session.commands.refuseLacking(command);
@@ -122,7 +122,7 @@ export class Walkthroughs {
     const session = await this.#find(lab);
     await session.ready(signal);
     const { commands } = session;
-    const command = session.command(id);
+    const command = session.commands.withId(id);
     if (command.action === null)
       throw new LabError('input/invalid', 'This command belongs in a terminal.', { field: 'command' });
     if (['running', 'done'].includes(commands.states.of(command).state)) return;

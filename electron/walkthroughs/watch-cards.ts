@@ -1,5 +1,5 @@
 import type { LabSummary } from '../../shared/lab.ts';
-import type { WalkthroughCard } from '../../shared/walkthrough.ts';
+import type { Walkthrough, WalkthroughCard } from '../../shared/walkthrough.ts';
 import type { AllProgress } from './kept-progress.ts';
 import { currentProgress } from './shipped-progress.ts';
 import { course, isFile } from './shipped.ts';
@@ -40,20 +40,7 @@ export function watchCards(
     read = found.flatMap(({ name, walkthrough, shipped }) => {
       // Tests make sure that the shipped ones have no mistakes.
       if (walkthrough === null) return [];
-      const { title, summary, minutes, needs, steps } = walkthrough;
-      const recipeTitle = recipes.get(needs.recipe)?.info.title ?? needs.recipe;
-      const group = course.find((part) => part.names.includes(name))?.title;
-      const card = {
-        name,
-        title,
-        summary,
-        minutes,
-        needs,
-        recipeTitle,
-        steps: steps.map((step) => step.title),
-        shipped,
-      };
-      return [{ card: group === undefined ? card : { ...card, group }, ids: steps.map(({ id }) => id) }];
+      return [{ card: cardOf(name, walkthrough, recipes, shipped), ids: walkthrough.steps.map(({ id }) => id) }];
     });
     tell();
   };
@@ -75,6 +62,19 @@ export function watchCards(
     unwatch();
     unsubscribe();
   };
+}
+
+/** What Home shows of a walkthrough, whatever the user has done in it. */
+export function cardOf(
+  name: string,
+  { title, summary, minutes, needs, steps }: Walkthrough,
+  recipes: CardDeps['recipes'],
+  shipped: boolean,
+): Omit<WalkthroughCard, 'progress'> {
+  const recipeTitle = recipes.get(needs.recipe)?.info.title ?? needs.recipe;
+  const group = course.find((part) => part.names.includes(name))?.title;
+  const card = { name, title, summary, minutes, needs, recipeTitle, steps: steps.map((step) => step.title), shipped };
+  return group === undefined ? card : { ...card, group };
 }
 
 /** @param ids of the steps as they are now. Stored progress can name others */
