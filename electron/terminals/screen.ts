@@ -113,22 +113,6 @@ export class Screen {
     });
   }
 
-  /** The latest lines of text, at most `count`. Lines that were wrapped are joined. */
-  lines(count: number): readonly string[] {
-    const { normal } = this.#terminal.buffer;
-    const lines: string[] = [];
-    for (let at = normal.length - 1, rest = ''; at >= 0 && lines.length < count; at -= 1) {
-      const line = normal.getLine(at);
-      if (line === undefined) continue;
-      // The next row continues this one up to its last column, so its spaces count.
-      rest = line.translateToString(rest === '') + rest;
-      if (line.isWrapped) continue;
-      lines.push(rest);
-      rest = '';
-    }
-    return lines.reverse();
-  }
-
   resize(size: ScreenSize): void {
     this.#terminal.resize(size.cols, size.rows);
   }

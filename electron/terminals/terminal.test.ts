@@ -92,9 +92,11 @@ it('draws little of a flood even if it could keep up, and all of its end', async
   print('end# ');
   await vi.advanceTimersByTimeAsync(500);
   expect(watching.tail()).toContain('end# ');
-  expect(one.lines(20_000).length).toBeGreaterThanOrEqual(5000);
   expect(watching.bytes()).toBeLessThan((pieces * piece.length) / 3);
   expect(held).toEqual([]);
+  const kept = watching.snapshot();
+  await vi.advanceTimersByTimeAsync(500);
+  expect((await kept).split('\n').length).toBeGreaterThanOrEqual(5000);
 });
 
 it('sends the same output to two pages, in order', async () => {

@@ -89,11 +89,6 @@ export class Terminal {
     return this.#size;
   }
 
-  /** The latest lines of text, at most `count`. */
-  lines(count: number): readonly string[] {
-    return this.#state === 'closed' ? [] : this.#screen.lines(count);
-  }
-
   get state(): TerminalInfo['state'] {
     return this.#state;
   }
