@@ -129,6 +129,7 @@ for (const [colorScheme, width] of [
       await expect(page.locator('[data-database]')).toHaveCount(view.databases.length);
       await expect(buttons(page)).toHaveCount(2);
       for (const button of await buttons(page).all()) await expect(button).toBeInViewport({ ratio: 1 });
+      expect((await page.getByRole('region', { name: 'Quorum' }).boundingBox())?.height).toBeLessThanOrEqual(73);
       await expectAccessible(page, `repairs beside ${name}, ${colorScheme}`);
       await page.screenshot({
         path: join(root, 'test', 'output', 'screenshots', `repairs-${name}-${colorScheme}.png`),

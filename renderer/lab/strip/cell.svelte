@@ -15,6 +15,7 @@
   const words = labWords.strip;
   const isChosen = $derived(lab.database === cell.id && lab.nodes.length === 0);
   const state = $derived(inTwo(cell.words));
+  const leader = $derived(inTwo(cell.leader));
   const seenAt = $derived(
     lab.view?.databases
       .find((database) => database.id === cell.id)
@@ -40,6 +41,8 @@
   }
 </script>
 
+{#snippet leads()}{leader[0]}{#if leader[1]}<span class="more">{` · ${leader[1]}`}</span>{/if}{/snippet}
+
 <button
   class="cell {cell.ground}"
   data-database={cell.id}
@@ -64,7 +67,7 @@
     >
     <span class="state">
       <b>{state[0]}</b>
-      {#if state[1]}<span class={{ promotion: state[1] === cell.promotion }}
+      {#if state[1]}<span class={['more', { promotion: state[1] === cell.promotion }]}
           >· <span class="lose">{state[1]}</span></span
         >{/if}
     </span>
@@ -73,9 +76,9 @@
           kind={cell.quorum.votes ? 'leader' : 'active'}
           size={14}
         />
-        <span title={cell.leader}>{cell.leader}<span class="seen"><Age at={seenAt} dot /></span></span>
+        <span title={cell.leader}>{@render leads()}<span class="seen"><Age at={seenAt} dot /></span></span>
       {:else if cell.leader !== ''}<Glyph kind={cell.quorum.votes ? 'candidate' : copies} size={14} /><span
-          >{cell.leader}</span
+          title={cell.leader}>{@render leads()}</span
         >
       {:else if isEmpty}<Glyph kind="none" size={14} /><span>{words.nobodyHolds}</span>
       {:else}<Glyph kind="unknown" size={14} /><span>{cell.quorum.asking ? words.askingFor : words.noResponse}</span
@@ -120,9 +123,24 @@
   .cell[aria-pressed='true'] {
     box-shadow: inset 0 -3px 0 var(--accent);
   }
-  /* This is also in the side panel. Another line here would move the canvas down. */
+  /* These are also in the side panel. Another line here would move the canvas down. */
   @container cell (max-width: 380px) {
     .promotion {
+      display: none;
+    }
+  }
+  @container cell (max-width: 340px) {
+    .danger .more {
+      display: none;
+    }
+  }
+  @container cell (max-width: 300px) {
+    .seen {
+      display: none;
+    }
+  }
+  @container cell (max-width: 232px) {
+    .more {
       display: none;
     }
   }

@@ -48,6 +48,7 @@
 <section
   class="strip"
   class:past={isPast}
+  class:troubled={verdict !== null && severityOf(verdict) !== 'none'}
   data-region="strip"
   aria-label={lab.past.shown === null ? labWords.strip.name : labWords.strip.nameAt(lab.past.shown)}
   style="--cells:{shown.length + (hidden.length > 0 ? 1 : 0)}"
@@ -90,6 +91,10 @@
     .strip {
       grid-template-columns: 252px repeat(var(--cells), minmax(0, 1fr));
       min-height: 66px;
+    }
+    /* The headlines of trouble are longer. */
+    .troubled {
+      grid-template-columns: 280px repeat(var(--cells), minmax(0, 1fr));
     }
   }
 </style>

@@ -92,12 +92,16 @@
       display: none;
     }
     .verdict {
-      padding: 8px 12px;
+      padding: 4px 12px;
       gap: 8px;
     }
     h1 {
       font-size: 15px;
       line-height: 20px;
+    }
+    .long h1 {
+      font-size: 13px;
+      line-height: 16px;
     }
     .mark {
       width: 28px;
