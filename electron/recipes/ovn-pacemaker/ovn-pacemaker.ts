@@ -20,7 +20,7 @@ import { certificateOf } from './tls.ts';
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
   title: 'OVN on Pacemaker',
-  purpose: 'Pacemaker moves services, here those of OVN, off failed nodes.',
+  purpose: "Pacemaker moves services, such as OVN's databases, off failed nodes.",
   summary: 'Pacemaker promotes a server. Clients reach it by virtual IP or HAProxy.',
   defaultNodes: 3,
   memoryMiB: 512,
