@@ -84,6 +84,7 @@
             <!-- A region that scrolls must be reachable by keyboard. -->
             <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
             <pre
+              class="listing"
               tabindex="0"
               role="group"
               aria-label={one.name}>{#each placeholders(one.text) as part, at (at)}{#if at % 2 === 1}<b>{part}</b
@@ -174,12 +175,5 @@
   pre {
     max-height: 52vh;
     margin: 0;
-    overflow: auto;
-    padding: 8px 12px;
-    border: 1px solid var(--line);
-    border-radius: var(--r-4);
-    background: var(--term-bg);
-    color: var(--term-ink);
-    font: 12px/16px var(--mono);
   }
 </style>

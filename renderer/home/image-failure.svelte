@@ -35,7 +35,7 @@
   <Dialog open {title} lead={error.fix ?? error.message} width={760} onClose={() => (isOpen = false)}>
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <pre tabindex="0" aria-label={title}>{output}</pre>
+    <pre class="listing" tabindex="0" aria-label={title}>{output}</pre>
     {#snippet actions()}
       <Button onclick={() => (isOpen = false)}>{words.common.close}</Button>
       <CopyButton text={output} labelled small={false} />
@@ -64,12 +64,5 @@
   pre {
     min-height: 160px;
     max-height: 56vh;
-    overflow: auto;
-    padding: 8px 12px;
-    border: 1px solid var(--line);
-    border-radius: var(--r-4);
-    background: var(--term-bg);
-    color: var(--term-ink);
-    font: 12px/16px var(--mono);
   }
 </style>

@@ -127,7 +127,7 @@
     {:else}
       <span class="sentence">
         {#if row.headline}<b>{row.headline}</b>{/if}
-        <span class={row.tone === 'plain' ? 'dim' : 'sub'}><RichText text={row.note} /></span>
+        <span class={row.tone === 'plain' ? 'dim' : 'sub'}><RichText advice text={row.note} /></span>
       </span>
     {/if}
   </div>

@@ -32,7 +32,7 @@
   {:else}
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <pre tabindex="0" aria-label={words.script.title(lab)}>{script ?? ''}</pre>
+    <pre class="listing" tabindex="0" aria-label={words.script.title(lab)}>{script ?? ''}</pre>
   {/if}
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
@@ -50,12 +50,5 @@
   pre {
     min-height: 160px;
     max-height: 56vh;
-    overflow: auto;
-    padding: 8px 12px;
-    border: 1px solid var(--line);
-    border-radius: var(--r-4);
-    background: var(--term-bg);
-    color: var(--term-ink);
-    font: 12px/16px var(--mono);
   }
 </style>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import BookOpen from '@lucide/svelte/icons/book-open';
+  import GraduationCap from '@lucide/svelte/icons/graduation-cap';
   import CircleStop from '@lucide/svelte/icons/circle-stop';
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import Plus from '@lucide/svelte/icons/plus';
@@ -73,7 +73,7 @@
       {/if}
       {#if walkthrough.isHidden || walkthrough.view !== null}
         <Button
-          icon={BookOpen}
+          icon={GraduationCap}
           aria-pressed={!walkthrough.isHidden}
           onclick={() => walkthrough.show(walkthrough.isHidden)}>{pageWords.walkthrough.pane}</Button
         >

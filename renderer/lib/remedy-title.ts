@@ -1,9 +1,8 @@
 import { flowTitle } from '../../shared/flow-title.ts';
+import { nodeVerbs } from '../../shared/node-verbs.ts';
 import type { FlowInfo } from '../../shared/recipe.ts';
 import type { Remedy } from '../../shared/remedy.ts';
 import { listed } from '../../shared/sentences.ts';
-
-const verbs = { start: 'Start', resume: 'Resume', restore: 'Reconnect', restart: 'Restart', kill: 'Kill' } as const;
 
 /** Whether the user is asked before a remedy is applied to nodes. */
 export const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
@@ -30,7 +29,7 @@ export function remedyTitle(remedy: Remedy, flows: readonly FlowInfo[]): string 
     default: {
       const { nodes } = remedy;
       const which = nodes.length > 2 ? `${nodes.length} nodes` : listed(nodes);
-      return `${verbs[remedy.do]} ${which}${asksFirst(remedy) ? '…' : ''}`;
+      return `${nodeVerbs[remedy.do]} ${which}${asksFirst(remedy) ? '…' : ''}`;
     }
   }
 }

@@ -38,7 +38,7 @@
     <p id="{id}-words" class="t12" class:error={error !== undefined} aria-live="polite">
       {#if error !== undefined}
         <Mark kind="danger" size={14} />
-        <span><RichText text={fix === undefined || offered !== null ? error : `${error} ${fix}`} /></span>
+        <span><RichText advice text={fix === undefined || offered !== null ? error : `${error} ${fix}`} /></span>
         {#if offered !== null}<Button small onclick={() => use(offered)}><RichText text={fix ?? ''} /></Button>{/if}
       {:else if help}<span><RichText text={help} /></span>{/if}
     </p>

@@ -5,16 +5,18 @@
   import Unbroken from './unbroken.svelte';
 
   interface Props {
-    /** A sentence. Text in backticks is shown as code, or as a button if it is a command of Quorate. */
+    /** A sentence. Text in backticks is shown as code. */
     text: string;
+    /** The text is Quorate's own advice, so its commands of Quorate become buttons. Not for text that quotes a file or a command. */
+    advice?: boolean;
   }
-  let { text }: Props = $props();
+  let { text, advice = false }: Props = $props();
 </script>
 
-{#each pieces(text) as piece, index (index)}{@const found = piece.code
-    ? readRemedy(piece.text)
-    : null}{#if found !== null}<RemedyLink {...found} />{:else if piece.code}<code><Unbroken text={piece.text} /></code
-    >{:else}<Unbroken text={piece.text} />{/if}{/each}
+{#each pieces(text) as piece, index (index)}{@const found =
+    advice && piece.code ? readRemedy(piece.text) : null}{#if found !== null}<RemedyLink
+      {...found}
+    />{:else if piece.code}<code><Unbroken text={piece.text} /></code>{:else}<Unbroken text={piece.text} />{/if}{/each}
 
 <style>
   code {

@@ -84,6 +84,8 @@ test('the reason of a failure does not repeat the output of the command', () => 
   expect(causeOf(run({}), { ...failed, error: error('Conflict. The name is in use.') })).toBe(
     'Conflict. The name is in use.',
   );
+  const long = `\`ovn-nbctl ${'-- ls-add a '.repeat(9)}\` on node-1 ended with exit code 1.`;
+  expect(causeOf(run({}), { ...failed, error: error(long) })).toBe('`ovn-nbctl …` on node-1 ended with exit code 1.');
   expect(causeOf(run({ error: error('It ended.') }), step('failed'))).toBe('It ended.');
 });
 

@@ -97,7 +97,7 @@
       <div class="grow">
         <h2>{result ?? (onClose === undefined ? title : run.title)}</h2>
         <p class="sub t12 two">
-          <RichText text={onClose === undefined ? note : `${result === null ? title : run.title} · ${note}`} />
+          <RichText advice text={onClose === undefined ? note : `${result === null ? title : run.title} · ${note}`} />
         </p>
       </div>
       {#if onScript !== undefined && (hasLab || run.state === 'running')}

@@ -52,7 +52,7 @@
 <div class="ways-out">
   <p>
     <b><RichText text={causeOf(run, step)} /></b>
-    {#if fix}<RichText text={fix} />{/if}
+    {#if fix}<RichText advice text={fix} />{/if}
   </p>
   <div class="row">
     {#if node !== undefined && isDown}

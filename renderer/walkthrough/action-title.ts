@@ -1,4 +1,5 @@
 import { assertNever } from '../../shared/errors.ts';
+import { nodeVerbs } from '../../shared/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough.ts';
 import { words } from '../lib/words.ts';
 
@@ -14,7 +15,7 @@ export interface ActionNames {
 export function actionTitle(action: LabAction, names: ActionNames): string {
   switch (action.verb) {
     case 'node':
-      return text.node[action.action](action.node ?? text.allNodes);
+      return `${nodeVerbs[action.action]} ${action.node ?? text.allNodes}`;
     case 'add-member':
       return text.add;
     case 'remove-member':

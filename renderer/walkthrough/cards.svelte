@@ -64,7 +64,7 @@
   }
   ul:not(.featured) {
     display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(360px, 100%), 1fr));
+    grid-template-columns: repeat(auto-fill, minmax(min(440px, 100%), 1fr));
     gap: 12px;
   }
 </style>

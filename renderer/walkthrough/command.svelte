@@ -6,10 +6,10 @@
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Mark from '../parts/mark.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
   import Action from './action.svelte';
   import CommandOutcome from './command-outcome.svelte';
   import { getWalkthrough } from './context.ts';
-  import Unbroken from '../parts/unbroken.svelte';
 
   interface Props {
     command: CommandBlock;
@@ -98,8 +98,6 @@
     text-align: left;
     white-space: pre-wrap;
     overflow-wrap: anywhere;
-  }
-  .line {
     cursor: pointer;
   }
   .line:hover:not(:disabled) {

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { WalkthroughEnd, WalkthroughView } from '../../shared/walkthrough-view.ts';
+  import type { WalkthroughCard } from '../../shared/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';
@@ -15,6 +16,13 @@
 
   const skipped = $derived(view.steps.flatMap((step, index) => (step.state === 'done' ? [] : [{ step, index }])));
   const next = $derived(walkthrough.cardOf(end.next));
+  let isStarting = $state(false);
+
+  async function start(card: WalkthroughCard): Promise<void> {
+    isStarting = true;
+    await walkthrough.startNext(card);
+    isStarting = false;
+  }
 </script>
 
 {#if end.learned.length > 0}
@@ -33,12 +41,14 @@
 </section>
 {#if next !== undefined}
   <section class="next" aria-label={text.nextOne}>
-    <h3>{text.nextTitle(next.title)}</h3>
+    <header>
+      <h3 class="grow">{text.nextTitle(next.title)}</h3>
+      <Button kind="primary" busy={isStarting} aria-label={text.startName(next.title)} onclick={() => void start(next)}
+        >{text.start}</Button
+      >
+    </header>
     <p>{next.summary}</p>
-    <p class="dim t12">{text.needs(next.needs.nodes, next.recipeTitle)} · {text.minutes(next.minutes)}</p>
-    <Button kind="primary" aria-label={text.startName(next.title)} onclick={() => void walkthrough.startNext(next)}
-      >{text.start}</Button
-    >
+    <p class="dim t12">{text.minutes(next.minutes)} · {text.needs(next.needs.nodes, next.recipeTitle)}</p>
   </section>
 {/if}
 <section aria-label={text.thisLab}>
@@ -54,6 +64,12 @@
     gap: 6px;
     justify-items: start;
     overflow-wrap: anywhere;
+  }
+  header {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    width: 100%;
   }
   h3 {
     font: var(--strong) var(--t-13) var(--sans);

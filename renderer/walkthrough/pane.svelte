@@ -9,6 +9,7 @@
   import Mark from '../parts/mark.svelte';
   import Menu from '../parts/menu.svelte';
   import Notice from '../parts/notice.svelte';
+  import RichText from '../parts/rich-text.svelte';
   import Blocks from './blocks.svelte';
   import { setWalkthrough } from './context.ts';
   import End from './end.svelte';
@@ -42,7 +43,9 @@
     return { title: view.complete ? text.next : text.skip, run: () => walkthrough.go(view.at + 1) };
   });
   const items = $derived.by((): readonly MenuEntry[] => [
-    { id: 'restart', title: text.restart, disabled: isBusy, run: () => void walkthrough.jump(view.at) },
+    ...(view.end === null
+      ? [{ id: 'restart', title: text.restart, disabled: isBusy, run: () => void walkthrough.jump(view.at) }]
+      : []),
     {
       id: 'steps',
       title: text.startFrom,
@@ -102,7 +105,8 @@
     </div>
   {:else if view.error !== null}
     <div class="error">
-      <Notice kind="danger" urgent title={text.failed} text="{view.error.message} {view.error.fix ?? ''}">
+      <Notice kind="danger" urgent title={text.failed}>
+        <p class="sub"><RichText text={view.error.message} /> <RichText advice text={view.error.fix ?? ''} /></p>
         {#snippet actions()}
           {#if view.waiting}<Button small onclick={() => walkthrough.go(view.at)}>{text.tryAgain}</Button>{/if}
           <Button small onclick={() => void walkthrough.jump(view.at)}>{text.restart}</Button>
@@ -158,7 +162,9 @@
   .steps {
     display: flex;
     gap: min(4px, 1%);
-    margin-top: 10px;
+    align-items: center;
+    height: 8px;
+    margin-top: 8px;
   }
   .steps li {
     position: relative;
@@ -174,6 +180,7 @@
     background: repeating-linear-gradient(90deg, var(--edge) 0 4px, transparent 4px 8px);
   }
   .steps .now {
+    height: 8px;
     background: var(--accent);
   }
   .body {

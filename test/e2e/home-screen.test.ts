@@ -1,7 +1,7 @@
 import { expect } from '@playwright/test';
 import { test as base } from './layout/test.ts';
 import { LabError } from '../../shared/errors.ts';
-import { firstCard, realRecipes } from './shell/real-cards.ts';
+import { courseCards, realRecipes } from './shell/real-cards.ts';
 import { chooseFile, labs } from './shell/screen.ts';
 import { setScene, type Scene } from './shell/stage.ts';
 
@@ -11,7 +11,7 @@ const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
     const doors: { close(): Promise<void> }[] = [];
     await use(async (scene) => {
       const calls = { 'recipe.list': () => Promise.resolve(realRecipes), ...scene.calls };
-      const door = await setScene({ walkthroughs: [firstCard()], ...scene, calls });
+      const door = await setScene({ walkthroughs: courseCards, ...scene, calls });
       doors.push(door);
       await page.goto(door.url);
       await expect(page.getByRole('article')).toHaveCount(realRecipes.length);
@@ -20,6 +20,7 @@ const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
   },
 });
 
+const firstTitle = 'Your first lab in three minutes';
 const refuse = (message: string) => () => Promise.reject(new LabError('engine/refused', message));
 
 test('Home starts with the labs, or on a first start with the first walkthrough', async ({ page, show }) => {
@@ -28,7 +29,7 @@ test('Home starts with the labs, or on a first start with the first walkthrough'
   await expect(page.getByRole('link', { name: 'half', exact: true })).toBeInViewport();
   await show({ labs: [] });
   const start = page.getByRole('region', { name: 'Start here' });
-  await expect(start.getByRole('button', { name: firstCard().title })).toBeInViewport({ ratio: 1 });
+  await expect(start.getByRole('button', { name: firstTitle })).toBeInViewport({ ratio: 1 });
   await start.getByRole('button', { name: 'All walkthroughs' }).click();
   await expect(page.getByRole('heading', { name: 'Learn' })).toBeInViewport();
 });
@@ -59,7 +60,7 @@ test('errors are in view, however far Home is scrolled', async ({ page, show }) 
   await show({ labs, calls });
   for (const [act, message] of [
     [() => page.getByRole('button', { name: 'Deploy PostgreSQL', exact: true }).click(), 'No deploy.'],
-    [() => page.getByRole('button', { name: firstCard().title }).click(), 'No walkthrough.'],
+    [() => page.getByRole('button', { name: firstTitle }).click(), 'No walkthrough.'],
     [() => chooseFile('wrong.yaml')(page), 'No such key.'],
   ] as const) {
     await act();

@@ -75,6 +75,16 @@ test("one of Quorate's own commands is shown as what it does, and works once", a
   await expect(button(page, 'Done: Kill node-1')).toBeDisabled();
 });
 
+test('a command of Quorate that a walkthrough only quotes is no button', async ({ page }) => {
+  const door = await openScreen(page);
+  const command = 'quorate start other-lab node-1';
+  const error = { code: 'command/failed', message: `\`${command}\` failed.` } as const;
+  const problems = [{ line: 1, column: 1, message: `Write \`${command}\`.` }];
+  door.walkthrough(walkthroughAt(lab, 3, { error, problems, end: { learned: [`Run \`${command}\`.`], next: null } }));
+  await expect(pane(page).locator('code', { hasText: command })).toHaveCount(3);
+  await expect(pane(page).locator('[data-remedy]')).toHaveCount(0);
+});
+
 for (const width of [1440, 1024]) {
   test(`with long titles at ${width} px, Run and Next are in the pane, and no option is broken`, async ({ page }) => {
     await page.setViewportSize({ width, height: 700 });

@@ -2,22 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { toWireError } from '../../../shared/errors.ts';
 import type { HistoryEntry, HistoryRow } from '../../../shared/history.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
+import { nodeVerbs } from '../../../shared/node-verbs.ts';
 import type { CallInput, NodeAction } from '../../../shared/rpc.ts';
 import { actOnLab, actOnNode, type ActionDeps } from '../../actions.ts';
 import type { JoinedEngine } from '../../engines/engine.ts';
 import { setLink } from '../../set-link.ts';
 import type { History } from './history.ts';
-
-const verbs: Readonly<Record<NodeAction, string>> = {
-  stop: 'Stop',
-  start: 'Start',
-  restart: 'Restart',
-  kill: 'Kill',
-  pause: 'Pause',
-  resume: 'Resume',
-  cut: 'Disconnect',
-  restore: 'Reconnect',
-};
 
 /** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
 export class KeptActions {
@@ -28,12 +18,12 @@ export class KeptActions {
 
   /** See {@link actOnNode}. */
   onNode(lab: string, node: string, action: NodeAction): Promise<void> {
-    return this.#act(lab, `${verbs[action]} ${node}`, (deps) => actOnNode(deps, lab, node, action));
+    return this.#act(lab, `${nodeVerbs[action]} ${node}`, (deps) => actOnNode(deps, lab, node, action));
   }
 
   /** See {@link actOnLab}. */
   onLab(lab: string, action: 'stop' | 'start'): Promise<void> {
-    return this.#act(lab, `${verbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
+    return this.#act(lab, `${nodeVerbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
   }
 
   /** See {@link setLink}. */

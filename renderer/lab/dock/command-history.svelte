@@ -15,7 +15,8 @@
   let history = $state.raw<LabHistory | null>(null);
   let script = $state.raw<string | null>(null);
   let error = $state.raw<WireError | null>(null);
-  let copied = $state(false);
+  /** The script that is in the clipboard. */
+  let copied = $state<string | null>(null);
 
   $effect(() => lab.client.subscribe('history', { lab: lab.name }, (value) => (history = value)));
   const nodes = $derived(lab.live?.nodes.length ?? 0);
@@ -37,7 +38,7 @@
       () => true,
       () => false,
     );
-    if (written) copied = true;
+    if (written) copied = script;
     else shell.toasts.show({ mark: 'warn', title: words.noCopy });
   }
 
@@ -68,7 +69,7 @@
     <span class="sub t12 cut" {title}>{title}</span>
     <span class="right"
       ><Button small icon={Copy} disabled={script === null} onclick={() => void copy()}
-        >{copied ? words.copied : words.copy}</Button
+        >{script !== null && copied === script ? words.copied : words.copy}</Button
       ></span
     >
   </header>

@@ -77,7 +77,7 @@
     {#if drills.error !== null}
       <p class="error" role="alert">
         <Mark kind="danger" /><span
-          ><RichText text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} /></span
+          ><RichText advice text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} /></span
         >
       </p>
     {/if}

@@ -13,8 +13,8 @@
   <div class="warning" role="note">
     <Mark kind="warn" />
     <p>
-      <b><RichText text={warning.message} /></b>
-      {#if warning.fix}<span><RichText text={warning.fix} /></span>{/if}
+      <b><RichText advice text={warning.message} /></b>
+      {#if warning.fix}<span><RichText advice text={warning.fix} /></span>{/if}
     </p>
   </div>
 {/each}

@@ -1,5 +1,5 @@
 import type { CopyWords } from '../../../shared/copy-words.ts';
-import type { NodeAction } from '../../../shared/rpc.ts';
+import { nodeVerbs } from '../../../shared/node-verbs.ts';
 import { listed } from '../../../shared/sentences.ts';
 import { count } from '../../lib/format.ts';
 import type { Harm } from '../breaking/expect.ts';
@@ -12,16 +12,7 @@ const canTakeOver = (backups: number, words: CopyWords) =>
 /** Actions on nodes, and what they do to the databases. */
 export const breakWords = {
   break: {
-    titles: {
-      stop: 'Stop',
-      start: 'Start',
-      restart: 'Restart',
-      kill: 'Kill',
-      pause: 'Pause',
-      resume: 'Resume',
-      cut: 'Disconnect',
-      restore: 'Reconnect',
-    } satisfies Record<NodeAction, string>,
+    titles: nodeVerbs,
     process: 'Kill database server',
     /** A question follows. */
     asks: (title: string) => `${title}…`,

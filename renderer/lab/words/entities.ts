@@ -8,7 +8,7 @@ export const entityWords = {
     title: 'Objects',
     traffic: 'Traffic goes to',
     onNode: (node: string) => `On ${node}`,
-    more: (what: string) => `and ${what} more`,
+    more: (what: string) => `Not drawn: ${what}`,
     onAll: (nodes: number) => `all ${String(nodes)} nodes`,
     onNone: 'on no node',
     notKnown: 'location unknown',

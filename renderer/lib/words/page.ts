@@ -78,7 +78,7 @@ export const pageWords = {
     lead: 'A desktop lab for clusters: real multi-node clusters in local containers, with their quorum in view.',
     shown:
       'Quorate only shows what it observed. "Unknown" means no response, "none" means absent, and "gone" means removed or killed.',
-    local: 'Quorate only connects to the container engine on this machine.',
+    local: 'Quorate only connects to your labs and to the engines that run them.',
     version: 'Version',
     licence: 'Licence',
     engine: 'Engine',

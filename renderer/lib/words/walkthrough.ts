@@ -43,7 +43,7 @@ export const walkthroughWords = {
       'This walkthrough is not part of Quorate. It offers these commands, and they can do anything in its lab:',
     commands: 'Commands',
     fileMistakes: 'The file has mistakes. Correct them in your editor. This list updates when you save.',
-    byItself: (on: string) => `${on}, by itself`,
+    byItself: (on: string) => `${on}, automatically`,
     fileWarnings: 'These lines may not be read as they are meant.',
     fileLab: (lab: string) => `Lab: ${lab}`,
     privileges: 'Its nodes get:',
@@ -67,7 +67,7 @@ export const walkthroughWords = {
     close: 'Hide the walkthrough',
     more: 'More about this walkthrough',
     restart: 'Restart this step…',
-    startFrom: 'Go to a step…',
+    startFrom: 'Go to a step',
     leave: 'End the walkthrough',
     goTo: (number: number, title: string) => `${String(number)}. ${title}`,
     state: { done: 'Done', skipped: 'Skipped', todo: 'Not done yet' },
@@ -98,7 +98,7 @@ export const walkthroughWords = {
     running: 'Running',
     commandFailed: 'Failed',
     output: 'Output',
-    value: (name: string, value: string) => `The terminals have \`$${name}\`: \`${excerpt(value)}\``,
+    value: (name: string, value: string) => `In the terminals, \`$${name}\` is \`${excerpt(value)}\``,
     missing: (name: string) => `First run the command that prints \`$${name}\`.`,
     missingFrom: (name: string, step: number) =>
       `\`$${name}\` is not known. A command in step ${String(step)} prints it.`,
@@ -108,16 +108,6 @@ export const walkthroughWords = {
 
     act: 'Do it',
     action: {
-      node: {
-        stop: (node: string) => `Stop ${node}`,
-        start: (node: string) => `Start ${node}`,
-        restart: (node: string) => `Restart ${node}`,
-        kill: (node: string) => `Kill ${node}`,
-        pause: (node: string) => `Pause ${node}`,
-        resume: (node: string) => `Resume ${node}`,
-        cut: (node: string) => `Disconnect ${node}`,
-        restore: (node: string) => `Reconnect ${node}`,
-      },
       allNodes: 'all nodes',
       add: 'Add a node',
       remove: (node: string, force: boolean) => `Remove ${node} from the cluster${force ? ' by force' : ''}`,
@@ -128,7 +118,7 @@ export const walkthroughWords = {
         const article = targetWords[target] === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
         return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
       },
-      deploy: (recipe: string, nodes: number) => `Replace this lab by a new one (${recipe}, ${count(nodes, 'node')})`,
+      deploy: (recipe: string, nodes: number) => `Replace this lab with a new one (${recipe}, ${count(nodes, 'node')})`,
     },
     actionLead: {
       node: 'This affects every node of the lab.',
@@ -139,7 +129,7 @@ export const walkthroughWords = {
       deploy: 'The nodes of this lab and their data are removed. The walkthrough continues in the new lab.',
     },
     loses: 'What is lost',
-    ownCommand: 'Outside the app',
+    ownCommand: 'Same as',
 
     checks: 'Checks',
     checksDone: (done: number, all: number) => `${String(done)} of ${String(all)} checks are done`,

@@ -1,6 +1,7 @@
 import type { CheckedFile } from '../../../shared/checked-file.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { firstCard, realRecipes } from './real-cards.ts';
+import { longName } from '../layout/labs.ts';
+import { courseCards, realRecipes, strangers } from './real-cards.ts';
 import { button, chooseFile, fromMenu, labs, type Screen } from './screen.ts';
 import { lab, missing, ready } from './stage.ts';
 
@@ -34,6 +35,16 @@ const refusedPreseed: CheckedFile = {
   lab: { recipe: 'ovn-raft', nodes: 5 },
 };
 
+/** The first walkthrough is finished, and the second one is begun. */
+const halfLearned = courseCards.map((card, index) => ({
+  ...card,
+  progress:
+    [
+      { lab: null, done: card.steps.length, at: 0 },
+      { lab: 'a', done: 2, at: 2 },
+    ][index] ?? null,
+}));
+
 /** Home in all its states, and the dialogs of the page. */
 export const homeScreens: readonly Screen[] = [
   { name: 'home', scene: { labs }, says: 'a-lab-whose-name-is-thirty-two-c' },
@@ -41,8 +52,14 @@ export const homeScreens: readonly Screen[] = [
   { name: 'home-empty', scene: { labs: [] }, says: 'No labs yet' },
   {
     name: 'home-first-start',
-    scene: { walkthroughs: [firstCard()], calls: { 'recipe.list': () => Promise.resolve(realRecipes) } },
+    scene: { walkthroughs: courseCards, calls: { 'recipe.list': () => Promise.resolve(realRecipes) } },
     says: 'Start here',
+  },
+  {
+    name: 'home-course',
+    scene: { labs, walkthroughs: halfLearned },
+    act: (page) => page.getByRole('heading', { name: 'Learn' }).evaluate((heading) => heading.scrollIntoView()),
+    says: '2 of 7 steps done',
   },
   {
     name: 'home-damaged',
@@ -146,6 +163,25 @@ export const homeScreens: readonly Screen[] = [
     },
     says: 'Virtual machines are emulated: slow.',
   },
+  {
+    name: 'options-incus',
+    scene: {
+      labs,
+      calls: {
+        'recipe.list': () => Promise.resolve(realRecipes),
+        'engine.places': () =>
+          Promise.resolve([
+            { name: 'docker', title: 'Docker', isDefault: true },
+            { name: `incus:${longName}`, title: `Incus cluster ${longName}`, isDefault: false },
+          ]),
+      },
+    },
+    act: async (page) => {
+      await button('Options… Incus')(page);
+      await page.getByLabel('Runs on').selectOption(`incus:${longName}`);
+    },
+    says: 'Each node gets a kernel of its own',
+  },
   { name: 'options', scene: { labs }, act: button('Options… OVN on Raft'), says: 'Memory per node' },
   {
     name: 'options-wrong',
@@ -162,6 +198,12 @@ export const homeScreens: readonly Screen[] = [
     scene: { labs, calls: { 'file.check': () => Promise.resolve(refusedPreseed) } },
     act: chooseFile('boot.yaml'),
     says: '3 mistakes. Nothing was created.',
+  },
+  {
+    name: 'walkthrough-rights',
+    scene: { labs, walkthroughs: [strangers.card], walkthroughFile: strangers.file },
+    act: button(`Start: ${strangers.card.title}`),
+    says: 'rights over your machine',
   },
   {
     name: 'palette',

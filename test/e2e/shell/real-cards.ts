@@ -1,7 +1,11 @@
 import { recipes } from '../../../electron/recipes/index.ts';
+import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
+import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/shipped.ts';
+import { commandsIn } from '../../../electron/walkthroughs/walkthrough-files.ts';
+import { cardOf } from '../../../electron/walkthroughs/watch-cards.ts';
 import type { RecipeCard } from '../../../shared/rpc.ts';
-import type { WalkthroughCard } from '../../../shared/walkthrough.ts';
-import { firstLab } from '../lab/walkthrough.ts';
+import { askedLabs } from '../../../shared/walkthrough-rights.ts';
+import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough.ts';
 
 /** The shipped recipes, as Home gets them. */
 export const realRecipes: readonly RecipeCard[] = [...recipes.values()].map(({ info, canary }) => ({
@@ -10,22 +14,48 @@ export const realRecipes: readonly RecipeCard[] = [...recipes.values()].map(({ i
   image: 'ready',
 }));
 
-/** The card of the first walkthrough, before it was started. */
-export function firstCard(): WalkthroughCard {
-  const walkthrough = firstLab();
-  if (walkthrough === null) throw new Error('The first walkthrough cannot be read.');
-  const { title, summary, minutes, needs, steps } = walkthrough;
-  const recipeTitle = recipes.get(needs.recipe)?.info.title ?? '';
-  const titles = steps.map((step) => step.title);
-  return {
-    name: 'first-lab',
-    title,
-    summary,
-    minutes,
-    needs,
-    recipeTitle,
-    steps: titles,
-    shipped: true,
-    progress: null,
-  };
-}
+/** The shipped walkthroughs by their names, in the order of the course. */
+export const shipped = new Map(
+  await Promise.all(
+    (await shippedNames()).map(async (name) => {
+      const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
+      if (walkthrough === null) throw new Error(`${name} cannot be read.`);
+      return [name, walkthrough] as const;
+    }),
+  ),
+);
+
+/** Their cards, before any was started. */
+export const courseCards: readonly WalkthroughCard[] = [...shipped].map(([name, walkthrough]) => ({
+  ...cardOf(name, walkthrough, recipes, true),
+  progress: null,
+}));
+
+const { walkthrough: own, problems } = readWalkthrough(
+  `---
+title: Instances in a cluster
+minutes: 2
+recipe: lxd
+nodes: 1
+settings: { instances: true }
+---
+
+Run a container on a member.
+
+## Launch
+
+\`\`\`bash node-1
+lxc launch images:debian/13 first --config limits.memory=128MiB --config security.nesting=true
+\`\`\`
+
+- [ ] It runs \`node-1$ lxc list --format csv | grep -q RUNNING\`
+`,
+  recipes,
+);
+if (own === null) throw new Error(problems.map(({ message }) => message).join(' '));
+
+/** A walkthrough of somebody else, whose lab gets rights over the host. */
+export const strangers: { readonly card: WalkthroughCard; readonly file: WalkthroughFile } = {
+  card: { ...cardOf('/own.md', own, recipes, false), progress: null },
+  file: { walkthrough: own, problems: [], shipped: false, labs: askedLabs(own, recipes), commands: commandsIn(own) },
+};
