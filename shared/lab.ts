@@ -190,6 +190,8 @@ export interface LogicalView {
   readonly routers: readonly { readonly name: string; readonly ports: number }[];
   readonly ports: readonly LogicalPortView[];
   readonly chassis: readonly ChassisView[];
+  /** The distributed gateway ports, each with the running node that has claimed it, if any. Missing if there are none. */
+  readonly gateways?: readonly { readonly port: string; readonly node: string | null }[];
   readonly nb: Observed;
   readonly sb: Observed;
 }

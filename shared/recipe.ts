@@ -33,6 +33,8 @@ export interface RecipeInfo {
   readonly privileges: readonly Privilege[];
   /** Whether nodes can be added and removed. */
   readonly canResize: boolean;
+  /** Its labs have a logical network, which can be drawn and traced (`network/network.ts`). */
+  readonly hasNetwork?: true;
   /** Actions for running labs, in the order of the menu. */
   readonly flows: readonly FlowInfo[];
   /**

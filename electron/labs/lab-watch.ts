@@ -1,6 +1,7 @@
 import type { WireError } from '../../shared/errors.ts';
 import type { DatabaseView } from '../../shared/database.ts';
 import type { LabState, LabView, Millis, Warning } from '../../shared/lab.ts';
+import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { Endings } from './endings.ts';
 import type { Engine, Found, FoundNode } from '../engines/engine.ts';
 import { FirstWrites } from './first-writes.ts';
@@ -75,6 +76,11 @@ export class LabWatch {
 
   get lastSeen(): LastSeen | null {
     return this.#lastSeen;
+  }
+
+  /** Null if the lab has none, or is not observed. */
+  get network(): LogicalNetwork | null {
+    return this.#observer?.current().network ?? null;
   }
 
   /** True once every source has answered or was given up. Also true if there is nothing to observe. */
@@ -214,7 +220,7 @@ export class LabWatch {
     const view = this.view();
     if (view === null) return;
     if (view.observed) {
-      this.parts.recorder.view(view);
+      this.parts.recorder.view(view, this.network);
       const outside = view.nodes.filter((node) => node.outside).map(({ name }) => name);
       this.#lastSeen = { state: view.state, databases: view.databases, warnings: view.warnings, outside };
       this.parts.onSummary();

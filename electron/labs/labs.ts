@@ -2,6 +2,7 @@ import { compareNames } from '../../shared/name-order.ts';
 import { fromWireError, LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/event.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../../shared/lab.ts';
+import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { Endings } from './endings.ts';
 import type { Engine, Found } from '../engines/engine.ts';
 import { Inventory } from './inventory.ts';
@@ -71,6 +72,21 @@ export class Labs {
    */
   watch(lab: string, onView: (view: LabView) => void, onEnd: (error: WireError | null) => void): () => void {
     return this.#add(lab, { onView, onEnd, usage: true });
+  }
+
+  /** Like `watch`, for the lab's logical network. Sends nothing while the lab has none. */
+  watchNetwork(lab: string, onValue: (network: LogicalNetwork) => void, onEnd: Watcher['onEnd']): () => void {
+    let last: LogicalNetwork | null = null;
+    const onView = () => {
+      const network = this.network(lab);
+      if (network !== null && network !== last) onValue((last = network));
+    };
+    return this.#add(lab, { onView, onEnd, usage: false });
+  }
+
+  /** The logical network of a lab that is being observed, or the one that it had at a moment. Null if there is none. */
+  network(lab: string, at?: Millis): LogicalNetwork | null {
+    return at === undefined ? (this.#watches.get(lab)?.network ?? null) : this.#recorder.pastNetwork(lab, at);
   }
 
   /**

@@ -1,7 +1,9 @@
 import type { LabEvent } from '../../shared/event.ts';
 import type { LabView, Millis, PastView } from '../../shared/lab.ts';
+import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { EngineEvent, Found } from '../engines/engine.ts';
 import { isCut } from './lab-view.ts';
+import { PastNetworks } from './past-networks.ts';
 import { PastViews } from './past-views.ts';
 import { ViewChanges } from './view-changes.ts';
 
@@ -15,6 +17,7 @@ interface LabRecord {
   fresh: LabEvent[];
   changes: ViewChanges | null;
   readonly past: PastViews;
+  readonly networks: PastNetworks;
   cut: ReadonlyMap<string, boolean>;
 }
 
@@ -50,14 +53,18 @@ export class Recorder {
     const record = this.#record(lab);
     if (on === (record.changes !== null)) return;
     record.changes = on ? new ViewChanges() : null;
-    if (!on) record.past.pause(this.now());
+    if (!on) {
+      record.past.pause(this.now());
+      record.networks.keep(null, this.now());
+    }
     this.add(lab, { type: 'recorder', action: on ? 'start' : 'stop', actor_id: lab, actor_name: lab, attributes: {} });
   }
 
-  view(view: LabView): void {
+  view(view: LabView, network: LogicalNetwork | null = null): void {
     const record = this.#record(view.name);
     if (record.changes === null) return;
     record.past.keep(view);
+    record.networks.keep(network, view.at);
     for (const draft of record.changes.next(view)) this.add(view.name, draft);
   }
 
@@ -65,6 +72,10 @@ export class Recorder {
   past(lab: string, at: Millis): PastView {
     const now = this.now();
     return this.#records.get(lab)?.past.at(at, now) ?? { view: null, from: null, until: now };
+  }
+
+  pastNetwork(lab: string, at: Millis): LogicalNetwork | null {
+    return this.#records.get(lab)?.networks.at(at) ?? null;
   }
 
   engineEvent(event: EngineEvent): void {
@@ -108,6 +119,7 @@ export class Recorder {
       fresh: [],
       changes: null,
       past: new PastViews(),
+      networks: new PastNetworks(),
       cut: new Map(),
     };
     this.#records.set(lab, record);

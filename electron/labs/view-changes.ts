@@ -6,7 +6,7 @@ import { quorumOf } from '../../shared/quorum.ts';
 type Draft = Omit<LabEvent, 'timestamp'>;
 
 /**
- * Turns successive views of a lab into events. The first view only reports the leaders, and where moving addresses are; after that, every
+ * Turns successive views of a lab into events. The first view only reports the leaders, and where moving addresses and gateways are; after that, every
  * change is an event. If something
  * stops responding, its last values are kept and compared with its next response.
  */
@@ -14,10 +14,12 @@ export class ViewChanges {
   readonly #known = new Map<string, string>();
   #members: ReadonlyMap<string, string> | null = null;
   #voters = new Map<string, ReadonlySet<string>>();
+  #gateways: ReadonlyMap<string, string> = new Map();
   #kept: ReadonlyMap<string, EntityView> | null = null;
 
   next(view: LabView): readonly Draft[] {
-    return [...this.#databases(view), ...this.#memberList(view), ...this.#entities(view), ...this.#nodes(view)];
+    const objects = [...this.#entities(view), ...this.#gatewayMoves(view)];
+    return [...this.#databases(view), ...this.#memberList(view), ...objects, ...this.#nodes(view)];
   }
 
   #databases(view: LabView): readonly Draft[] {
@@ -114,29 +116,34 @@ export class ViewChanges {
       }),
     );
     this.#kept = kept;
-    const draft = (action: string, key: string, attributes: Record<string, string>): Draft => ({
-      type: 'entity',
-      action,
-      actor_id: key,
-      actor_name: key,
-      attributes,
-    });
     const change = (action: string, key: string, was: string, is: string) =>
-      was === is ? [] : [draft(action, key, { was, is })];
+      was === is ? [] : [entityDraft(action, key, { was, is })];
     if (before === null) {
       const addresses = [...kept].filter(([, { kind }]) => kind === 'address');
-      return addresses.map(([key, entity]) => draft('on', key, { was: '', is: holders(entity) }));
+      return addresses.map(([key, entity]) => entityDraft('on', key, { was: '', is: holders(entity) }));
     }
     return [
       ...[...kept].flatMap(([key, entity]) => {
         const was = before.get(key);
-        if (was === undefined) return [draft('added', key, { is: entity.state ?? '', on: holders(entity) })];
+        if (was === undefined) return [entityDraft('added', key, { is: entity.state ?? '', on: holders(entity) })];
         return [
           ...change('state', key, was.state ?? '', entity.state ?? ''),
           ...change('on', key, holders(was), holders(entity)),
         ];
       }),
-      ...[...before.keys()].filter((key) => !kept.has(key)).map((key) => draft('removed', key, {})),
+      ...[...before.keys()].filter((key) => !kept.has(key)).map((key) => entityDraft('removed', key, {})),
+    ];
+  }
+
+  #gatewayMoves({ logical }: LabView): readonly Draft[] {
+    if (!logical.nb.answers || !logical.sb.answers) return [];
+    const before = this.#gateways;
+    const now = new Map(logical.gateways?.map(({ port, node }) => [`gateway ${port}`, node ?? '']));
+    this.#gateways = now;
+    const moved = [...now].filter(([key, is]) => is !== (before.get(key) ?? ''));
+    return [
+      ...moved.map(([key, is]) => entityDraft('on', key, { was: before.get(key) ?? '', is })),
+      ...[...before.keys()].filter((key) => !now.has(key)).map((key) => entityDraft('removed', key, {})),
     ];
   }
 
@@ -156,6 +163,10 @@ export class ViewChanges {
     this.#known.set(key, value);
     return before;
   }
+}
+
+function entityDraft(action: string, key: string, attributes: Record<string, string>): Draft {
+  return { type: 'entity', action, actor_id: key, actor_name: key, attributes };
 }
 
 /** E.g. `node-1, node-2`. */

@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../shared/database.ts';
 import type { EntitiesView, LogicalView, MemberView, Millis, Observed, TunnelView, Warning } from '../../shared/lab.ts';
+import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { LabRequest } from '../../shared/request.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 
@@ -10,6 +11,8 @@ export interface Observations {
   readonly tunnels: readonly TunnelView[];
   /** Null if the product has no logical network of its own. */
   readonly logical: LogicalView | null;
+  /** All of that network. It is the same object until it changes. */
+  readonly network?: LogicalNetwork | undefined;
   readonly entities: EntitiesView | null;
   /** By node: its services as the product lists them, and whether it responds. */
   readonly services: ReadonlyMap<string, readonly string[]>;

@@ -13,6 +13,7 @@ type RowUpdate2 = { initial?: Row; insert?: Row; delete?: null; modify?: Row };
 /** Contents of monitored tables, updated by `update2` notifications (ovsdb-server(7) section 4.1.13). */
 export class Tables {
   readonly #tables = new Map<string, Map<string, Row>>();
+  #revision = 0;
 
   /**
    * @param sets for each table, the columns that can have several elements. The protocol does not distinguish
@@ -20,12 +21,18 @@ export class Tables {
    */
   constructor(private readonly sets: Readonly<Record<string, readonly string[]>> = {}) {}
 
+  /** Grows with each update. */
+  get revision(): number {
+    return this.#revision;
+  }
+
   table(name: string): Table {
     return this.#tables.get(name) ?? new Map<string, Row>();
   }
 
   /** Applies a `table-updates2` object, or the response to `monitor_cond`. */
   apply(updates: Json): void {
+    this.#revision += 1;
     for (const [name, rows] of Object.entries(updates as Record<string, Record<string, RowUpdate2>>)) {
       const table = this.#tables.get(name) ?? new Map<string, Row>();
       this.#tables.set(name, table);
@@ -59,9 +66,10 @@ function modified(row: Row, change: Row, sets: readonly string[]): Row {
 function setDifference(before: Json | undefined, change: Json): Json {
   const old = elements(before);
   const flipped = elements(change);
-  const has = (list: readonly Json[], item: Json) =>
-    list.some((other) => JSON.stringify(other) === JSON.stringify(item));
-  const result = [...old.filter((item) => !has(flipped, item)), ...flipped.filter((item) => !has(old, item))];
+  const keys = (list: readonly Json[]) => new Set(list.map((item) => JSON.stringify(item)));
+  const without = (list: readonly Json[], others: ReadonlySet<string>) =>
+    list.filter((item) => !others.has(JSON.stringify(item)));
+  const result = [...without(old, keys(flipped)), ...without(flipped, keys(old))];
   return ['set', result];
 }
 
@@ -104,4 +112,19 @@ export function references(value: Json | undefined): readonly string[] {
 export function text(value: Json | undefined): string {
   const [first] = elements(value);
   return typeof first === 'string' ? first : '';
+}
+
+/** The elements of a column of strings. */
+export const strings = (value: Json | undefined): readonly string[] => elements(value).map(String);
+
+/** The value of an optional boolean column. */
+export function flag(value: Json | undefined): boolean | null {
+  const [first] = elements(value);
+  return typeof first === 'boolean' ? first : null;
+}
+
+/** The value of an integer column, or 0 if there is none. */
+export function integer(value: Json | undefined): number {
+  const [first] = elements(value);
+  return typeof first === 'number' ? first : 0;
 }

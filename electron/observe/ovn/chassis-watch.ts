@@ -67,6 +67,16 @@ export class ChassisWatch {
     return this.#probe.deciding || this.#warnings.waiting || this.#chassis.all.some(({ asking }) => asking);
   }
 
+  /** See `GatewayChassis.bfd`. */
+  bfdOf(node: string): 'up' | 'down' | null {
+    const { nodes } = this.options;
+    const sessions = this.switches.all
+      .filter((source) => source.answers && nodes.stateOf(source.node) === 'running')
+      .flatMap(({ ends }) => ends.filter(({ address, bfd }) => bfd !== undefined && nodes.at(address) === node));
+    if (sessions.length === 0) return null;
+    return sessions.some(({ bfd }) => bfd) ? 'up' : 'down';
+  }
+
   /** The current state. From now on the tunnels and chassis in it are tested. */
   look(registry: ChassisRegistry): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
     const { nodes, now } = this.options;

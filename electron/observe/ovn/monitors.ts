@@ -3,7 +3,8 @@ import type { Json, JsonRpcSession } from '../../../shared/ovsdb/session.ts';
 
 /** Which part of a table to follow. */
 export interface TableRequest {
-  readonly columns: readonly string[];
+  /** All columns if absent. The server refuses a list with a column that its schema does not have. */
+  readonly columns?: readonly string[];
   /** Conditions as in RFC 7047, e.g. `[['type', '==', 'geneve']]`; all rows if absent. */
   readonly where?: readonly (readonly [string, string, string])[];
   /** Which of the columns may hold more than one element. */
@@ -42,7 +43,7 @@ export class Monitors {
     const wire = Object.fromEntries(
       Object.entries(requests).map(([name, { columns, where }]) => [
         name,
-        [{ columns, ...(where === undefined ? {} : { where }) }],
+        [{ ...(columns === undefined ? {} : { columns }), ...(where === undefined ? {} : { where }) }],
       ]),
     );
     // An update may arrive together with the contents that it changes.

@@ -13,10 +13,11 @@ import { LabNodes } from './lab-nodes.ts';
 import type { RespondingNode } from './member-status.ts';
 import { MembersWatch } from './members-watch.ts';
 import { memberTables, type Member } from './members.ts';
+import { NetworkReader } from './network-reader.ts';
+import { northboundTables, southboundTables } from './network-tables.ts';
 import { SyncWarnings } from './sync-warnings.ts';
 import { SyncWatch } from './sync-watch.ts';
 import { TablesWatch, type ContentSource } from './tables-watch.ts';
-import { logicalView, northboundTables, southboundTables } from './topology.ts';
 import { UnjoinedSource } from './unjoined-source.ts';
 import { DatabaseWarnings } from './warnings.ts';
 
@@ -59,6 +60,7 @@ class OvnObserver implements Observer {
   readonly #nodes = new LabNodes();
   readonly #databases: readonly Watch[];
   readonly #contents: ReadonlyMap<OvnDatabase['id'], TablesWatch>;
+  readonly #network: NetworkReader;
   /** Null if the nodes are no chassis. */
   readonly #chassis: ChassisWatch | null;
   readonly #sockets: LabSockets;
@@ -135,6 +137,15 @@ class OvnObserver implements Observer {
         .filter(({ id }) => id !== 'cluster' || controlSocket !== null)
         .map(({ id, name }) => [id, new TablesWatch(name, follow[id], report)]),
     );
+    const contentsOf = (id: 'nb' | 'sb') => ({
+      watch: this.#contents.get(id) ?? new TablesWatch('', {}, report),
+      socket: this.#database(id)?.database.socket ?? '',
+    });
+    this.#network = new NetworkReader(contentsOf('nb'), contentsOf('sb'), {
+      nodeOf: (chassis) => this.#nodes.ofChassis(chassis),
+      runs: (node) => this.#nodes.stateOf(node) === 'running',
+      bfdOf: (node) => this.#chassis?.bfdOf(node) ?? null,
+    });
     const table = this.#contents.get('cluster');
     const nodeToAsk = (names: ReadonlySet<string>) => this.#nodeToAsk(names);
     this.#members =
@@ -259,16 +270,7 @@ class OvnObserver implements Observer {
   #build(): Observations {
     const databases = this.#databases.map((database) => database.view());
     const members = this.#members?.all ?? [];
-    const unknown: Observed = { source: '', observedAt: null, answers: false };
-    const [nb, sb] = [this.#contents.get('nb'), this.#contents.get('sb')];
-    const empty = new TablesWatch('', {}, () => {}).tables;
-    const logical = logicalView({
-      northbound: nb?.tables ?? empty,
-      southbound: sb?.tables ?? empty,
-      nb: nb?.observed() ?? unknown,
-      sb: sb?.observed() ?? unknown,
-      nodeOf: (chassis) => this.#nodes.ofChassis(chassis),
-    });
+    const { logical, network } = this.#network.read(this.#nodes.all.map(({ node }) => node));
     const chassis = new Set(logical.chassis.map((view) => this.#nodes.ofChassis(view)));
     const southbound = databases.find(({ id }) => id === 'sb');
     const { tunnels = [], warnings = [] } =
@@ -293,6 +295,7 @@ class OvnObserver implements Observer {
         ),
       tunnels,
       logical,
+      network,
       entities: null,
       services: new Map(this.#nodes.all.map(({ node }) => [node, this.#services(node, databases, members, chassis)])),
       answers: new Map(this.#nodes.all.map(({ node }) => [node, this.#answers(node)])),

@@ -37,6 +37,11 @@ export class TablesWatch {
     return this.#tables;
   }
 
+  /** The node that it is followed on. */
+  get node(): string | null {
+    return this.#source?.node ?? null;
+  }
+
   /** The contents have arrived from the current node. */
   get loaded(): boolean {
     return this.#loaded;

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { Tables } from '../../../shared/ovsdb/rows.ts';
 import { readMembers } from './members.ts';
-import { logicalView } from './topology.ts';
+import { NetworkPlaces } from './network-places.ts';
+import { logicalOutline } from './topology.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
 const tables = (contents: Record<string, Record<string, object>>): Tables => {
@@ -12,7 +13,7 @@ const tables = (contents: Record<string, Record<string, object>>): Tables => {
   return result;
 };
 
-test('logicalView binds ports to the nodes of their chassis', () => {
+test('logicalOutline binds ports to the nodes of their chassis', () => {
   const northbound = tables({
     Logical_Switch: {
       s: {
@@ -44,7 +45,10 @@ test('logicalView binds ports to the nodes of their chassis', () => {
     Port_Binding: { b: { logical_port: 'vm1', chassis: ['uuid', 'c'], up: true } },
   });
   const nodeOf = ({ hostname }: { hostname: string }) => (hostname === 'node-1' ? 'node-1' : null);
-  expect(logicalView({ northbound, southbound, nb: observed, sb: observed, nodeOf })).toEqual({
+  const outline = (runs: boolean) =>
+    logicalOutline(northbound, new NetworkPlaces(southbound, { nodeOf, runs: () => runs, bfdOf: () => null }));
+  expect(outline(false).ports.find(({ name }) => name === 'vm1')).toMatchObject({ node: 'node-1', up: false });
+  expect(outline(true)).toEqual({
     switches: [{ name: 'demo', ports: 2 }],
     routers: [{ name: 'r0', ports: 1 }],
     ports: [
@@ -68,8 +72,6 @@ test('logicalView binds ports to the nodes of their chassis', () => {
       { name: 'vm1', parent: 'demo', type: '', addresses: ['02:00:00:00:00:01 10.0.0.1'], node: 'node-1', up: true },
     ],
     chassis: [{ name: 'chassis-1', hostname: 'node-1', encapType: 'geneve', encapIp: '172.28.32.11' }],
-    nb: observed,
-    sb: observed,
   });
 });
 

@@ -49,6 +49,6 @@ test("only OVN's own tunnel ports are read", () => {
   });
   expect(readTunnelEnds(tables)).toEqual([
     { address: '10.0.0.2', port: 2, works: true },
-    { address: '10.0.0.3', port: null, works: false },
+    { address: '10.0.0.3', port: null, works: false, bfd: false },
   ]);
 });

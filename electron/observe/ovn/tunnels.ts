@@ -30,6 +30,8 @@ export interface TunnelEnd {
   readonly port: number | null;
   /** Not in error, and not down by BFD where BFD runs. */
   readonly works: boolean;
+  /** Set where BFD runs: whether its session is up. */
+  readonly bfd?: boolean;
 }
 
 /** Two nodes of which at least one has a tunnel end towards the other, with at most one end of each. */
@@ -48,7 +50,8 @@ export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
     const works = text(row['error']) === '' && (bfd === undefined || bfd === 'up');
     const [ofport] = elements(row['ofport']);
     const port = typeof ofport === 'number' && ofport > 0 ? ofport : null;
-    return address === undefined || options.get('key') !== 'flow' ? [] : [{ address, port, works }];
+    if (address === undefined || options.get('key') !== 'flow') return [];
+    return [{ address, port, works, ...(bfd === undefined ? {} : { bfd: bfd === 'up' }) }];
   });
 }
 

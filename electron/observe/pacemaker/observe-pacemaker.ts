@@ -108,6 +108,7 @@ class PacemakerObserver implements Observer {
       members,
       tunnels: managed.tunnels satisfies readonly TunnelView[],
       logical: managed.logical satisfies LogicalView | null,
+      network: managed.network,
       entities: { ...observed, entities },
       services: new Map(
         this.#found.map(({ node }) => [node, [...this.#services(node), ...(managed.services.get(node) ?? [])]]),

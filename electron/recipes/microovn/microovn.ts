@@ -52,6 +52,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   ],
   privileges: switchPrivileges,
   canResize: true,
+  hasNetwork: true,
 };
 
 /** The files of an ovsdb-server. @param base of the names of its sockets @param log name of its log */

@@ -39,6 +39,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   ],
   privileges: [{ text: 'None: the daemons need no capability and no device' }],
   canResize: true,
+  hasNetwork: true,
 };
 
 const run = '/var/run/ovn';

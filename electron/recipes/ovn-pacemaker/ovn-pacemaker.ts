@@ -50,6 +50,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   },
   privileges,
   canResize: true,
+  hasNetwork: true,
   documents: {
     title: 'HAProxy configuration',
     help: 'The load balancer gets it when the lab is deployed, and again when a node is added or removed. "Let HAProxy only connect" replaces it temporarily.',

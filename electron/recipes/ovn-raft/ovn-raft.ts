@@ -61,6 +61,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   ],
   privileges: switchPrivileges,
   canResize: true,
+  hasNetwork: true,
 };
 
 /** A client of OVN has the addresses of all servers, and writes to the leader. */

@@ -1,0 +1,31 @@
+import ipaddr from 'ipaddr.js';
+
+/** Whether a text is an IP address as OVN reads them. `10.1` and `0x0a000001` are not. */
+export const isAddress = (text: string): boolean =>
+  ipaddr.IPv4.isValidFourPartDecimal(text) || (text.includes(':') && !text.includes('%') && ipaddr.IPv6.isValid(text));
+
+export const isIpv6 = (address: string): boolean => address.includes(':');
+
+/** `10.1.0.0/24` for `10.1.0.1/24`. Null if it is no address with a prefix length. */
+export function subnetOf(cidr: string): string | null {
+  const [address = '', length] = cidr.split('/');
+  if (!isAddress(address) || !ipaddr.isValidCIDR(cidr)) return null;
+  const family = isIpv6(address) ? ipaddr.IPv6 : ipaddr.IPv4;
+  return `${family.networkAddressFromCIDR(cidr).toString()}/${length}`;
+}
+
+/** Whether an address is in a subnet, or is that address if it has no prefix length. False if either is not valid. */
+export function contains(cidr: string, address: string): boolean {
+  const whole = cidr.includes('/') ? cidr : `${cidr}/${isIpv6(cidr) ? 128 : 32}`;
+  if (!isAddress(address) || subnetOf(whole) === null || isIpv6(whole) !== isIpv6(address)) return false;
+  return ipaddr.parse(address).match(ipaddr.parseCIDR(whole));
+}
+
+/** The 4 or 16 bytes of a valid address. */
+export const bytesOf = (address: string): readonly number[] => ipaddr.parse(address).toByteArray();
+
+/** Splits `10.0.0.1:80`, `[fd00::1]:80` or a plain address, as load balancers write them. */
+export function endpointOf(text: string): { readonly address: string; readonly port: number | null } {
+  const [, bracketed, plain, port] = /^(?:\[(.+)\]|([\d.]+))(?::(\d+))?$/.exec(text) ?? [];
+  return { address: bracketed ?? plain ?? text, port: port === undefined ? null : Number(port) };
+}
