@@ -12,6 +12,7 @@ import { fullCheck } from './requests/all-errors.ts';
 import { checkFile } from './requests/check-file.ts';
 import type { Labs } from './labs/labs.ts';
 import { readLogs } from './labs/logs.ts';
+import { Networks } from './network/networks.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
@@ -48,6 +49,7 @@ export interface HandlerParts {
 export function createHandlers(parts: HandlerParts): Handlers {
   const { engine, health, places, images, recipes, labs, runs, terminals, kept, walkthroughs } = parts;
   const actions = new KeptActions(parts, parts.history);
+  const networks = new Networks(parts);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
   const validated = (input: RequestInput): RequestInput => {
     readRequest(input, { recipes, taken: [] });
@@ -81,6 +83,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.act': ({ lab, action }) => actions.onLab(lab, action),
       'node.act': ({ lab, node, action }) => actions.onNode(lab, node, action),
       'link.set': (link) => actions.setLink(link),
+      'network.inspect': ({ lab }) => networks.inspect(lab),
+      'network.past': async ({ lab, at }) => labs.network(lab, at),
+      'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),
+      'network.trace': ({ lab, ...asked }, signal) => networks.trace(lab, asked, signal),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       'lab.flow': ({ lab, ...asked }) => runs.flow(lab, asked),
@@ -120,6 +126,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       images: (_input, push) => watchImages(images, recipes, (listener) => health.watch(listener), push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab }, push, end) => labs.watch(lab, push, end),
+      network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),

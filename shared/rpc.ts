@@ -7,6 +7,8 @@ import type { WireError } from './errors.ts';
 import type { LabEvent } from './event.ts';
 import type { LabHistory } from './history.ts';
 import type { LabSummary, LabView, Millis, PastView } from './lab.ts';
+import type { LogicalFlows, LogicalNetwork } from './network/network.ts';
+import { traceInput, type Trace } from './network/trace.ts';
 import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from './recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from './request.ts';
 import type { RunView } from './run.ts';
@@ -88,6 +90,13 @@ export const callSchemas = {
     delayMs: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(60_000)),
     loss: v.pipe(v.number(), v.minValue(0), v.maxValue(100)),
   }),
+  /** The logical network of a lab with OVN, after its databases have responded. */
+  'network.inspect': labName,
+  /** The network as it was at a moment of the backend's clock. Null if it was not recorded. */
+  'network.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
+  /** The logical flows of the switch or router with this id. */
+  'network.flows': v.strictObject({ lab: v.string(), id: v.string() }),
+  'network.trace': v.strictObject({ lab: v.string(), ...traceInput }),
   'member.add': labName,
   'member.remove': v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) }),
   /** Runs a flow of the recipe (`RecipeInfo.flows`). */
@@ -203,6 +212,10 @@ interface Outputs {
   'lab.act': void;
   'node.act': void;
   'link.set': void;
+  'network.inspect': LogicalNetwork;
+  'network.past': LogicalNetwork | null;
+  'network.flows': LogicalFlows;
+  'network.trace': Trace;
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
   'lab.flow': { readonly runId: string };
@@ -266,6 +279,8 @@ export const topicSchemas = {
   labs: v.strictObject({}),
   /** The observers of a lab run while it is watched. */
   lab: labName,
+  /** The logical network of a lab with OVN, and again after each change. */
+  network: labName,
   /** All events so far, then new ones, in batches. */
   events: labName,
   run: runId,
@@ -293,6 +308,7 @@ interface TopicValues {
   images: Readonly<Record<string, ImageState | WireError>>;
   labs: readonly LabSummary[];
   lab: LabView;
+  network: LogicalNetwork;
   events: readonly LabEvent[];
   run: RunView;
   runs: readonly RunView[];

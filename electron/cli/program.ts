@@ -3,6 +3,7 @@ import { addFaultVerbs } from './fault-verbs.ts';
 import { addFileVerbs } from './file-verbs.ts';
 import { addLabVerbs } from './lab-verbs.ts';
 import { addMachineVerbs } from './machine-verbs.ts';
+import { addNetworkVerbs } from './network-verbs.ts';
 import { explainMistakes } from './usage.ts';
 import type { Runner } from './verb-parts.ts';
 import { addWorkVerbs } from './work-verbs.ts';
@@ -25,6 +26,7 @@ export function createProgram(runner: Runner, version: string): Command {
     .exitOverride();
   addLabVerbs(program.commandsGroup('Labs:'), runner);
   addWorkVerbs(program.commandsGroup('Work in a lab:'), runner);
+  addNetworkVerbs(program, runner);
   addFaultVerbs(program.commandsGroup('Break and repair:'), runner);
   addFileVerbs(program.commandsGroup('Files and walkthroughs:'), runner);
   addMachineVerbs(program.commandsGroup('This machine:'), runner);

@@ -12,6 +12,8 @@ const synonyms: readonly (readonly [words: string, meant: string])[] = [
   ['check lint', 'validate'],
   ['disconnect partition isolate', 'cut'],
   ['connect heal', 'reconnect'],
+  ['ping traceroute path', 'trace'],
+  ['topology network', 'graph'],
   ['unpause', 'resume'],
   ['promote failover action', 'do'],
 ];

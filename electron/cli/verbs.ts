@@ -12,6 +12,7 @@ export { inspect } from './inspect.ts';
 export { list } from './labs.ts';
 export { link } from './link.ts';
 export { logs } from './logs.ts';
+export { graph, trace } from './network.ts';
 export { shell } from './shell.ts';
 export { recipes, script } from './show.ts';
 export { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './snapshot.ts';

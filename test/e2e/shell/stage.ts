@@ -185,6 +185,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         damaged: always<'damaged'>(scene.damaged ?? []),
         drills: always<'drills'>([]),
         events: always<'events'>(scene.events ?? []),
+        network: silent,
         terminal: silent,
         walkthroughs: always<'walkthroughs'>(scene.walkthroughs ?? []),
         walkthrough: always<'walkthrough'>(null),

@@ -1,0 +1,127 @@
+import { connectionsOf, type Connection } from './graph.ts';
+import { titleOf, type LogicalNetwork, type SwitchPort } from './network.ts';
+
+/** The switches and routers with their connections, as `quorate graph` prints them. */
+export interface Graph {
+  readonly boxes: readonly {
+    readonly id: string;
+    readonly kind: 'switch' | 'router';
+    readonly name: string;
+    readonly subnets: readonly string[];
+    /** Without those that are drawn as a connection. */
+    readonly ports: readonly GraphPort[];
+  }[];
+  readonly connections: readonly {
+    /** Ids of boxes. */
+    readonly from: string;
+    readonly to: string;
+    readonly fromPort: string;
+    readonly toPort: string;
+    readonly addresses: readonly string[];
+    /** The node of its gateway, if it is a distributed gateway port. */
+    readonly gateway: string | null;
+  }[];
+}
+
+export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
+  readonly addresses: readonly string[];
+  readonly node: string | null;
+}
+
+/** Every switch, router and port of a network, once. */
+export function graphOf(network: LogicalNetwork): Graph {
+  const connections = connectionsOf(network);
+  const joined = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
+  const free = <T extends { readonly id: string }>(ports: readonly T[]) => ports.filter(({ id }) => !joined.has(id));
+  const switches = network.switches.map((one) => ({
+    id: one.id,
+    kind: 'switch' as const,
+    name: titleOf(one),
+    subnets: one.subnets,
+    ports: free(one.ports).map(({ name, type, state, ips, boundTo }) => ({
+      name,
+      type,
+      state,
+      addresses: ips,
+      node: boundTo?.node ?? null,
+    })),
+  }));
+  const routers = network.routers.map((one) => ({
+    id: one.id,
+    kind: 'router' as const,
+    name: titleOf(one),
+    subnets: [],
+    ports: free(one.ports).map(({ name, networks }) => ({
+      name,
+      type: '',
+      state: null,
+      addresses: networks,
+      node: null,
+    })),
+  }));
+  return { boxes: [...routers, ...switches], connections: connections.map(connectionOf) };
+}
+
+function connectionOf({ a, b }: Connection): Graph['connections'][number] {
+  const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? [one.port] : []));
+  return {
+    from: a.owner.id,
+    to: b.owner.id,
+    fromPort: a.port.name,
+    toPort: b.port.name,
+    addresses: routerPorts.flatMap(({ networks }) => networks),
+    gateway: routerPorts.find(({ activeOn }) => activeOn?.runs === true)?.activeOn?.node ?? null,
+  };
+}
+
+const boxLines = ({ name, subnets, ports }: Graph['boxes'][number]) => [
+  [name, ...subnets].join(' '),
+  ...ports.map((port) =>
+    [port.name, ...port.addresses, port.type, port.node ?? '', port.state === 'up' ? '' : (port.state ?? '')]
+      .filter((word) => word !== '')
+      .join(' '),
+  ),
+];
+
+const connectionLines = ({ addresses, gateway }: Graph['connections'][number]) => [
+  ...addresses,
+  ...(gateway === null ? [] : [`gateway on ${gateway}`]),
+];
+
+/** For Graphviz. In its labels a backslash begins an escape, and `&` an entity. */
+export function dotOf({ boxes, connections }: Graph): string {
+  const plain = (text: string) =>
+    text
+      .replace(/["\\]/g, '\\$&')
+      .replaceAll('&', '&amp;')
+      .replace(/\p{Cc}/gu, ' ');
+  const label = (lines: readonly string[], end: string) => `label="${lines.map((line) => plain(line) + end).join('')}"`;
+  return [
+    'graph network {',
+    ...boxes.map(
+      (box) =>
+        `  "${box.id}" [shape=box${box.kind === 'router' ? ', style=rounded' : ''}, ${label(boxLines(box), '\\l')}];`,
+    ),
+    ...connections.map((one) => `  "${one.from}" -- "${one.to}" [${label(connectionLines(one), '\\n')}];`),
+    '}',
+  ].join('\n');
+}
+
+/** For Mermaid, which reads HTML and Markdown in labels. It shows `#60;` as the character with that number. */
+export function mermaidOf({ boxes, connections }: Graph): string {
+  const plain = (text: string) =>
+    text.replace(/[^\p{L}\p{N} ./-]/gu, (one) => `#${/\p{Cc}/u.test(one) ? 32 : one.codePointAt(0)};`);
+  const label = (lines: readonly string[]) => `"${lines.map(plain).join('<br>')}"`;
+  const keys = new Map(boxes.map(({ id, kind }, index) => [id, `${kind}${index + 1}`]));
+  return [
+    'flowchart TB',
+    ...boxes.map(
+      (box) =>
+        `  ${keys.get(box.id)}${box.kind === 'router' ? `([${label(boxLines(box))}])` : `[${label(boxLines(box))}]`}`,
+    ),
+    ...connections.map((one) => {
+      const lines = connectionLines(one);
+      return `  ${keys.get(one.from)} ---${lines.length === 0 ? '' : `|${label(lines)}|`} ${keys.get(one.to)}`;
+    }),
+  ].join('\n');
+}
