@@ -46,7 +46,7 @@ describe('the verdict of a lab', () => {
     const cut = cluster(['silent', 'up', 'up']);
     const spares = [4, 5].map((n) => replica(n, { votes: false, kind: 'spare' }));
     const view = lab([{ ...cut, replicas: [...cut.replicas, ...spares] }], 5);
-    expect(verdictOf(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', ground: 'none' });
+    expect(verdictOf(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', ground: 'warn' });
     expect(verdictOf(view, 0).cells[0]?.words).toBe('2 of 3 voting · can lose 0');
     expect(verdictOf({ ...view, nodes: lab([], 9).nodes }, 0).text).toBe('Can lose only node-4, node-5 or 4 others');
   });

@@ -135,8 +135,12 @@ function judge(lab: Judged, cells: readonly StripCell[], unformed: readonly Data
     return { text, detail, mark: 'ok', ground: 'none', expendable };
   }
   // During a deploy, a node that has not joined yet could be lost, but saying so would not help.
-  if (expendable.length > 0 && lab.state !== 'forming')
-    return { text: onlySome(expendable), detail, mark: 'ok', ground: 'none', expendable };
+  if (expendable.length > 0 && lab.state !== 'forming') {
+    const text = onlySome(expendable);
+    // That is the normal state of a lab with one primary. With a missing server, it is less than the lab was built for.
+    if (cells.every(isWhole)) return { text, detail, mark: 'ok', ground: 'none', expendable };
+    return { text, detail, mark: 'warn', ground: 'warn', expendable };
+  }
   const text = cells.every(isWhole) ? 'Cannot lose a node' : 'Cannot lose another node';
   return { text, detail, mark: 'warn', ground: 'warn', expendable };
 }
