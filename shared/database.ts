@@ -120,6 +120,8 @@ export interface Sync {
   readonly exclude: readonly string[];
   /** Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is. */
   readonly cascades?: true;
+  /** It goes on receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
+  readonly paused?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
   readonly lag?: Lag | null;
 }

@@ -35,6 +35,21 @@ it('can be switched over without losing a write, and rebuilt from a copy', async
   expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
 });
 
+it('knows the timeline of standbys whose primary is gone before their next checkpoint', async () => {
+  await lab.flow('promote', 'node-2');
+  await lab.write('node-2', 'fourth');
+  for (const node of ['node-1', 'node-3']) await lab.until(node, "count(*) = 1 FROM notes WHERE note = 'fourth'");
+  const timelines = async () => (await lab.inspect()).databases[0]?.replicas.map(({ term }) => term);
+  const [, newest] = (await timelines()) ?? [];
+  await lab.service('node-2', 'stop');
+  await lab.warning('database/no-active');
+  const [first, , third] = (await timelines()) ?? [];
+  expect([first, third]).toEqual([newest, newest]);
+  await lab.service('node-2', 'start');
+  await lab.healthy();
+  await lab.flow('promote', 'node-1');
+});
+
 it('waits for a standby with synchronous replication, so it cannot lose the last one', async () => {
   await lab.flow('synchronous');
   await lab.act('node-3', 'kill');

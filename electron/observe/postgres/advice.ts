@@ -10,12 +10,18 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
   const standbys = replicas
     .filter(({ kind, answers }) => kind === 'standby' && answers)
     .map((replica) => {
-      const received = facts.find(({ node }) => node.name === replica.node)?.report?.received ?? '';
+      const report = facts.find(({ node }) => node.name === replica.node)?.report;
+      const [position, replayed] = [readPosition(report?.received ?? '') ?? 0n, readPosition(replica.log ?? '') ?? 0n];
       const isReady = replica.cut !== true && replica.impaired?.cause !== 'blocked';
-      return { node: replica.node, timeline: replica.term ?? 0, position: readPosition(received) ?? 0n, isReady };
+      return { node: replica.node, timeline: replica.term ?? 0, position, replayed, isReady };
     })
+    // Among equals, the one with least to replay is promoted soonest.
     .toSorted(
-      (a, b) => b.timeline - a.timeline || Number(b.position - a.position) || Number(b.isReady) - Number(a.isReady),
+      (a, b) =>
+        b.timeline - a.timeline ||
+        Number(b.position - a.position) ||
+        Number(b.isReady) - Number(a.isReady) ||
+        Number(b.replayed - a.replayed),
     );
   const stopped = replicas.filter(({ kind }) => kind === 'stopped');
   // An old primary that another has replaced would split the cluster.

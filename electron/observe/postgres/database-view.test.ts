@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { followers, followingOf } from '../../../shared/activity.ts';
 import type { DatabaseView } from '../../../shared/database.ts';
 import { verdictOf } from '../../../shared/verdict.ts';
+import { failoverAdvice } from './advice.ts';
 import { readCommits, readReplicas, type ServerFacts } from './database-view.ts';
 import { commitsWaitFor } from './report.ts';
 import { place, primary, server, standby } from './servers-for-tests.ts';
@@ -91,4 +92,15 @@ describe('synchronous replication', () => {
     ['first 1 (a)', 1],
     ['3 (a, b, c)', 3],
   ])('%j waits for %i', (names, number) => expect(commitsWaitFor(names)).toBe(number));
+});
+
+it('shows that a standby does not replay, although it streams', () => {
+  const [, paused] = view(primary('node-1', [2]), standby('node-2', 1, { paused: true })).replicas;
+  expect(paused).toMatchObject({ status: 'streaming, replay paused', sync: { connected: true, paused: true } });
+});
+
+it('advises the standby with least to replay, among those that have received the same', () => {
+  const waiting = (name: string, position: string) => standby(name, 1, { receiver: null, received: '0/900', position });
+  const all = [waiting('node-2', '0/100'), waiting('node-3', '0/900')];
+  expect(failoverAdvice('pg', view(...all), all).fix).toBe('Promote node-3 or node-2: `quorate do pg promote node-3`');
 });

@@ -73,6 +73,7 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Place
             exclude: [],
             cascades: true as const,
             lag: lagOf(node.name, all, place),
+            ...(report.paused ? { paused: true as const } : {}),
           },
         }),
     ...(impaired === null ? {} : { impaired }),
@@ -121,7 +122,8 @@ function kindOf({ node, answers, absence, report }: ServerFacts): ReplicaKind {
 function statusOf({ refusal, report }: ServerFacts): string | null {
   if (refusal !== null) return refusal;
   if (report === null) return null;
-  return report.recovery ? (report.receiver ?? 'not receiving') : 'accepts writes';
+  if (!report.recovery) return 'accepts writes';
+  return `${report.receiver ?? 'not receiving'}${report.paused ? ', replay paused' : ''}`;
 }
 
 /** According to the server that the standby receives from. */

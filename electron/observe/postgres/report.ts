@@ -7,13 +7,16 @@ const logFile = '/var/log/postgresql/postgresql-17-main.log';
 /**
  * What a server reports about itself and its standbys. Sources: the views `pg_stat_replication` and `pg_stat_wal_receiver`, and the functions
  * `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). Only the host is read from `primary_conninfo`, since that can contain a password.
+ * The timeline of a standby that does not stream is that of its newest file of write-ahead log: its last checkpoint can be minutes older.
  * A standby that does not replicate or replay adds the end of its log, because only that has the reason.
  */
 export const reportQuery = `SELECT json_build_object(
   'recovery', pg_is_in_recovery(),
   'system', (SELECT system_identifier::text FROM pg_control_system()),
   'timeline', CASE WHEN pg_is_in_recovery()
-    THEN coalesce((SELECT received_tli FROM pg_stat_wal_receiver), (SELECT timeline_id FROM pg_control_checkpoint()))
+    THEN coalesce((SELECT received_tli FROM pg_stat_wal_receiver WHERE status = 'streaming'),
+      (SELECT ('x' || left(max(name), 8))::bit(32)::int FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'),
+      (SELECT timeline_id FROM pg_control_checkpoint()))
     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END,
   'position', CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
   'received', CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) END,
@@ -21,6 +24,7 @@ export const reportQuery = `SELECT json_build_object(
   'log', CASE WHEN NOT pg_is_in_recovery() THEN NULL
     WHEN pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
     THEN encode(pg_read_binary_file('${logFile}', greatest((pg_stat_file('${logFile}', true)).size - 16384, 0), 16384, true), 'escape') END,
+  'paused', CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
   'receiver', (SELECT status FROM pg_stat_wal_receiver),
   'primary', substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)'),
   'synchronous', current_setting('synchronous_standby_names'),
@@ -60,6 +64,8 @@ const report = v.object({
   /** Settings that must not be lower on a standby than on its primary. */
   limits: v.record(v.string(), v.number()),
   log: v.nullable(v.string()),
+  /** It still receives, but applies nothing. */
+  paused: v.boolean(),
   /** Status of the process that receives from the primary, e.g. `streaming`. Null if it does not run. */
   receiver: v.nullable(v.string()),
   /** Host of the primary in the standby's settings. */

@@ -15,6 +15,7 @@ const watched = (name: string, facts: Partial<WatchedNode>): WatchedNode => ({
 const report: ServerReport = {
   ...{ recovery: false, system: '77', timeline: 1, position: '0/3000060', receiver: null, primary: null },
   received: null,
+  paused: false,
   limits: { max_connections: 100 },
   error: null,
   neededLimits: {},

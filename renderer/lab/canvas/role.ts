@@ -45,6 +45,7 @@ export function roleWord(replica: Replica, database: DatabaseView): string {
   const responds = !['unknown', 'gone', 'stopped', 'frozen', 'none'].includes(replica.kind);
   const following = followingOf(replica, database);
   if (following?.state === 'outOfSync') return labWords.sync.notInSync;
+  if (responds && replica.sync?.paused === true) return labWords.sync.replayPaused;
   const word = responds ? (replica.role ?? kindWords[replica.kind]) : kindWords[replica.kind];
   return following?.state === 'behind' ? labWords.sync.behindBy(word, replica.sync?.behind ?? 0) : word;
 }

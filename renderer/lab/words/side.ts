@@ -210,6 +210,7 @@ export const sideWords = {
 
   sync: {
     notInSync: 'not in sync',
+    replayPaused: 'replay paused',
     behindBy: (word: string, rows: number) => `${word}, ${String(rows)} behind`,
     active: 'Active',
     backups: 'Can take over',
