@@ -123,6 +123,8 @@ export interface MemberView extends Observed {
   readonly status: string | null;
   /** The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a snapshot. */
   readonly outdated?: true;
+  /** Its join has begun, but has not ended. */
+  readonly joining?: true;
   /** The product's description of the status, e.g. LXD's `Fully operational`. Missing if there is none. */
   readonly message?: string;
   /** Further details, e.g. `Failure domain`: `rack-1`. */

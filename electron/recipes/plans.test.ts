@@ -22,6 +22,16 @@ describe('requestedNodes', () => {
 });
 
 describe('the plan of a deploy', () => {
+  it('lets a node of MicroOVN join again if it died during its join', () => {
+    const whole = viewOf(names);
+    const members = whole.members.map((one) => (one.name === 'node-3' ? { ...one, joining: true as const } : one));
+    const steps = recipes.get('microovn')?.deploy(labOf('microovn', { found: running, view: { ...whole, members } }));
+    expect(steps?.map(({ id }) => id).filter((id) => /^(ready|bootstrap|join)/.test(id))).toEqual([
+      'ready',
+      'join:node-3',
+    ]);
+  });
+
   it('does not set up a complete lab again', () => {
     for (const [kind, recipe] of recipes) {
       const steps = recipe.deploy(labOf(kind, { found: running, view: viewOf(names) }));

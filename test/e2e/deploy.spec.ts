@@ -86,12 +86,18 @@ test('one click deploys MicroOVN with the commands of its tutorial, and masks to
   await expect(line).toHaveText(/…$/);
 });
 
+/** Freezes the daemon of node-3 as soon as it runs. A deploy can be over before a slow browser has shown it. */
+async function holdUp(lab: string): Promise<void> {
+  const freeze = 'until pkill -STOP -x node; do sleep 0.02; done';
+  await expect(() => inNode(lab, 'node-3', 'sh', '-c', freeze)).toPass({ intervals: [50], timeout: 60_000 });
+}
+
 test('a cancelled deploy leaves nothing behind', async ({ page }) => {
   const name = freshName('cancel');
   app.made(name);
   await deployNamed(page, 'MicroOVN', name);
-  await expect(currentStep(page, 'microovn cluster')).toBeVisible({ timeout: 60_000 });
-  expect(await objectsOf(name)).not.toEqual([]);
+  await holdUp(name);
+  await expect(currentStep(page, 'microovn')).toBeVisible({ timeout: 60_000 });
   await page.getByRole('button', { name: 'Cancel…' }).click();
   const question = page.getByRole('dialog', { name: /^Cancel the deploy at step \d of \d/ });
   await expect(question).toContainText('3 containers');
@@ -154,7 +160,7 @@ test('a deploy fails with the cause if a node is killed, and continues when the 
   const name = freshName('die');
   app.made(name);
   await deployNamed(page, 'MicroOVN', name);
-  await expect(currentStep(page, 'microovn cluster')).toBeVisible({ timeout: 60_000 });
+  await holdUp(name);
   await docker('kill', `${name}-node-3`);
   const steps = stepsOf(page);
   await expect(steps.getByRole('heading', { name: /^Stopped at step/ })).toBeVisible({ timeout: 90_000 });

@@ -57,7 +57,8 @@ test('a page whose styles failed to load twice requests them again @browser', as
   let drops = 2;
   await page.route(/\/assets\/.*\.css$/, (route) => (drops-- > 0 ? route.abort('failed') : route.continue()));
   await app.open(page);
-  expect(drops).toBe(-1);
+  // The browser may drop a request itself, when another test creates a network.
+  expect(drops).toBeLessThan(0);
   await expect(page.locator('.cards')).toHaveCSS('display', 'grid');
 });
 

@@ -5,7 +5,7 @@ import type { TableRequests } from './monitors.ts';
 
 /** The followed tables of the cluster database of our MicroOVN (resources/images/microovn/microovn.ovsschema). */
 export const memberTables: TableRequests = {
-  Member: { columns: ['name', 'address', 'role', 'services'], sets: ['services'] },
+  Member: { columns: ['name', 'address', 'role', 'services', 'planned'], sets: ['services', 'planned'] },
 };
 
 /** A member, and the services that the product lists for it. */
@@ -31,6 +31,7 @@ export function readMembers(
         address: text(row['address']),
         role: text(row['role']),
         status: statusOf(text(row['name'])),
+        ...(elements(row['planned']).length > 0 ? { joining: true as const } : {}),
       },
       services: elements(row['services']).map(String).toSorted(),
     }))

@@ -117,7 +117,8 @@ export function nodeKind(request: LabRequest, image: string): NodeKind {
 
 /**
  * The members in the cluster's own list. If all nodes are running and none has ever responded, there are none, because nothing listens on a node
- * before it is a member. If this is wrong, `cluster bootstrap` fails by itself.
+ * before it is a member. If this is wrong, `cluster bootstrap` fails by itself. A node that died during its join does not count: it leaves the
+ * cluster when it starts again, before its daemon is ready.
  * @throws LabError 'source/silent' if a node that has run before does not respond, since it may be a member
  */
 export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
@@ -140,5 +141,5 @@ export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
       },
     );
   }
-  return new Set((view?.members ?? []).map(({ name }) => name));
+  return new Set((view?.members ?? []).filter(({ joining }) => joining !== true).map(({ name }) => name));
 }
