@@ -29,3 +29,11 @@ export function endpointOf(text: string): { readonly address: string; readonly p
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([\d.]+))(?::(\d+))?$/.exec(text) ?? [];
   return { address: bracketed ?? plain ?? text, port: port === undefined ? null : Number(port) };
 }
+
+/** The addresses of an IPv4 subnet that a host can have, lowest first. */
+export function* hostsOf(subnet: string): Generator<string> {
+  const numberOf = (address: ipaddr.IPv4) => Buffer.from(address.toByteArray()).readUInt32BE();
+  const last = numberOf(ipaddr.IPv4.broadcastAddressFromCIDR(subnet));
+  for (let at = numberOf(ipaddr.IPv4.networkAddressFromCIDR(subnet)) + 1; at < last; at += 1)
+    yield [24, 16, 8, 0].map((shift) => (at >>> shift) & 0xff).join('.');
+}

@@ -29,7 +29,7 @@ describe('readRequest', () => {
       recipe: 'ovn-raft',
       nodes: 3,
       memoryMiB: 256,
-      settings: { transport: 'tcp', electionTimer: 1000, datapath: 'userspace', demo: true },
+      settings: { transport: 'tcp', electionTimer: 1000, datapath: 'userspace', demo: true, example: false },
     });
   });
 
@@ -40,7 +40,7 @@ describe('readRequest', () => {
       recipe: 'ovn-raft',
       nodes: 9,
       memoryMiB: 512,
-      settings: { transport: 'ssl', electionTimer: 300, datapath: 'userspace', demo: false },
+      settings: { transport: 'ssl', electionTimer: 300, datapath: 'userspace', demo: false, example: false },
     });
   });
 
@@ -103,7 +103,7 @@ describe('readRequest', () => {
   });
 
   it('reports all invalid values at once', () => {
-    const settings = { electionTimer: 5, transport: 'udp', demo: true };
+    const settings = { electionTimer: 5, transport: 'udp', demo: true, example: false };
     const error = refusal({ name: 'mine', nodes: 51, memoryMiB: 5, settings });
     expect([error.field, ...(error.others ?? []).map(({ field }) => field)]).toEqual([
       'name',

@@ -5,6 +5,7 @@ import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { hasNoLeader } from '../ovn-health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../ovn-info.ts';
+import { exampleSteps } from '../ovn-network/example.ts';
 import { packetSteps } from '../ovn-packet.ts';
 import type { LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';
@@ -61,6 +62,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     ...(demo ? demoSteps(request, first.node, places) : []),
     health,
     ...packetSteps(lab, places, demo, health),
+    ...exampleSteps(lab, 'microovn.', places),
   ];
 }
 

@@ -5,6 +5,8 @@ import { demoParameter, northbound, ovnNetworks, southbound, switchPrivileges } 
 import { untilEnded } from '../commands.ts';
 import { placeOf } from '../lab-objects.ts';
 import { checkDatapath, datapathParameter } from '../ovn-datapath.ts';
+import { addWorkload } from '../ovn-network/add-workload.ts';
+import { exampleParameter } from '../ovn-network/example.ts';
 import { defineRecipe, type Canary } from '../recipe.ts';
 import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
@@ -40,6 +42,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     },
     datapathParameter,
     demoParameter,
+    exampleParameter,
   ],
   console: [
     'microovn status',
@@ -103,7 +106,7 @@ export const microovn = defineRecipe({
   removeMember: removeSteps,
   // The command `microovn` runs for as long as a bootstrap or a join.
   waitUntilIdle: untilEnded('microovn', 90),
-  flows: [],
+  flows: [addWorkload('microovn.')],
   canary,
   observe: (context) => withUnfinished(observeOvn(context, sources), context),
 });

@@ -8,6 +8,7 @@ import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../ovn-info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../ovn-health.ts';
+import { exampleSteps } from '../ovn-network/example.ts';
 import { packetSteps } from '../ovn-packet.ts';
 import { commandsStep, on } from '../commands.ts';
 import {
@@ -78,6 +79,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
         ]),
     health,
     ...packetSteps(lab, places, demo, health),
+    ...exampleSteps(lab, '', places),
   ];
 }
 

@@ -13,6 +13,8 @@ import {
 } from '../ovn-info.ts';
 import { placeOf } from '../lab-objects.ts';
 import { checkDatapath, datapathParameter } from '../ovn-datapath.ts';
+import { addWorkload } from '../ovn-network/add-workload.ts';
+import { exampleParameter } from '../ovn-network/example.ts';
 import { defineRecipe, type Canary } from '../recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
@@ -50,6 +52,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     },
     datapathParameter,
     demoParameter,
+    exampleParameter,
   ],
   console: [
     'ovn-nbctl show',
@@ -93,7 +96,7 @@ export const ovnRaft = defineRecipe({
   deploy: deploySteps,
   addMember: addSteps,
   removeMember: removeSteps,
-  flows: [],
+  flows: [addWorkload('')],
   canary,
   observe: (context) =>
     withUnfinished(

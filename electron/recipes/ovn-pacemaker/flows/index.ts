@@ -1,3 +1,4 @@
+import { addWorkload } from '../../ovn-network/add-workload.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { balancerFlows } from './balancer.ts';
 import { failureFlows } from './failures.ts';
@@ -10,4 +11,5 @@ export const pacemakerFlows: readonly RecipeFlow[] = [
   ...nodeFlows,
   ...failureFlows,
   ...balancerFlows,
+  addWorkload(''),
 ];
