@@ -92,8 +92,9 @@ test('records no cut while the networks of a new node are connected', () => {
 test('returns the lab as it was at a moment, and nothing for a time without observation', () => {
   let now = 1_000;
   const recorder = new Recorder(() => now);
+  const logical = { nb: { answers: false } };
   const seen = (state: string) =>
-    recorder.view({ name: 'a', at: now, state, nodes: [], members: [], databases: [] } as unknown as LabView);
+    recorder.view({ name: 'a', at: now, state, nodes: [], members: [], databases: [], logical } as unknown as LabView);
   seen('unknown');
   recorder.observing('a', true);
   seen('forming');

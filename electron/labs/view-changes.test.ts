@@ -174,3 +174,17 @@ test('reports in the first view where an address is, and then where it moves', (
   expect(changesIn(changes, on({ node: 'node-2', absent: true }))).toEqual([{ ...moved, was: 'node-1', is: '' }]);
   expect(changesIn(changes, on({ node: 'node-2' }))).toEqual([{ ...moved, was: '', is: 'node-2' }]);
 });
+
+test('reports where a gateway is, that it has no node, and that it has moved', () => {
+  const changes = new ViewChanges();
+  const on = (node: string | null) =>
+    changesIn(changes, { logical: { ...view({}).logical, gateways: [{ port: 'edge-public', node }] } });
+  const moved = (was: string, is: string) => [{ action: 'on', actor_id: 'gateway edge-public', was, is }];
+  expect([on('node-2'), on('node-2'), on(null), on('node-3')]).toEqual([
+    moved('', 'node-2'),
+    [],
+    moved('node-2', ''),
+    moved('', 'node-3'),
+  ]);
+  expect(changesIn(changes, {})).toEqual([{ action: 'removed', actor_id: 'gateway edge-public' }]);
+});

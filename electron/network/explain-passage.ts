@@ -150,7 +150,7 @@ function balancerFinding(
 const dropTexts: readonly (readonly [RegExp, string])[] = [
   [/^lr_in_ip_routing/, 'No route to the destination'],
   [/^lr_in_arp_request$/, 'The router does not know the MAC address of the next hop yet, and asks for it'],
-  [/^lr_in_ip_input$/, 'The router itself does not accept this packet'],
+  [/^lr_in_(ip_input|unsnat)$/, 'The router itself does not accept this packet'],
   [/^lr_in_admission$/, 'The router does not accept packets on this port'],
   [/_acl/, 'No ACL allows the packet'],
   [/_port_sec$/, 'Port security drops the packet'],

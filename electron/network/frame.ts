@@ -1,7 +1,5 @@
 import { bytesOf, isIpv6 } from './ip.ts';
-import type { Probe } from './probe.ts';
-
-type Packet = Pick<Probe, 'protocol' | 'sourceMac' | 'source' | 'sourcePort' | 'destination' | 'port'>;
+import type { Packet } from './probe.ts';
 
 const be16 = (value: number) => [value >> 8, value & 0xff];
 const macBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16));

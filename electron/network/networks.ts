@@ -10,16 +10,13 @@ import { asksForMac } from './explain-passage.ts';
 import { hopsOf } from './hops.ts';
 import { readLogicalFlows } from './logical-flows.ts';
 import { postsOf } from './posts.ts';
-import { microflowOf, probeOf, type Probe } from './probe.ts';
+import { probeOf, type Probe } from './probe.ts';
 import { sendPacket, type Arrival } from './send-packet.ts';
 import { notSent, sentWords } from './sent-words.ts';
-import { readTrace, type Passage } from './trace-output.ts';
+import { simulate } from './simulate.ts';
 
 /** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
 const limits = { observe: 10_000, command: 60_000 };
-
-/** ovn-trace takes one `--ct` for each lookup in the connection tracker, and assumes an established connection when they run out. */
-const newConnection = Array.from({ length: 16 }, () => '--ct=new');
 
 interface Parts {
   readonly engine: Pick<Engine, 'exec' | 'attach'>;
@@ -94,16 +91,15 @@ export class Networks {
     const network = labs.network(lab);
     if (network === null || view.logical.nb.observedAt === null)
       throw new LabError('source/silent', `No server of the Northbound of ${lab} responds.`, {
-        fix: `\`quorate inspect ${lab}\` shows why.`,
+        fix: 'Repair the lab first.',
       });
     return { view, network, running: (await labs.find(lab)).nodes.filter(({ state }) => state === 'running') };
   }
 
   async #simulate(seen: Seen, probe: Probe, signal: AbortSignal) {
-    const words = 'mac' in probe.next && ['--no-friendly-names', ...newConnection, microflowOf(probe, probe.next.mac)];
-    const ran = words ? await this.#askSouthbound(seen, 'ovn-trace', words, signal) : null;
-    const passages: readonly Passage[] = ran === null ? [] : readTrace(ran.output);
-    return { passages, hops: hopsOf(seen.network, seen.view.tunnels, probe, passages), simulation: ran };
+    const ovnTrace = (words: readonly string[]) => this.#askSouthbound(seen, 'ovn-trace', words, signal);
+    const { passages, simulation } = await simulate(seen.network, probe, ovnTrace);
+    return { passages, simulation, hops: hopsOf(seen.network, seen.view.tunnels, probe, passages) };
   }
 
   async #send(seen: Seen, probe: Probe, hops: readonly Hop[], signal: AbortSignal): Promise<Arrival | { why: string }> {
@@ -116,17 +112,12 @@ export class Networks {
   }
 
   /** Runs a program of OVN against the server that the network is read from, whether it leads or not. */
-  async #askSouthbound(
-    { network, running, view }: Seen,
-    program: string,
-    rest: readonly string[],
-    signal: AbortSignal,
-  ) {
+  async #askSouthbound({ network, running }: Seen, program: string, rest: readonly string[], signal: AbortSignal) {
     const { answers, node, socket } = network.southbound;
     const on = running.find((one) => one.node === node);
     if (!answers || on === undefined)
       throw new LabError('source/silent', 'The Southbound does not respond, or has no quorum.', {
-        fix: `\`quorate inspect ${view.name}\` shows why.`,
+        fix: 'Repair the lab first.',
       });
     const words = [program, `--db=unix:${socket}`, '--no-leader-only', ...rest];
     const timeout = limits.command * (on.patience ?? 1);

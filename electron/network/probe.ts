@@ -20,6 +20,9 @@ export interface Probe {
   readonly next: { readonly mac: string } | { readonly missing: string };
 }
 
+/** The headers of a packet, apart from the MAC address of its next hop. */
+export type Packet = Pick<Probe, 'protocol' | 'sourceMac' | 'source' | 'sourcePort' | 'destination' | 'port'>;
+
 /** The addresses of a port, without prefix lengths. */
 export const ipsOf = (one: OwnedPort): readonly string[] =>
   one.kind === 'switch' ? one.port.ips : one.port.networks.map((cidr) => cidr.replace(/\/.*/, ''));
@@ -103,7 +106,7 @@ function nextHop(
 }
 
 /** The packet as the last argument of ovn-trace(8). Strings in OVN's expressions are JSON. */
-export function microflowOf(probe: Probe, nextMac: string): string {
+export function microflowOf(probe: Packet, inPort: string, nextMac: string): string {
   const { protocol, source, destination } = probe;
   const version = isIpv6(source) ? 6 : 4;
   const transport =
@@ -111,7 +114,7 @@ export function microflowOf(probe: Probe, nextMac: string): string {
       ? [`icmp${version}.type==${version === 6 ? 128 : 8}`]
       : [`${protocol}.src==${probe.sourcePort}`, `${protocol}.dst==${probe.port}`];
   return [
-    `inport==${JSON.stringify(probe.from.port.name)}`,
+    `inport==${JSON.stringify(inPort)}`,
     `eth.src==${probe.sourceMac}`,
     `eth.dst==${nextMac}`,
     `ip${version}.src==${source}`,

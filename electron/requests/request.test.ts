@@ -103,7 +103,7 @@ describe('readRequest', () => {
   });
 
   it('reports all invalid values at once', () => {
-    const settings = { electionTimer: 5, transport: 'udp', demo: true, example: false };
+    const settings = { electionTimer: 5, transport: 'udp', demo: true };
     const error = refusal({ name: 'mine', nodes: 51, memoryMiB: 5, settings });
     expect([error.field, ...(error.others ?? []).map(({ field }) => field)]).toEqual([
       'name',

@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { Networks } from '../../electron/network/networks.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import type { LabRequest } from '../../shared/request.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
@@ -33,7 +34,24 @@ async function expectChassisTools(sh: Shell, node: string): Promise<void> {
   expect(await sh(node, 'ovs-appctl -t ovsdb-server ovsdb-server/list-dbs')).toContain('Open_vSwitch');
   expect(await sh(node, 'ovn-appctl -t ovn-controller connection-status')).toBe('connected\n');
   expect(await sh(node, trace)).toContain('output("vm2")');
-  expect(await sh(node, `ovn-nbctl -f json --columns=name list Logical_Switch | jq -r '.data[][]'`)).toBe('ls0\n');
+  expect(await sh(node, `ovn-nbctl -f json --columns=name list Logical_Switch | jq -r '.data[][]'`)).toMatch(/^ls0$/m);
+}
+
+/** Each image has its own version of OVN, or its own sockets. */
+async function expectTraces(sh: Shell): Promise<void> {
+  const open = lab ?? expect.fail('no lab');
+  await open.done(open.runs.flow(open.name, { flow: 'add-workload', node: 'node-2', settings: { switch: 'ls0' } }));
+  await sh('node-1', "ovn-nbctl --wait=hv --name=no-ssh acl-add ls0 to-lport 1000 'tcp.dst == 22' drop");
+  const networks = new Networks({ ...open, recipes });
+  const to = async (port: number) => {
+    const asked = { from: 'vm1', to: 'ls0-1', protocol: 'tcp', port, send: true } as const;
+    const { hops, sent } = await networks.trace(open.name, asked, new AbortController().signal);
+    return [hops[1]?.text, sent?.arrived, sent?.agrees];
+  };
+  expect(await Promise.all([to(80), to(22)])).toEqual([
+    ['Forwards to ls0-1', true, true],
+    ['ACL no-ssh drops the packet', false, true],
+  ]);
 }
 
 test('the tools work in ovn-raft, also with TLS on a node without a database server', async () => {
@@ -41,15 +59,17 @@ test('the tools work in ovn-raft, also with TLS on a node without a database ser
   await expectChassisTools(sh, 'node-2');
   expect(await sh('node-2', detrace)).toContain('Port Binding: logical_port "vm2"');
   expect(await sh('node-1', 'ovn-appctl -t ovn-northd status')).toMatch(northd);
+  await expectTraces(sh);
   await sh('node-3', 'sv -w 10 down ovn-sb');
   expect(await sh('node-3', trace)).toContain('output("vm2")');
 });
 
 test('the tools work in microovn, which says that it has no ovn-detrace', async () => {
-  const sh = await deploy('microovn', 2, { electionTimer: 1000 });
+  const sh = await deploy('microovn', 2, { electionTimer: 1000, example: true });
   await expectChassisTools(sh, 'node-2');
   expect(await sh('node-1', 'ovn-appctl -t ovn-northd status')).toMatch(northd);
   expect(await sh('node-1', '! ovn-detrace 2>&1')).toContain('not part of MicroOVN');
+  await expectTraces(sh);
 });
 
 test('the tools work in ovn-pacemaker', { timeout: 240_000 }, async () => {
@@ -57,6 +77,7 @@ test('the tools work in ovn-pacemaker', { timeout: 240_000 }, async () => {
   await expectChassisTools(sh, 'node-2');
   expect(await sh('node-2', detrace)).toContain('Port Binding: logical_port "vm2"');
   expect(await sh('node-2', 'ovn-appctl -t ovn-northd status')).toMatch(northd);
+  await expectTraces(sh);
 });
 
 test('the tools work in ovn-active-backup, which has no chassis', async () => {
