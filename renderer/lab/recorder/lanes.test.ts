@@ -72,3 +72,20 @@ it('shows which node has the address that moves, and when none or two have it', 
     'address VirtualIP is on node-2, node-3',
   ]);
 });
+
+it('does not blame a database for the pause of a snapshot, but for a gap that outlasts it', () => {
+  const run = (at: number, action: string) => event(at, 'run', action, 'Take', { kind: 'take-snapshot' });
+  const kinds = (back: number) => {
+    const events = [
+      run(10, 'start'),
+      event(11, 'database', 'none-active', nb),
+      run(20, 'end'),
+      event(back, 'database', 'active', nb, { node: 'node-1' }),
+    ];
+    return lanesOf(events, databases)[0]?.bars.map(({ kind }) => kind);
+  };
+  expect([kinds(21), kinds(40)]).toEqual([
+    ['held', 'lead'],
+    ['gap', 'lead'],
+  ]);
+});

@@ -1,12 +1,16 @@
 import type { LabEvent } from '../../../shared/event.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import { labWords } from '../words.ts';
+import { snapshotRuns } from './snapshot-runs.ts';
 
 const words = labWords.recorder;
 
-/** A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several. */
+/** Milliseconds after a snapshot in which observers see that its nodes run again. */
+const resuming = 5000;
+
+/** A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several. `held`: only because of a snapshot. */
 export interface Bar {
-  readonly kind: 'lead' | 'gap';
+  readonly kind: 'lead' | 'gap' | 'held';
   /** Milliseconds since 1970 by the backend's clock. */
   readonly from: number;
   /** Null while it lasts. */
@@ -37,6 +41,10 @@ export function subjectsOf({ databases, entities }: Pick<LabView, 'databases' | 
 
 /** A lane is empty until the first event of its subject. Every bar ends when the recorder stops or starts, because nothing is observed in between. */
 export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[]): readonly Lane[] {
+  const snapshots = snapshotRuns(events);
+  const isHeld = (bar: Bar) =>
+    bar.kind === 'gap' &&
+    snapshots.some(({ from, to }) => bar.from >= from && bar.from <= to && (bar.to ?? Infinity) <= to + resuming);
   return subjects.map(({ id, title }) => {
     const bars: Bar[] = [];
     const close = (at: number): void => {
@@ -57,7 +65,7 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
       close(next.from);
       bars.push(next);
     }
-    return { id, title, bars };
+    return { id, title, bars: bars.map((bar) => (isHeld(bar) ? { ...bar, kind: 'held', label: words.held } : bar)) };
   });
 }
 

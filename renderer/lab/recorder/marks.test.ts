@@ -13,6 +13,14 @@ it('labels the cause if a node stopped responding shortly before', () => {
   expect(marksOf([silent])).toMatchObject([{ words: 'node-1 not responding' }]);
 });
 
+it('gives a short silence one label, which is not red', () => {
+  const until = (at: number) => marksOf([event(1, 'node', 'silent', 'node-1'), event(at, 'node', 'answers', 'node-1')]);
+  expect(until(3)).toMatchObject([
+    { words: expect.stringMatching(/^node-1: no response for 2/) as unknown, danger: false },
+  ]);
+  expect(until(30).map(({ danger }) => danger)).toEqual([true, false]);
+});
+
 it('tells a normal stop from a kill, although both begin with a signal', () => {
   const stopped = ['kill', 'die', 'stop', 'start'].map((action, index) => event(index / 10, 'node', action, 'node-1'));
   const killed = ['kill', 'die', 'start'].map((action, index) => event(10 + index / 10, 'node', action, 'node-1'));

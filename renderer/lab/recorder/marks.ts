@@ -6,6 +6,9 @@ import { partsOfSnapshotRuns, snapshotWords } from './snapshot-runs.ts';
 const words = labWords.recorder;
 const time = (event: LabEvent): number => Date.parse(event.timestamp);
 
+/** Milliseconds. A node that responds again within this time gets one label for both. */
+const briefly = 10_000;
+
 const bad = new Set(['die', 'stop', 'kill', 'pause', 'cut', 'destroy', 'silent', 'no-leader', 'none-active', 'split']);
 
 /** The label of an event. Null for events that the lanes already show. */
@@ -60,6 +63,17 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
     const label = isStop(events, index) ? words.nodeDid(event.actor_name, words.stopped) : eventWords(event);
     if (label === null) continue;
     const at = time(event);
+    const silence = event.type === 'node' && event.action === 'answers' ? ended.get(event.actor_name) : undefined;
+    // Two labels would not fit, and the red one would stay alone.
+    if (silence?.isSilence === true && at - silence.at < briefly) {
+      marks[silence.index] = {
+        at: silence.at,
+        words: words.wasSilent(event.actor_name, at - silence.at),
+        danger: false,
+      };
+      ended.delete(event.actor_name);
+      continue;
+    }
     if (event.type === 'node' && ['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(event.action)) {
       const before = ended.get(event.actor_name);
       const isSilence = event.action === 'silent';

@@ -18,6 +18,18 @@ export function snapshotWords({ action, actor_name: title, attributes }: LabEven
   return (isEnd ? words.restored : words.restoring)(name);
 }
 
+/** When snapshots were taken or restored, in milliseconds since 1970. `to` is Infinity for a run that has not ended. */
+export function snapshotRuns(events: readonly LabEvent[]): readonly { start: LabEvent; from: number; to: number }[] {
+  const runs = events.filter(isOfSnapshot);
+  return runs
+    .filter(({ action }) => action === 'start')
+    .map((start) => {
+      const from = time(start);
+      const end = runs.find((one) => one.action === 'end' && one.actor_id === start.actor_id && time(one) >= from);
+      return { start, from, to: end === undefined ? Infinity : time(end) };
+    });
+}
+
 /**
  * The events that get no label because they belong to taking or restoring a snapshot: what happened to the nodes meanwhile, and the start of a
  * finished run.
@@ -25,15 +37,10 @@ export function snapshotWords({ action, actor_name: title, attributes }: LabEven
  */
 export function partsOfSnapshotRuns(events: readonly LabEvent[], lag: number): ReadonlySet<LabEvent> {
   const parts = new Set<LabEvent>();
-  const runs = events.filter(isOfSnapshot);
-  for (const start of runs.filter(({ action }) => action === 'start')) {
-    const end = runs.find(
-      (event) => event.action === 'end' && event.actor_id === start.actor_id && time(event) >= time(start),
-    );
-    if (end !== undefined) parts.add(start);
-    const until = end === undefined ? Infinity : time(end) + lag;
+  for (const { start, from, to } of snapshotRuns(events)) {
+    if (to !== Infinity) parts.add(start);
     for (const event of events)
-      if (event.type !== 'run' && time(event) >= time(start) && time(event) <= until) parts.add(event);
+      if (event.type !== 'run' && time(event) >= from && time(event) <= to + lag) parts.add(event);
   }
   return parts;
 }

@@ -184,6 +184,9 @@
     background: var(--accent-soft);
     color: var(--accent);
   }
+  .held {
+    color: var(--ink-3);
+  }
   .gap {
     border-left: 3px solid var(--danger);
     background: repeating-linear-gradient(135deg, var(--danger-soft) 0 5px, var(--surface) 5px 7px);

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../shared/database.ts';
-import { clockTime, count } from '../../lib/format.ts';
+import { clockTime, count, span } from '../../lib/format.ts';
 
 /** The strip, the recorder, past views, and the palette. */
 export const screenWords = {
@@ -77,6 +77,8 @@ export const screenWords = {
       silent: 'not responding',
       answers: 'responds again',
     } as Readonly<Record<string, string>>,
+    wasSilent: (node: string, ms: number) => `${node}: no response for ${span(ms)}`,
+    held: 'snapshot',
     joined: (node: string) => `${node} joined`,
     left: (node: string) => `${node} left`,
     ended: 'ended',
@@ -107,6 +109,8 @@ export const screenWords = {
   },
 
   palette: {
+    /** Finds the actions on a node that leads. */
+    leading: 'leader',
     layer: (title: string) => `the layer ${title}`,
     shell: (node: string) => `Open a shell on ${node}`,
     show: (what: string) => `Show ${what}`,
