@@ -1,3 +1,4 @@
+import { quorumOf } from '../../shared/quorum.ts';
 import type { Action } from '../lib/actions.svelte.ts';
 import { keyLabel } from '../lib/keys.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
@@ -23,6 +24,7 @@ export function labActions(
   const running = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
   const nodes = view.nodes.flatMap((node): readonly Action[] => {
     const name = node.name;
+    const leads = view.databases.some((database) => quorumOf(database).leader === name);
     return [
       {
         id: `shell:${name}`,
@@ -45,6 +47,7 @@ export function labActions(
         id: `${item.id}:${name}`,
         title: item.title,
         group: name,
+        also: leads ? words.leading : '',
         run: item.run,
       })),
     ];

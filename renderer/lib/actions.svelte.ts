@@ -7,6 +7,8 @@ export interface Action {
   readonly title: string;
   /** Group in the list, e.g. `Labs`, `node-1`. */
   readonly group: string;
+  /** Further words that find it, e.g. the role of its node. */
+  readonly also?: string;
   /** The lab that it is about. */
   readonly lab?: string;
   /** It changes its lab, so it is never the default while another one is open. */

@@ -36,7 +36,7 @@ export function defaultOf([first]: readonly Found[], lab: string | null): number
 const isForeign = (action: Action, lab: string | null): boolean =>
   lab !== null && action.lab !== undefined && action.lab !== lab;
 
-function bestMatch(word: string, { title, group }: Action): Match | null {
+function bestMatch(word: string, { title, group, also = '' }: Action): Match | null {
   const meant = synonyms.flatMap(([typed, words]) => {
     const isWhole = typed.includes(word);
     if (!isWhole && (word.length < 3 || !typed.some((one) => one.startsWith(word)))) return [];
@@ -47,9 +47,10 @@ function bestMatch(word: string, { title, group }: Action): Match | null {
   const matches = [
     fuzzy(word, title),
     inGroup !== null && inGroup.score >= scores.start ? { score: inGroup.score - 2, at: [] } : null,
+    whole(word, also) === null ? null : { score: scores.whole - 1, at: [] },
     ...meant.map(([one, score]) => {
       const match = whole(one, title);
-      return match === null ? null : { score, at: match.at };
+      return match === null && whole(one, also) === null ? null : { score, at: match?.at ?? [] };
     }),
   ].filter((match) => match !== null);
   const [best] = matches.toSorted((a, b) => b.score - a.score);

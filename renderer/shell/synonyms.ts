@@ -1,14 +1,19 @@
 /** What people type, and the words that the palette's entries have for it, the best one first. */
 export const synonyms: readonly (readonly [typed: readonly string[], meant: readonly string[]])[] = [
-  [['terminal', 'console', 'ssh', 'bash', 'exec', 'login', 'attach'], ['shell']],
+  [['terminal', 'console', 'ssh', 'bash', 'exec', 'login', 'attach', 'psql'], ['shell']],
   [
     ['delete', 'rm', 'erase', 'teardown', 'remove'],
     ['destroy', 'remove'],
   ],
   [
-    ['failover', 'switchover', 'takeover', 'election'],
+    ['failover', 'election'],
     ['drill', 'promote', 'leader'],
   ],
+  [
+    ['switchover', 'takeover'],
+    ['promote', 'move', 'drill'],
+  ],
+  [['lag', 'behind', 'delay'], ['replay']],
   [
     ['partition', 'isolate', 'netsplit', 'unplug', 'cut'],
     ['disconnect', 'cut'],

@@ -43,6 +43,8 @@ test('the palette selects what is meant, in this lab', async ({ page }) => {
     ['terminal node-3', /^Open a shell on node-3/],
     ['terminal', /^Open a shell on node-1/],
     ['failover', /^Drill/],
+    ['kill primary', /^Kill node-1…/],
+    ['psql', /^Open a shell on node-1/],
     ['partition', /^Disconnect node-1…/],
     ['logs', /^Show the logs of node-1/],
     ['help', /^Manual /],
