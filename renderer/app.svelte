@@ -6,6 +6,7 @@
   import Home from './home/home.svelte';
   import OptionsDialog from './home/options-dialog.svelte';
   import ScriptDialog from './home/script-dialog.svelte';
+  import { forgetStored } from './lab/stored.ts';
   import { keyOf, takesKeys } from './lib/keys.ts';
   import { inTerminal, nextRegion } from './lib/regions.ts';
   import { setShell, type Shell } from './lib/shell.svelte.ts';
@@ -99,6 +100,18 @@
 
   $effect(() => {
     document.title = lab === null ? words.product : `${lab} · ${words.product}`;
+  });
+
+  let knownLabs: readonly string[] = [];
+  $effect(() => {
+    // Without an engine, a lab that is not listed can still exist.
+    if (!shell.canDeploy || shell.stores.labs === null) return;
+    const names = shell.stores.labs.map(({ name }) => name);
+    for (const gone of knownLabs.filter((name) => !names.includes(name))) {
+      forgetStored(sessionStorage, gone, 'dock');
+      forgetStored(localStorage, gone, 'walkthrough');
+    }
+    knownLabs = names;
   });
 
   // The notice at the top of Home may be out of sight.

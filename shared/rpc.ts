@@ -150,10 +150,12 @@ export const callSchemas = {
   }),
   /** Shows another step. Changes nothing in the lab. */
   'walkthrough.show': walkthroughStep,
-  /** Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is done. */
+  /** Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is done, and goes on without its caller. */
   'walkthrough.jump': walkthroughStep,
   /** Runs the commands of the current step that are still to do, in terminals of their nodes if a page opens them. Returns when it is done. */
   'walkthrough.solve': labName,
+  /** Stops `walkthrough.solve`, which also goes on without its caller. */
+  'walkthrough.stop': labName,
   /** The text of a command with its saved values, to be typed into a terminal of `node`. It can contain secrets. */
   'walkthrough.fill': walkthroughCommand,
   /** Runs a command that has an `action`, e.g. `quorate kill`. The user has confirmed it. Returns when it is done. */
@@ -243,7 +245,9 @@ interface Outputs {
   'walkthrough.show': void;
   'walkthrough.jump': void;
   'walkthrough.solve': void;
-  'walkthrough.fill': { readonly node: string; readonly text: string };
+  'walkthrough.stop': void;
+  /** `busy`: the keys of terminals in which another program would get the text, e.g. an editor. Missing if there are none. */
+  'walkthrough.fill': { readonly node: string; readonly text: string; readonly busy?: readonly string[] };
   'walkthrough.run': void;
   'walkthrough.answer': void;
   'walkthrough.finish': void;

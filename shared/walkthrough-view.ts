@@ -70,12 +70,14 @@ export interface WalkthroughView {
   readonly answers: Readonly<Record<string, readonly number[]>>;
   /** All checks are done now, and all questions are answered correctly. */
   readonly complete: boolean;
+  /** Indexes of skipped steps whose commands the lab lacks, so that this step may not work. */
+  readonly missed: readonly number[];
   /** The step names nodes that are still being looked up, e.g. the leader, so it cannot be shown yet. */
   readonly waiting: boolean;
   /** Set after the last step, in whose place it is shown. */
   readonly end: WalkthroughEnd | null;
   readonly work: WalkthroughWork | null;
-  /** Why the last work failed; null once something else is started. */
+  /** Why the last work failed; null once something else is started, or the learner has done what it could not. */
   readonly error: WireError | null;
   /** Mistakes in a file that was changed meanwhile. The last version without mistakes is shown. */
   readonly problems: readonly Problem[];

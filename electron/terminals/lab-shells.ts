@@ -78,6 +78,12 @@ export class LabShells {
     return found;
   }
 
+  /** The keys of a node's terminals in which the user has opened a program. After a command of a walkthrough, the next one can be typed ahead. */
+  busyOn(lab: string, node: string): readonly string[] {
+    const busy = this.terminalsOf(lab).filter((one) => one.node === node && one.typist.commands.isOccupied);
+    return busy.map(({ key }) => key);
+  }
+
   /** Called when a terminal has a new shell. */
   opened(terminal: Terminal, nodeId: string): void {
     this.#nodeIds.set(terminal, nodeId);

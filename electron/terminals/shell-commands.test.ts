@@ -34,3 +34,15 @@ it('is not idle after Enter, and has no exit code for a command whose shell ende
   commands.end();
   expect(ended).toEqual([{ text: 'sleep 9', exitCode: null, output: '' }]);
 });
+
+it('is occupied by a program only if nobody waits for its end', () => {
+  const commands = new ShellCommands(
+    (text) => (text === 'psql' ? null : () => undefined),
+    () => undefined,
+  );
+  const occupied = [prompt('0;0'), start('psql'), prompt('0;0'), start('of the step')].map((text) => {
+    commands.output(Buffer.from(text));
+    return commands.isOccupied;
+  });
+  expect(occupied).toEqual([false, true, false, false]);
+});

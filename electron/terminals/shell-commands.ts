@@ -34,6 +34,7 @@ export class ShellCommands {
   /** Input since the Enter that the shell is working on. */
   #typed = '';
   #status = 0;
+  #hasProgram = false;
 
   /** @param onPrompt called with the exit status when the shell waits for input again */
   constructor(
@@ -44,6 +45,11 @@ export class ShellCommands {
   /** Whether the shell shows its prompt, and Enter was not pressed since. */
   get isIdle(): boolean {
     return this.#state === 'idle';
+  }
+
+  /** Whether a program runs whose end nobody waits for, e.g. an editor. It would get the next keys. */
+  get isOccupied(): boolean {
+    return this.#hasProgram && this.#running === null;
   }
 
   /** Takes what is sent to the shell. */
@@ -79,6 +85,7 @@ export class ShellCommands {
   /** Called when the shell has ended. */
   end(): void {
     this.#finish(null);
+    this.#hasProgram = false;
     this.#state = 'busy';
   }
 
@@ -105,6 +112,7 @@ export class ShellCommands {
     this.#finish(this.#status);
     this.#state = kind === 'prompt' ? 'prompting' : 'busy';
     if (kind === 'prompt') this.#typed = '';
+    this.#hasProgram = kind === 'start';
     if (kind !== 'start') return;
     // `history` prints a number first.
     const onEnd = this.onCommand(

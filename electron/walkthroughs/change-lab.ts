@@ -3,6 +3,7 @@ import type { Client } from '../../shared/rpc.ts';
 import { replacementsIn, type CommandBlock } from '../../shared/walkthrough.ts';
 import { playTask } from './play-task.ts';
 import { replaceLab } from './replace-lab.ts';
+import type { Say } from './session-work.ts';
 import type { Session } from './session.ts';
 import { lineOf, refuseOpen } from './solve-step.ts';
 import { tasksOf } from './tasks.ts';
@@ -39,7 +40,7 @@ export async function jumpTo(
       await snapshots.verify(from, signal);
     }
     for (let index = begin; index < target; index += 1)
-      await playStep(index, session, client, signal, (line) => say(`Step ${index + 1}: ${line}`));
+      await playStep(index, session, client, signal, (line, runId) => say(`Step ${index + 1}: ${line}`, runId));
     if (from !== target && snapshots.canSave(target)) {
       say(`Saving the start of step ${target + 1}`);
       await snapshots.take(target, signal);
@@ -53,11 +54,11 @@ async function playStep(
   session: Session,
   client: ChangeClient,
   signal: AbortSignal,
-  say: (line: string) => void,
+  say: Say,
 ): Promise<void> {
   const run = (command: CommandBlock) => {
     say(lineOf(session, command));
-    return session.commands.run(command, signal);
+    return session.commands.run(command, signal, { onRun: say });
   };
   await session.nodes.find(index, signal);
   for (const task of tasksOf(session.walkthrough.steps[index]?.blocks ?? [])) {
@@ -70,7 +71,7 @@ async function deployAgain(
   { lab, walkthrough, snapshots, shell }: Session,
   client: ChangeClient,
   signal: AbortSignal,
-  say: (message: string, runId?: string) => void,
+  say: Say,
 ): Promise<void> {
   await replaceLab(client, lab, walkthrough.needs, signal, say);
   shell.replaceSaved(new Map());

@@ -9,6 +9,8 @@ const progressSchema = v.object({
   step: v.string(),
   /** Its index. */
   at: v.number(),
+  /** The index of the step that the last jump went to. */
+  reached: v.optional(v.number()),
   /** Ids of the steps that were complete, in any lab. */
   done: v.array(v.string()),
   /** Indices of the choices that were made, by the id of the question. */

@@ -24,7 +24,7 @@ const strictly = [
 
 export interface RunOptions {
   readonly terminal?: IdleShell | null;
-  /** Gets the runs that replace the lab. */
+  /** Gets the runs that one of Quorate's own commands starts. */
   readonly onRun?: Parameters<typeof performAction>[4];
 }
 

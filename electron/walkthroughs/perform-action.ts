@@ -6,7 +6,7 @@ import { waitForRun } from './wait-for-run.ts';
 
 /**
  * Does with a lab what one of Quorate's own commands does. Returns when it is done.
- * @param onRun gets the runs that replace the lab
+ * @param onRun gets each run, except that of a drill, which has its own panel
  * @throws LabError as the command would
  */
 export async function performAction(
@@ -16,7 +16,10 @@ export async function performAction(
   signal: AbortSignal,
   onRun?: Parameters<typeof replaceLab>[4],
 ): Promise<void> {
-  const done = async ({ runId }: { readonly runId: string }) => waitForRun(client, runId, signal);
+  const done = async ({ runId }: { readonly runId: string }) => {
+    if (action.verb !== 'drill') onRun?.(`Changing ${lab}`, runId);
+    await waitForRun(client, runId, signal);
+  };
   switch (action.verb) {
     case 'node': {
       const nodes = action.node === null ? await nodesOf(client, lab) : [action.node];

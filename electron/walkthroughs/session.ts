@@ -4,12 +4,13 @@ import type { Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthr
 import { Answers } from './answers.ts';
 import type { Progress } from './kept-progress.ts';
 import type { LabShell } from './lab-shell.ts';
-import { SessionWork, type Say } from './session-work.ts';
+import { SessionWork, type Act } from './session-work.ts';
 import { nextInCourse } from './shipped.ts';
 import { StepChecks } from './step-checks.ts';
 import { StepCommands, type StepCommandsDeps } from './step-commands.ts';
 import { StepNodes } from './step-nodes.ts';
 import { StepSnapshots } from './step-snapshots.ts';
+import { commandsOf } from './tasks.ts';
 
 export interface SessionDeps extends StepCommandsDeps {
   /** Stores how far the user is. */
@@ -40,6 +41,8 @@ export class Session {
   readonly #work = new SessionWork(() => this.#tell());
   #problems: readonly Problem[] = [];
   #at: number;
+  /** The target of the last jump. The lab has the changes of all steps before it. */
+  #reached: number;
   #hasEnded = false;
   #finding: AbortController | null = null;
 
@@ -51,10 +54,11 @@ export class Session {
     const { client } = deps;
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
     const place = () => ({ steps: this.walkthrough.steps, at: this.#at });
-    this.commands = new StepCommands(lab, deps, place, () => this.#tell());
+    this.commands = new StepCommands(lab, deps, place, () => this.#ran());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#done = new Set(progress?.done);
+    this.#reached = progress?.reached ?? 0;
     this.#answers = new Answers(progress?.answers);
     const mayRun = (condition: string) => start.confirmed?.includes(condition) !== false;
     this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#checked());
@@ -117,6 +121,7 @@ export class Session {
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
       answers: this.#answers.of(step),
       complete: this.#isComplete(),
+      missed: walkthrough.steps.flatMap((one, index) => (this.#isMissed(one, index) ? [index] : [])),
       waiting: this.nodes.lacks(this.#at),
       end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: nextInCourse(name) } : null,
       work: this.#work.current,
@@ -148,7 +153,10 @@ export class Session {
   #turnTo(index: number, hasEnded: boolean): void {
     const isLeft = hasEnded || index !== this.#at;
     if (isLeft && this.#isComplete()) this.#done.add(this.step.id);
-    if (this.#work.current?.kind === 'jump') this.#checks.forget();
+    if (this.#work.current?.kind === 'jump') {
+      this.#checks.forget();
+      this.#reached = index;
+    }
     this.#at = index;
     this.#hasEnded = hasEnded;
     this.#work.forgetError();
@@ -174,13 +182,17 @@ export class Session {
   }
 
   /** Does something with the lab, one thing at a time, and shows what. @throws LabError 'lab/busy' */
-  async work(kind: WalkthroughWork['kind'], act: (say: Say) => Promise<void>): Promise<void> {
+  async work(kind: WalkthroughWork['kind'], act: Act): Promise<void> {
     this.#finding?.abort();
     try {
       await this.#work.run(kind, act);
     } finally {
       if (this.nodes.lacks(this.#at) && this.#work.error === null) this.#observe();
     }
+  }
+
+  stopSolving(): void {
+    this.#work.stop();
   }
 
   /** Called when the file has changed. @param walkthrough null if it has mistakes now */
@@ -196,6 +208,7 @@ export class Session {
 
   close(): void {
     this.#watchers.clear();
+    this.#work.stop();
     this.commands.close();
     this.#rest();
   }
@@ -208,7 +221,14 @@ export class Session {
     else this.#checks.ask(this.step);
   }
 
+  #ran(): void {
+    const { current, states } = this.commands;
+    if (this.#isComplete() && current.every((command) => states.isDone(command))) this.#work.forgetError('solve');
+    this.#tell();
+  }
+
   #checked(): void {
+    if (this.#isComplete()) this.#work.forgetError('solve');
     if (this.#isComplete() && !this.#done.has(this.step.id)) {
       this.#done.add(this.step.id);
       this.#keep();
@@ -234,6 +254,10 @@ export class Session {
     return this.#answers.areRight(this.step) && !this.nodes.lacks(this.#at) && this.#checks.areDone(this.step);
   }
 
+  #isMissed({ id, blocks }: WalkthroughStep, index: number): boolean {
+    return index >= this.#reached && index < this.#at && !this.#done.has(id) && commandsOf(blocks).length > 0;
+  }
+
   #progressOf({ id, title }: WalkthroughStep, index: number): StepProgress {
     const isPast = index < this.#at || this.#hasEnded;
     const state = this.#done.has(id) ? 'done' : isPast ? 'skipped' : 'todo';
@@ -247,6 +271,7 @@ export class Session {
       found: this.nodes.found,
       step: this.step.id,
       at: this.#at,
+      ...(this.#reached === 0 ? {} : { reached: this.#reached }),
       done: [...this.#done],
       answers: this.#answers.all,
       ...(this.start.confirmed === null ? {} : { confirmed: [...this.start.confirmed] }),

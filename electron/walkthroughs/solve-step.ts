@@ -1,7 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc.ts';
 import type { CommandBlock } from '../../shared/walkthrough.ts';
-import { answerTimeout, openChecks, playTask, type TaskResult } from './play-task.ts';
+import { wordsOf } from './inline.ts';
+import { answerTimeout, openChecks, playTask, type CheckFault, type TaskResult } from './play-task.ts';
 import type { Session } from './session.ts';
 import { tasksOf, type Task } from './tasks.ts';
 import { variablesIn } from './variables.ts';
@@ -13,8 +14,8 @@ const lateTimeout = 15_000;
  * Does what is left of the current step. While a page shows the walkthrough, the commands are typed in terminals.
  * @throws LabError 'command/failed' or 'step/timeout' if a check stays open
  */
-export async function solveStep(session: Session, client: Pick<Client, 'subscribe'>, signal: AbortSignal) {
-  await session.work('solve', async (say) => {
+export async function solveStep(session: Session, client: Pick<Client, 'subscribe'>): Promise<void> {
+  await session.work('solve', async (say, signal) => {
     const { commands, shell } = session;
     const run = async (command: CommandBlock) => {
       commands.refuseLacking(command);
@@ -70,8 +71,11 @@ export function refuseOpen(
   const open = faults.find(({ kind }) => kind === 'open');
   if (open === undefined && (checks.length > 0 || failed.length === 0)) return;
   const [first] = failed;
-  if (first === undefined) throw new LabError('step/timeout', `A check is still open: ${open?.view.message ?? ''}`);
+  if (first === undefined) throw new LabError('step/timeout', openWords(open));
   const { line, succeeded, output, why } = first.result;
   const what = succeeded ? 'was meant to fail, but succeeded' : 'failed';
   throw new LabError('command/failed', `\`${line.split('\n')[0] ?? ''}\` ${what}.`, { detail: output || why });
 }
+
+const openWords = (open: CheckFault | undefined): string =>
+  `The check "${wordsOf(open?.check.content ?? [])}" is not done. ${open?.view.message ?? ''}`.trim();

@@ -134,6 +134,53 @@ it('completes a step whose second task undoes the check of its first', async () 
   await Promise.all([seen(({ complete }) => complete), toy.client.call('walkthrough.solve', { lab })]);
 });
 
+it('finishes a jump whose caller has gone', async () => {
+  const caller = new AbortController();
+  const jumping = toy.client.call('walkthrough.jump', { lab, step: 1 }, caller.signal).catch(() => undefined);
+  await seen(({ work }) => work?.kind === 'jump');
+  caller.abort();
+  await jumping;
+  expect(await seen(({ work }) => work === null)).toMatchObject({ at: 1, error: null });
+});
+
+it('stops "Do it for me" when it is asked to', async () => {
+  const changed = seen(({ step }) => step.title === 'Never');
+  const never = `## Never\n${fence('node-1', 'status')}\n- [ ] In \`members.node-1\`\n\n## Other`;
+  await writeFile(join(toy.folder, '10-toys.md'), text.replace('## Grow', never));
+  await changed;
+  const solving = expect(toy.client.call('walkthrough.solve', { lab })).rejects.toMatchObject({ code: 'cancelled' });
+  await seen(({ work }) => work?.message === 'Waiting for the checks');
+  await toy.client.call('walkthrough.stop', { lab });
+  await solving;
+});
+
+it('keeps the saved values when the walkthrough is continued from Home', async () => {
+  toy.type('node-1', 'token', { output: secret });
+  await toy.progress.written();
+  await toy.client.call('walkthrough.start', { name: 'toys' });
+  expect(await states()).toEqual(['done', 'todo', 'todo']);
+});
+
+it('names the skipped steps that the lab lacks, until a jump has played them', async () => {
+  await show(1);
+  expect((await seen()).missed).toEqual([0]);
+  await toy.client.call('walkthrough.jump', { lab, step: 1 });
+  expect((await seen()).missed).toEqual([]);
+});
+
+it('drops the error of "Do it for me" once the learner has done the step', async () => {
+  const changed = seen(({ step }) => step.title === 'Hard');
+  await writeFile(
+    join(toy.folder, '10-toys.md'),
+    text.replace('## Grow', `## Hard\n${fence('node-1', 'no')}\n## Other`),
+  );
+  await changed;
+  await expect(toy.client.call('walkthrough.solve', { lab })).rejects.toThrow('`no` failed.');
+  expect((await seen()).error).not.toBeNull();
+  toy.type('node-1', 'no');
+  expect((await seen()).error).toBeNull();
+});
+
 it('ends with the steps that were done, and starts again in a new lab', async () => {
   await show(2);
   await toy.client.call('walkthrough.finish', { lab });

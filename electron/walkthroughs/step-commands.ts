@@ -10,7 +10,7 @@ import { TerminalWatch } from './terminal-watch.ts';
 import { variablesIn } from './variables.ts';
 
 export type StepCommandsDeps = ConstructorParameters<typeof LabShell>[1] & {
-  readonly terminals: Pick<LabShells, 'watch' | 'share' | 'idleOn'>;
+  readonly terminals: Pick<LabShells, 'watch' | 'share' | 'idleOn' | 'busyOn'>;
 };
 
 /** Where the learner is. */

@@ -37,7 +37,9 @@ export class ToyLab {
   /** What the shells of all terminals have. */
   variables: ReadonlyMap<string, string> = new Map();
   readonly client: Pick<Client, 'call' | 'subscribe'>;
-  readonly walkthroughs: Walkthroughs;
+  walkthroughs: Walkthroughs;
+  /** Ends the walkthroughs and opens them again from what is stored, as a restart of Quorate does. */
+  readonly restart: () => Promise<void>;
   readonly progress: KeptProgress;
   readonly recipes: ReadonlyMap<string, Recipe>;
   #onTyped: OnTyped = () => null;
@@ -58,26 +60,38 @@ export class ToyLab {
     const runs = new Runs({ engine, labs, images, recipes, closeTerminals: () => 0 });
     this.client = directClient(() => handlers);
     this.progress = new KeptProgress(join(folder, 'walkthroughs.json'));
-    this.walkthroughs = new Walkthroughs({
-      ...{ client: this.client, engine, recipes, progress: this.progress },
-      files: new WalkthroughFiles(recipes, folder),
-      kept: new KeptFiles(join(folder, 'kept')),
-      terminals: {
-        watch: (_lab, onTyped) => {
-          this.#onTyped = onTyped;
-          return () => undefined;
+    const open = () =>
+      new Walkthroughs({
+        client: this.client,
+        engine,
+        recipes,
+        progress: this.progress,
+        files: new WalkthroughFiles(recipes, folder),
+        kept: new KeptFiles(join(folder, 'kept')),
+        terminals: {
+          watch: (_lab, onTyped) => {
+            this.#onTyped = onTyped;
+            return () => undefined;
+          },
+          share: async (_lab, values) => void (this.variables = values),
+          idleOn: async () => null,
+          busyOn: () => [],
         },
-        share: async (_lab, values) => void (this.variables = values),
-        idleOn: async () => null,
-      },
-      requestOf: async (lab) => {
-        const found = await engine.list(lab);
-        return found.nodes.length === 0 ? null : labelledRequest(lab, found);
-      },
-    });
-    // Terminals, images and drills are not used here.
-    const parts = { engine, recipes, labs, runs, walkthroughs: this.walkthroughs } as unknown as HandlerParts;
-    const handlers = createHandlers({ ...parts, history: { keep: () => undefined, watch: () => () => undefined } });
+        requestOf: async (lab) => {
+          const found = await engine.list(lab);
+          return found.nodes.length === 0 ? null : labelledRequest(lab, found);
+        },
+      });
+    const serve = (walkthroughs: Walkthroughs) => {
+      // Terminals, images and drills are not used here.
+      const parts = { engine, recipes, labs, runs, walkthroughs } as unknown as HandlerParts;
+      return createHandlers({ ...parts, history: { keep: () => undefined, watch: () => () => undefined } });
+    };
+    let handlers = serve((this.walkthroughs = open()));
+    this.restart = async () => {
+      await this.walkthroughs.close();
+      handlers = serve((this.walkthroughs = open()));
+    };
     onTestFinished(async () => {
       await this.walkthroughs.close();
       labs.close();

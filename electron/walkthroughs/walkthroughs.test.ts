@@ -53,7 +53,6 @@ quorate kill $lab node-2
 
 let toy: ToyLab;
 let lab: string;
-const signal = new AbortController().signal;
 
 beforeEach(async () => {
   toy = await ToyLab.open();
@@ -112,7 +111,7 @@ describe('a walkthrough', () => {
 
   it('jumps to a step by playing those before it, and the next time by its snapshot', async () => {
     await start();
-    await toy.walkthroughs.jump({ lab, step: 2 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 2 });
     expect(toy.typed).toEqual(['node-1: join', 'node-1: token', 'node-2: join a-secret-token']);
     expect(await seen(({ at }) => at === 2)).toMatchObject({
       steps: [{ saved: true }, { saved: false }, { saved: true }, {}],
@@ -120,7 +119,7 @@ describe('a walkthrough', () => {
     const { commands } = await seen(() => true);
     await toy.client.call('walkthrough.run', { lab, command: Object.keys(commands)[0] ?? '' });
     await seen(({ complete }) => complete);
-    await toy.walkthroughs.jump({ lab, step: 2 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 2 });
     expect(toy.typed).toHaveLength(3);
     expect(states(await seen((view) => states(view).includes('open')))).toEqual(['open']);
   });
@@ -128,7 +127,7 @@ describe('a walkthrough', () => {
   it('fails a jump if a check stays open in the restored lab, and plays the steps the next time', async () => {
     await writeFile(join(toy.folder, '10-toys.md'), text.replace('`members.node-1`', '`node-1$ probe`'));
     await start();
-    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 1 });
     const { onExec } = toy.engine;
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
     onTestFinished(() => void vi.useRealTimers());
@@ -137,29 +136,29 @@ describe('a walkthrough', () => {
       setImmediate(() => vi.isFakeTimers() && vi.advanceTimersByTime(30_000));
       return { exitCode: 1, stderr: 'It is gone.' };
     };
-    await expect(toy.walkthroughs.jump({ lab, step: 1 }, signal)).rejects.toThrow('open after 30 s: It is gone.');
+    await expect(toy.walkthroughs.jump({ lab, step: 1 })).rejects.toThrow('open after 30 s: It is gone.');
     vi.useRealTimers();
     toy.engine.onExec = onExec;
-    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 1 });
     expect(toy.typed.filter((line) => line === 'node-1: join')).toHaveLength(2);
   });
 
   it('does not wait after a jump for a check that its own step undid, also after a restart of Quorate', async () => {
     await writeFile(join(toy.folder, '10-toys.md'), text.replace('## Grow', '```bash node-1\nleave\n```\n\n## Grow'));
     await start();
-    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
-    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 1 });
+    await toy.walkthroughs.jump({ lab, step: 1 });
     await cards(([card]) => card?.progress?.at === 1);
-    await toy.walkthroughs.close();
-    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await toy.restart();
+    await toy.walkthroughs.jump({ lab, step: 1 });
     expect(toy.typed).toEqual(['node-1: join', 'node-1: leave']);
   });
 
   it('plays a volatile command at every jump, because no snapshot can keep its effect', async () => {
     await writeFile(join(toy.folder, '10-toys.md'), text.replace('bash node-1', 'bash node-1 volatile'));
     await start();
-    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
-    await toy.walkthroughs.jump({ lab, step: 1 }, signal);
+    await toy.walkthroughs.jump({ lab, step: 1 });
+    await toy.walkthroughs.jump({ lab, step: 1 });
     expect(toy.typed).toEqual(['node-1: join', 'node-1: join']);
     expect(await toy.client.call('snapshot.list', { lab })).toHaveLength(1);
   });
@@ -179,7 +178,7 @@ describe('a walkthrough', () => {
     await start();
     await toy.client.call('walkthrough.show', { lab, step: 1 });
     await cards(([card]) => card?.progress?.at === 1);
-    await toy.walkthroughs.close();
+    await toy.restart();
     expect(await seen(() => true)).toMatchObject({ at: 1 });
     expect(await toy.client.call('walkthrough.start', { name: 'toys' })).toEqual({ lab, runId: null });
   });

@@ -81,6 +81,10 @@ export class Walkthroughs {
     const deploy = why === null ? null : await client.call('lab.deploy', walkthrough.needs);
     const place = deploy?.lab ?? used ?? '';
     const progress = deploy === null && before?.lab === place ? before : null;
+    const open = this.#sessions.get(place);
+    // A new session would lose the saved values, and what the open one is doing. A file of the user can have new commands to confirm.
+    if (progress !== null && open?.name === name && (file.shipped || open.isWorking))
+      return { lab: place, runId: null };
     const session = this.#open(name, place, file, progress, [
       ...conditionsOf(walkthrough),
       ...(hostRights === true ? [hostRightsMark] : []),
@@ -97,12 +101,17 @@ export class Walkthroughs {
     (await this.#find(lab)).show(step);
   }
 
-  async jump({ lab, step }: CallInput<'walkthrough.jump'>, signal: AbortSignal): Promise<void> {
-    await jumpTo(await this.#find(lab), step, this.deps.client, signal);
+  /** Only the end of Quorate interrupts it: half of a jump leaves a lab that fits no step. */
+  async jump({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
+    await jumpTo(await this.#find(lab), step, this.deps.client, this.#closing.signal);
   }
 
-  async solve(lab: string, signal: AbortSignal): Promise<void> {
-    await solveStep(await this.#find(lab), this.deps.client, signal);
+  async solve(lab: string): Promise<void> {
+    await solveStep(await this.#find(lab), this.deps.client);
+  }
+
+  async stop(lab: string): Promise<void> {
+    (await this.#find(lab)).stopSolving();
   }
 
   /** @throws LabError 'input/invalid' if it needs an output that is not known */
@@ -114,11 +123,13 @@ export class Walkthroughs {
       throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
     session.commands.refuseLacking(command);
     await session.commands.shared();
-    return { node: command.node, text: session.shell.fill(command) };
+    const busy = this.deps.terminals.busyOn(lab, command.node);
+    return { node: command.node, text: session.shell.fill(command), ...(busy.length === 0 ? {} : { busy }) };
   }
 
   /** The view says how it went. Does nothing while it runs or once it is done: a second drill would break a second node. */
-  async run({ lab, command: id }: CallInput<'walkthrough.run'>, signal: AbortSignal): Promise<void> {
+  async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
+    const { signal } = this.#closing;
     const session = await this.#find(lab);
     await session.ready(signal);
     const { commands } = session;

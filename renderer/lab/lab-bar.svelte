@@ -25,11 +25,13 @@
     breaks: BreakList;
     walkthrough: WalkthroughState;
     recording: RecordingState;
+    /** The run whose steps are in the place of the walkthrough, or null. */
+    covering: string | null;
     items: readonly MenuEntry[];
     /** Opens the ways to break a node. */
     onBreakNode: (node: string) => void;
   }
-  let { tasks, flows, breaks, walkthrough, recording, items, onBreakNode }: Props = $props();
+  let { tasks, flows, breaks, walkthrough, recording, covering, items, onBreakNode }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -74,8 +76,9 @@
       {#if walkthrough.isHidden || walkthrough.view !== null}
         <Button
           icon={GraduationCap}
-          aria-pressed={!walkthrough.isHidden}
-          onclick={() => walkthrough.show(walkthrough.isHidden)}>{pageWords.walkthrough.pane}</Button
+          aria-pressed={!walkthrough.isHidden && covering === null}
+          onclick={() => (covering === null ? walkthrough.show(walkthrough.isHidden) : walkthrough.showOver(covering))}
+          >{pageWords.walkthrough.pane}</Button
         >
       {/if}
       <Menu {items} name={words.more(lab.name)}>

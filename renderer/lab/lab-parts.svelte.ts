@@ -69,10 +69,10 @@ export class LabParts {
   /** Shows a shell on a node and gives it the keyboard. */
   readonly openShell = (node: string): void => this.typeInto(node, '');
 
-  /** Types a command into the shell of a node, without pressing Enter. */
-  readonly typeInto = (node: string, command: string): void => {
+  /** Types a command into the shell of a node, without pressing Enter. @param busy keys of shells that it must not go to */
+  readonly typeInto = (node: string, command: string, busy: readonly string[] = []): void => {
     this.lab.resize({ dockShown: true });
-    const session = this.dock.openShell(node);
+    const session = this.dock.openShell(node, busy);
     if (command !== '') session.write(command);
     void tick().then(() => session.focus());
   };

@@ -52,8 +52,8 @@
   made.follow();
 
   const menu = $derived(menus.open);
-  /** Steps that the user asked for take the place of the walkthrough until they are closed. */
-  const hasSteps = $derived(flow !== null && !walkthrough.owns(flow));
+  /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
+  const hasSteps = $derived(flow !== null && walkthrough.yieldsTo(flow));
   const left = $derived.by((): LeftPlace | null => {
     if (hasSteps) return { content: steps, splitter: labWords.flows.width, width: { wide: 440, narrow: 372 } };
     if (walkthrough.view === null) return null;
@@ -107,7 +107,12 @@
 <svelte:window onkeydown={(event) => keys.onkeydown(event)} />
 
 {#snippet steps()}
-  {#if flow !== null}<FlowRun runId={flow} {lab} onShell={parts.openShell} />{/if}
+  {#if flow !== null}<FlowRun
+      runId={flow}
+      {lab}
+      onShell={parts.openShell}
+      coversPane={walkthrough.view !== null}
+    />{/if}
 {/snippet}
 {#snippet pane()}
   {#if walkthrough.view !== null}<Pane view={walkthrough.view} {walkthrough} />{/if}
@@ -148,7 +153,16 @@
     />
   {/if}
   <Highlight {walkthrough} />
-  <LabBar {tasks} {flows} {breaks} {items} {walkthrough} {recording} onBreakNode={menus.breakNode} />
+  <LabBar
+    {tasks}
+    {flows}
+    {breaks}
+    {items}
+    {walkthrough}
+    {recording}
+    covering={hasSteps ? flow : null}
+    onBreakNode={menus.breakNode}
+  />
   {#if flows.asked !== null}
     {#key flows.asked}<FlowDialog asked={flows.asked} tasks={flows} />{/key}
   {/if}

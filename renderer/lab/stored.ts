@@ -27,6 +27,15 @@ export function keepStored(storage: Storage, lab: string, part: string, value: u
   }
 }
 
+/** Removes a value of a lab that is gone, so that a new one with its name does not inherit it. */
+export function forgetStored(storage: Storage, lab: string, part: string): void {
+  try {
+    storage.removeItem(`quorate.lab.${lab}.${part}`);
+  } catch {
+    return;
+  }
+}
+
 export const placesSchema = v.record(v.string(), v.object({ x: v.number(), y: v.number() }));
 export const layersSchema = v.object({ management: v.boolean(), tunnels: v.boolean(), logical: v.boolean() });
 export const sizesSchema = v.object({

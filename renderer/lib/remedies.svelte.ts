@@ -1,11 +1,20 @@
-import type { Remedy } from '../../shared/remedy.ts';
+import { quoted, type Remedy } from '../../shared/remedy.ts';
+import type { RunView } from '../../shared/run.ts';
 import { LabTasks } from './lab-tasks.ts';
 import { asksFirst } from './remedy-title.ts';
 import type { Shell } from './shell.svelte.ts';
 
+/** A remedy that the screen of its lab has to ask about. */
+export interface WantedRemedy {
+  readonly lab: string;
+  readonly remedy: Remedy;
+  /** The message of the failed run that has offered it, e.g. how much would be lost. Empty if none has. */
+  readonly refusal: string;
+}
+
 /** Applies remedies from any screen. Those with a question or a terminal are passed on to the screen of their lab. */
 export class Remedies {
-  #wanted = $state.raw<{ readonly lab: string; readonly remedy: Remedy } | null>(null);
+  #wanted = $state.raw<WantedRemedy | null>(null);
 
   constructor(private readonly shell: Shell) {}
 
@@ -13,9 +22,11 @@ export class Remedies {
     const { shell } = this;
     if (remedy.do === 'snapshots') return shell.snapshotDialogs.open('list', lab);
     if ('nodes' in remedy && !asksFirst(remedy)) return this.act(lab, remedy);
-    if (!(await this.#endFailedRun(lab))) return;
+    const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
+    if (failed !== undefined && !(await this.#endFailedRun(failed))) return;
     if (remedy.do === 'finish') return new LabTasks(shell).finish(lab, remedy.from);
-    this.#wanted = { lab, remedy };
+    const refusal = failed?.error?.fix?.includes(quoted(lab, remedy)) === true ? failed.error.message : '';
+    this.#wanted = { lab, remedy, refusal };
     shell.router.go({ page: 'lab', lab });
   }
 
@@ -26,19 +37,17 @@ export class Remedies {
   }
 
   /** The remedy that the screen of this lab has to apply, once. Reactive. */
-  take(lab: string): Remedy | null {
+  take(lab: string): WantedRemedy | null {
     const wanted = this.#wanted;
     if (wanted?.lab !== lab) return null;
     this.#wanted = null;
-    return wanted.remedy;
+    return wanted;
   }
 
   /** A failed run holds its lab until the user decides. Choosing a remedy keeps what the run has done. @returns whether the lab is free of it */
-  async #endFailedRun(lab: string): Promise<boolean> {
+  async #endFailedRun({ id, lab }: RunView): Promise<boolean> {
     const { shell } = this;
-    const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
-    if (failed === undefined) return true;
-    const kept = await shell.attempt(shell.client.call('run.keep', { runId: failed.id }).then(() => true));
+    const kept = await shell.attempt(shell.client.call('run.keep', { runId: id }).then(() => true));
     if (kept === true) shell.leave(lab);
     return kept === true;
   }

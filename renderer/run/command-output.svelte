@@ -93,6 +93,7 @@
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <pre
+      class:long={command.state === 'failed'}
       class:table={isTable}
       tabindex="0"
       role="group"
@@ -170,6 +171,10 @@
     color: var(--ink-2);
     font: 12px/20px var(--mono);
     text-align: right;
+  }
+  /* The cause of a failure is often not in its last lines. */
+  pre.long {
+    max-height: 40vh;
   }
   pre {
     max-height: 176px;

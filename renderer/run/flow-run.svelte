@@ -1,6 +1,8 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import type { WireError } from '../../shared/errors.ts';
   import type { RunView } from '../../shared/run.ts';
+  import { resultOf } from '../lab/flows/result.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -12,8 +14,10 @@
     runId: string;
     lab: LabState;
     onShell: (node: string) => void;
+    /** The steps are in the place of a walkthrough, which returns when they are done. */
+    coversPane: boolean;
   }
-  let { runId, lab, onShell }: Props = $props();
+  let { runId, lab, onShell, coversPane }: Props = $props();
   const shell = getShell();
   let run = $state.raw<RunView | null>(null);
   let ended = $state.raw<WireError | null>(null);
@@ -30,7 +34,8 @@
         // After the user chose to keep the lab as is, there is nothing left to decide.
         if (value.state === 'kept') close();
         // The lab itself shows the result of a restore. The output of a flow stays, so that the user can read it.
-        if (value.state !== 'done' || value.kind !== 'restore-snapshot') return;
+        const isRead = value.kind !== 'restore-snapshot' && (!untrack(() => coversPane) || resultOf(value) !== null);
+        if (value.state !== 'done' || isRead) return;
         close();
         showDoneToast(shell, value);
       },

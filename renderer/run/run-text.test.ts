@@ -49,7 +49,7 @@ test('the heading shows the progress of a run, and the note what failed and what
     'node-3 did not answer. Earlier steps were kept.',
   ]);
   const withError = { ...step('failed'), error: { code: 'step/timeout', message: 'node-3 did not answer.' } as const };
-  expect(runNote({ ...failed, steps: [withError] }, 0, null)).toBe('"Join node-2" failed. Earlier steps were kept.');
+  expect(runNote({ ...failed, steps: [withError] }, 0, null)).toBe('"Join node-2" failed.');
   expect(runTitle(run({ kind: 'destroy', state: 'done' }))).toBe('Destroyed');
 });
 

@@ -62,13 +62,14 @@ function labAfter(run: RunView): string {
   if (wentBack(run)) return words.run.wentBack;
   if (steps[0]?.state === 'failed' && error?.code === 'input/invalid') return words.run.unchanged(lab);
   if (kind === 'restore-snapshot') return words.run.partlyRestored(lab);
-  return kind === 'take-snapshot' ? words.run.unchanged(lab) : words.run.earlierSteps;
+  if (kind === 'take-snapshot') return words.run.unchanged(lab);
+  return steps[0]?.state === 'failed' ? '' : words.run.earlierSteps;
 }
 
 /** Under the heading: the time of the run so far or in total, and of the last run of this kind. */
 export function runNote(run: RunView, now: number, lastTime: number | null): string {
   const time = took((run.endedAt ?? now) - run.startedAt);
-  if (run.state === 'failed') return `${failureText(run)} ${labAfter(run)}`;
+  if (run.state === 'failed') return `${failureText(run)} ${labAfter(run)}`.trim();
   if (run.state === 'undone')
     return `${words.run.undone(run.receipt?.remained.length ?? 0)} ${words.run.inTotal(time)}.`;
   if (run.state === 'cancelled')

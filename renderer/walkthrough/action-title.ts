@@ -1,4 +1,5 @@
 import { assertNever } from '../../shared/errors.ts';
+import { flowTitle } from '../../shared/flow-title.ts';
 import { nodeVerbs } from '../../shared/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough.ts';
 import { words } from '../lib/words.ts';
@@ -22,7 +23,7 @@ export function actionTitle(action: LabAction, names: ActionNames): string {
       return text.remove(action.node, action.force);
     case 'flow': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
-      return text.flow(names.flow(action.flow) ?? action.flow, [action.node ?? [], settings].flat());
+      return text.flow(flowTitle({ title: names.flow(action.flow) ?? action.flow }, action.node), settings);
     }
     case 'drill':
       return text.drill(action.asked);

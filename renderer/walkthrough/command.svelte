@@ -24,6 +24,11 @@
   const line = $derived(view?.line ?? command.text);
   const status = $derived(progress === 'done' && command.fails ? 'failedAsMeant' : progress);
   const marks = { running: 'run', done: 'ok', failedAsMeant: 'stopped', failed: 'danger' } as const;
+
+  /** A double click runs it once. */
+  function run({ detail }: MouseEvent): void {
+    if (detail < 2) void walkthrough.type(command, true);
+  }
 </script>
 
 {#if command.action !== null}
@@ -39,7 +44,7 @@
         kind={progress === 'done' ? 'quiet' : 'plain'}
         busy={progress === 'running'}
         disabled={isBlocked}
-        onclick={() => void walkthrough.type(command, true)}
+        onclick={run}
         aria-label="{text.runOn(command.node, progress === 'done')}: {line}"
         >{progress === 'done' ? text.runAgain : text.run}</Button
       >

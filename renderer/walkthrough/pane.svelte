@@ -34,6 +34,7 @@
     const hasChecks = Object.keys(view.checks).length > 0;
     return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
   });
+  const missed = $derived(text.missed(view.missed.map((index) => index + 1)));
   const page = $derived(view.end === null ? view.step.id : '');
   const title = $derived(view.end === null ? view.step.title : text.end);
   const place = $derived(view.end === null ? text.step(view.title, view.at + 1, view.steps.length) : view.title);
@@ -57,7 +58,13 @@
         run: () => void walkthrough.jump(index),
       })),
     },
-    { id: 'leave', title: text.leave, separator: true, run: () => void walkthrough.leave() },
+    {
+      id: 'leave',
+      title: text.leave,
+      separator: true,
+      disabled: view.work?.kind === 'jump',
+      run: () => void walkthrough.leave(),
+    },
   ]);
 
   // A new step begins at its top.
@@ -92,6 +99,12 @@
     {#if view.problems.length > 0}
       <Problems title={text.mistakes} problems={view.problems} />
     {/if}
+    {#if view.end === null && view.missed.length > 0 && !view.complete && !isBusy}
+      <div class="missed" role="note">
+        <p class="t12">{missed}</p>
+        <Button small onclick={() => void walkthrough.jump(view.at)}>{text.catchUp}</Button>
+      </div>
+    {/if}
     {#if view.end !== null}<End {view} end={view.end} />
     {:else if !view.waiting}{#key page}<Blocks blocks={view.step.blocks} />{/key}
     {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
@@ -101,12 +114,16 @@
     <div class="work">
       <Mark kind="run" />
       <p class="grow" role="status">{view.work.message.split('\n')[0]}</p>
-      {#if walkthrough.isSolving}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
+      {#if view.work.kind === 'solve'}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
     </div>
   {:else if view.error !== null}
     <div class="error">
       <Notice kind="danger" urgent title={text.failed}>
-        <p class="sub"><RichText text={view.error.message} /> <RichText advice text={view.error.fix ?? ''} /></p>
+        <p class="sub">
+          <RichText text={view.error.message} />
+          <RichText advice text={view.error.fix ?? ''} />
+          {#if view.missed.length > 0}{missed}{/if}
+        </p>
         {#snippet actions()}
           {#if view.waiting}<Button small onclick={() => walkthrough.go(view.at)}>{text.tryAgain}</Button>{/if}
           <Button small onclick={() => void walkthrough.jump(view.at)}>{text.restart}</Button>
@@ -191,6 +208,14 @@
     align-content: start;
     overflow: auto;
     padding: 16px 20px;
+  }
+  .missed {
+    display: grid;
+    gap: 6px;
+    justify-items: start;
+    padding: 8px 10px;
+    border-radius: var(--r-4);
+    background: var(--warn-soft);
   }
   .work {
     display: flex;

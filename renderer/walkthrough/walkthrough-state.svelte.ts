@@ -21,7 +21,7 @@ const text = words.walkthrough;
 
 interface Parts {
   readonly first: { dismiss(): void };
-  typeInto(node: string, command: string): void;
+  typeInto(node: string, command: string, busy?: readonly string[]): void;
   showShell(node: string, key?: string | null): void;
 }
 
@@ -32,7 +32,8 @@ export class WalkthroughState {
   #pointed = $state.raw<Target | null>(null);
   /** What a terminal was last shown for. The learner can choose another one afterwards. */
   readonly #shown = { step: '', typing: '' };
-  #solving = $state.raw<AbortController | null>(null);
+  /** The run whose steps the learner has left for the pane. */
+  #putAside = $state<string | null>(null);
   /** Runs that belong to the walkthrough. The pane shows their progress, so their steps are not shown in its place. */
   readonly #ownRuns = new SvelteSet<string>();
 
@@ -78,8 +79,15 @@ export class WalkthroughState {
     return !this.#isOpen;
   }
 
-  owns(runId: string): boolean {
-    return this.#ownRuns.has(runId);
+  /** Whether the steps of a run take the place of the pane. */
+  yieldsTo(runId: string): boolean {
+    return !this.#ownRuns.has(runId) && (this.view === null || this.#putAside !== runId);
+  }
+
+  /** Shows the pane instead of the steps of a run. They return if the pane is hidden. */
+  showOver(runId: string): void {
+    this.#putAside = runId;
+    this.show(true);
   }
 
   show(isOpen: boolean): void {
@@ -136,7 +144,7 @@ export class WalkthroughState {
     const filled = await this.shell.attempt(
       this.shell.client.call('walkthrough.fill', { lab: this.lab.name, command: id }),
     );
-    if (filled !== undefined) this.parts.typeInto(filled.node, keysFor(filled.text, enter));
+    if (filled !== undefined) this.parts.typeInto(filled.node, keysFor(filled.text, enter), filled.busy);
   }
 
   /** E.g. `Kill node-1`. */
@@ -202,21 +210,14 @@ export class WalkthroughState {
     if (agreed) await this.shell.client.call('walkthrough.jump', { lab: this.lab.name, step }).catch(() => undefined);
   }
 
-  /** This page has asked for the step to be done, and can stop that. */
-  get isSolving(): boolean {
-    return this.#solving !== null;
-  }
-
   async solve(): Promise<void> {
-    const { signal } = (this.#solving = new AbortController());
     this.lab.past.live();
     // The pane shows an error of this.
-    await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }, signal).catch(() => undefined);
-    this.#solving = null;
+    await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
   }
 
   stop(): void {
-    this.#solving?.abort();
+    void this.shell.attempt(this.shell.client.call('walkthrough.stop', { lab: this.lab.name }));
   }
 
   finish(): void {

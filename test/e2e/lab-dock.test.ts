@@ -3,6 +3,7 @@ import { test } from './layout/test.ts';
 import { terminalCredit } from '../../shared/rpc.ts';
 import { history } from './lab/history.ts';
 import { healthy, nodeOn, openScreen, typed } from './lab/screen.ts';
+import { lab } from './shell/stage.ts';
 
 test('shells survive tab switches and a reload, and input goes to one or to all of them', async ({ page }) => {
   const door = await openScreen(page);
@@ -118,6 +119,19 @@ test('a terminal is split with a terminal, and "Type in all" shows the nodes in 
   await page.getByRole('button', { name: 'Unsplit' }).click();
   await page.getByRole('button', { name: 'Type in all terminals' }).click();
   await expect.poll(() => shownPanes(page)).toEqual(['node-1', 'node-2', 'node-3']);
+});
+
+test('a new lab does not get the terminals of a destroyed one with its name', async ({ page }) => {
+  const door = await openScreen(page);
+  await openShell(page, 'node-3');
+  door.labs([lab('microovn-1', ['running'])]);
+  await page.evaluate(() => (location.hash = '#/'));
+  await expect(page.getByRole('link', { name: 'microovn-1' })).toBeVisible();
+  door.labs([]);
+  await expect(page.getByText('No labs yet')).toBeVisible();
+  await page.goBack();
+  await expect(page.getByRole('tab', { name: 'Command history' })).toBeVisible();
+  await expect(page.getByRole('tab', { name: 'node-3' })).toHaveCount(0);
 });
 
 test('the dock has room for a table, and can take the place of the canvas', async ({ page }) => {

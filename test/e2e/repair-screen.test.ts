@@ -9,6 +9,7 @@ import type { LabView } from '../../shared/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
 import type { Door } from './lab/door.ts';
+import { poolRun } from './lab/flow-run.ts';
 import { postgresView } from './lab/postgres-view.ts';
 import { healthy, nodeOn, openScreen, openView, typed } from './lab/screen.ts';
 import { labView, recipe } from './lab/views.ts';
@@ -98,6 +99,19 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
   await warning.getByRole('button').first().click();
   await page.getByRole('dialog').getByRole('button', { name: 'Make node-2 a standby' }).click();
   await expect.poll(() => inputsOf(door, 'lab.flow')).toMatchObject([{ settings: { how: 'copy', force: true } }]);
+});
+
+test('the question before a forced repair says what its refusal has counted', async ({ page }) => {
+  const door = await open(page, [primary('node-1', []), primary('node-2', [], { timeline: 2 })]);
+  const fix = 'To accept the loss: `quorate do microovn-1 rejoin node-1 --set force=true`';
+  const error = { code: 'input/invalid', message: 'Data would be lost. node-1 has 1 transaction.', fix } as const;
+  const [first] = poolRun('done').steps;
+  const steps = first === undefined ? [] : [{ ...first, state: 'failed', error } as const];
+  door.listRun({ ...poolRun('done'), lab: 'microovn-1', state: 'failed', steps, error });
+  await page.getByRole('button', { name: 'Make node-1 a standby by force…' }).click();
+  const dialog = page.getByRole('dialog');
+  await expect(dialog.getByRole('group', { name: 'What will be lost' })).toContainText('node-1 has 1 transaction');
+  await expect(dialog.getByRole('button', { name: 'Make node-1 a standby by force' })).toBeVisible();
 });
 
 test('a healthy lab has no button, and one that is too small offers another node with its effect', async ({ page }) => {

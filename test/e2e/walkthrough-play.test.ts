@@ -3,7 +3,9 @@ import { test } from './layout/test.ts';
 import type { CommandView, WalkthroughView } from '../../shared/walkthrough-view.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
-import { openScreen } from './lab/screen.ts';
+import { poolRun } from './lab/flow-run.ts';
+import { lxdView } from './lab/lxd-views.ts';
+import { openScreen, openView, typed } from './lab/screen.ts';
 import { walkthroughAt } from './lab/walkthrough.ts';
 
 const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough', exact: true });
@@ -73,6 +75,43 @@ test("one of Quorate's own commands is shown as what it does, and works once", a
   await expect(pane(page)).not.toContainText('quorate kill');
   door.walkthrough(withCommands(walkthroughAt(lab, 1), { state: 'done' }));
   await expect(button(page, 'Done: Kill node-1')).toBeDisabled();
+});
+
+test('Run types once after a double click, and not into a program that is open', async ({ page }) => {
+  const door = await openScreen(page);
+  door.walkthrough(walkthroughAt(lab, 0));
+  await expect.poll(() => door.terminals.size).toBe(1);
+  const busy = [...door.terminals.values()].map(({ key }) => key);
+  door.answers['walkthrough.fill'] = () => ({ node: 'node-1', text: 'ls', busy });
+  await button(page, /^Run on node-1/).dblclick();
+  await expect(page.getByRole('tab', { selected: true })).toHaveText('node-1 (2)');
+  await expect.poll(() => typed(door)).toHaveLength(1);
+  expect(door.terminals.get('t1')?.screen).not.toContain('ls');
+  expect(inputsOf(door, 'walkthrough.fill')).toHaveLength(1);
+});
+
+test('the pane returns when an action is done, and its button brings it back before', async ({ page }) => {
+  const door = await openView(page, lxdView({ nodes: 3 }));
+  door.walkthrough(walkthroughAt('lxd-1', 2, { missed: [0, 1] }));
+  await expect(pane(page).getByRole('note')).toContainText('You skipped steps 1 and 2');
+  const act = async (id: string) => {
+    door.run({ ...poolRun('running'), id });
+    door.answers['lab.flow'] = () => ({ runId: id });
+    await page.getByRole('button', { name: /^Actions/ }).click();
+    await page.getByRole('menuitem', { name: 'Create a storage pool…' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();
+    await expect(page.getByText('Create it too early')).toBeVisible();
+    await expect(pane(page)).toHaveCount(0);
+  };
+  await act('first');
+  door.run({ ...poolRun('done'), id: 'first' });
+  await expect(pane(page)).toBeVisible();
+  await act('second');
+  const toggle = page.getByRole('button', { name: 'Walkthrough', exact: true });
+  await toggle.click();
+  await expect(pane(page)).toBeVisible();
+  await toggle.click();
+  await expect(page.getByText('Create it too early')).toBeVisible();
 });
 
 test('a command of Quorate that a walkthrough only quotes is no button', async ({ page }) => {

@@ -16,6 +16,9 @@ function inside(field: Field | undefined, key: string): Field | undefined {
   return 'items' in field ? field.items[key] : 'fields' in field ? field.fields[key] : undefined;
 }
 
+/** Kinds of replicas that are nouns. */
+const copies = ['leader', 'voter', 'candidate', 'standby', 'spare'];
+
 /** What the items of a list do that pass its filters, e.g. `are ONLINE and vote`. @param count of these items */
 export function filterWords(list: string, where: Segment['where'], count: number): string {
   return listed(
@@ -24,6 +27,9 @@ export function filterWords(list: string, where: Segment['where'], count: number
       if (flag !== null) return flag;
       if (list === 'members' && key === 'role' && value === 'voter') return plural(count, 'votes', 'vote');
       if (key === 'state' || key === 'status') return `${plural(count, 'is', 'are')} ${value}`;
+      if (list === 'databases.replicas' && key === 'kind' && copies.includes(value))
+        return plural(count, `is a ${value}`, `are ${value}s`);
+      if (list === 'databases.replicas' && key === 'leader') return `${plural(count, 'follows', 'follow')} ${value}`;
       if (key === 'node') return `${plural(count, 'is', 'are')} on ${value}`;
       return `${plural(count, 'has', 'have')} the ${key} ${value}`;
     }),

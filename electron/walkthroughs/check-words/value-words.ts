@@ -35,7 +35,7 @@ const fieldWords: Readonly<Record<string, FieldWords>> = {
   state: is,
   'request.nodes': ({ value }) => `the lab was deployed with ${counted(value, 'node')}`,
   'request.memoryMiB': ({ value }) => `the lab was deployed with ${String(value)} MiB for each node`,
-  'nodes.state': is,
+  'nodes.state': (seen, still) => (seen.value === 'created' ? `${subjectOf(seen)} was never started` : is(seen, still)),
   'nodes.ended': (seen) => `${subjectOf(seen)} ${seen.value === null ? 'has not ended' : `was ${String(seen.value)}`}`,
   'tunnels.state': is,
   'members.status': is,

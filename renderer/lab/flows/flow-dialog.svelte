@@ -41,6 +41,11 @@
   const errorText = $derived(error === null ? '' : inTitles(error.message, titlesOf(flow.parameters)));
   const errorAt = (key: string) => (wrong === key ? errorText : undefined);
   const fixAt = (key: string) => (wrong === key ? error?.fix : undefined);
+  const isForced = $derived(String(values['force']) === 'true');
+  /** A refusal has counted the writes of its own node. */
+  const loses = $derived(
+    isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : flow.loses,
+  );
   const asksNothing = $derived(flow.parameters.length === 0 && flow.on === 'lab');
 
   async function start(): Promise<void> {
@@ -99,15 +104,15 @@
         onValue={(value) => set(parameter.key, value)}
       />
     {/each}
-    {#if flow.loses !== undefined}<Notice kind="warn" title={words.loses} text={flow.loses} />{/if}
+    {#if loses !== undefined}<Notice kind={isForced ? 'danger' : 'warn'} title={words.loses} text={loses} />{/if}
     {#if error !== null && wrong === null}
       <Notice kind="danger" urgent title={words.notStarted} text="{errorText} {error.fix ?? ''}" />
     {/if}
   </form>
   {#snippet actions()}
     <Button bind:element={safe} onclick={() => tasks.close()}>{words.cancel}</Button>
-    <Button kind={flow.loses === undefined ? 'primary' : 'danger-primary'} type="submit" form="flow" {busy}>
-      {menuTitle(flow, node)}
+    <Button kind={loses === undefined && !isForced ? 'primary' : 'danger-primary'} type="submit" form="flow" {busy}>
+      {isForced ? words.forced(menuTitle(flow, node)) : menuTitle(flow, node)}
     </Button>
   {/snippet}
 </Dialog>

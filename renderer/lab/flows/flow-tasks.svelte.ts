@@ -18,6 +18,8 @@ export interface AskedFlow {
   readonly node: string | null;
   /** Values to begin with instead of the defaults. */
   readonly settings: Readonly<Record<string, Setting>>;
+  /** Why it was refused without Force. Empty if it was not tried. */
+  readonly refusal: string;
 }
 
 /** The recipe's flows, for the menus in the top bar and of nodes, and for the palette. */
@@ -58,9 +60,9 @@ export class FlowTasks {
   }
 
   /** Opens the dialog of a flow. It changes the present, so the present is shown. */
-  ask(flow: FlowInfo, node: string | null, settings: AskedFlow['settings'] = {}): void {
+  ask(flow: FlowInfo, node: string | null, settings: AskedFlow['settings'] = {}, refusal = ''): void {
     this.lab.past.live();
-    this.#asked = { flow, node: flow.on === 'node' ? node : null, settings };
+    this.#asked = { flow, node: flow.on === 'node' ? node : null, settings, refusal };
   }
 
   close(): void {
@@ -138,6 +140,8 @@ export class FlowTasks {
       id: `flow:${flow.id}:${node ?? ''}`,
       title: node === null ? words.palette(flow.title, view.name) : words.asks(flowTitle(flow, node)),
       group: node ?? flow.group,
+      // The programs that it runs, e.g. `pg_rewind`.
+      also: (flow.help.match(/`[^`]+`/g) ?? []).join(' '),
       ...unavailable,
       run: () => this.ask(flow, node),
     });

@@ -1,8 +1,9 @@
 import { untrack } from 'svelte';
-import { isSound } from '../../../shared/half-formed.ts';
 import { commandOf, type Remedy } from '../../../shared/remedy.ts';
 import { repairsOf } from '../../../shared/repairs.ts';
+import { stripRepairs } from '../../../shared/strip-repairs.ts';
 import type { Verdict } from '../../../shared/verdict.ts';
+import type { WantedRemedy } from '../../lib/remedies.svelte.ts';
 import { remedyTitle } from '../../lib/remedy-title.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
@@ -44,11 +45,10 @@ export class RepairTasks {
     const { live, recipe } = this.lab;
     const isFine = verdict.mark === 'ok' || verdict.mark === 'run';
     if (live === null || live.runId !== null || isFine) return [];
-    const repairs = this.all;
+    const isSaving = this.shell.stores.savingOf(live.name) !== undefined;
+    const repairs = isSaving ? [] : stripRepairs(live, verdict, recipe).map((remedy) => this.of(remedy));
     // An election ends by itself.
     if (repairs.length > 0 || verdict.ground === 'none') return repairs.slice(0, 2);
-    const isTooSmall = verdict.ground === 'warn' && verdict.cells.every(isSound) && recipe?.canResize === true;
-    if (isTooSmall) return [this.of({ do: 'add-member' })];
     return [{ id: 'cause', title: labWords.strip.why, run: () => Promise.resolve(this.#showCause(verdict)) }];
   }
 
@@ -78,15 +78,15 @@ export class RepairTasks {
   /** Applies the remedies that were chosen on any screen. For an effect. */
   readonly watch = (): void => {
     if (this.lab.live === null || this.lab.recipe === undefined) return;
-    const remedy = this.shell.remedies.take(this.lab.name);
-    if (remedy !== null) untrack(() => void this.#ask(remedy));
+    const wanted = this.shell.remedies.take(this.lab.name);
+    if (wanted !== null) untrack(() => void this.#ask(wanted));
   };
 
-  async #ask(remedy: Remedy): Promise<void> {
+  async #ask({ remedy, refusal }: WantedRemedy): Promise<void> {
     const { tasks, flows } = this.parts;
     if (remedy.do === 'flow') {
       const flow = this.lab.recipe?.flows.find(({ id }) => id === remedy.flow);
-      if (flow !== undefined) flows.ask(flow, remedy.node ?? null, remedy.settings);
+      if (flow !== undefined) flows.ask(flow, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#type(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await tasks.askToAddMember();
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);

@@ -48,6 +48,7 @@
 <section
   class="strip"
   class:past={isPast}
+  class:single={shown.length === 1}
   class:troubled={verdict !== null && severityOf(verdict) !== 'none'}
   data-region="strip"
   aria-label={lab.past.shown === null ? labWords.strip.name : labWords.strip.nameAt(lab.past.shown)}
@@ -95,6 +96,9 @@
     /* The headlines of trouble are longer. */
     .troubled {
       grid-template-columns: 280px repeat(var(--cells), minmax(0, 1fr));
+    }
+    .single {
+      grid-template-columns: 344px minmax(0, 1fr);
     }
   }
 </style>

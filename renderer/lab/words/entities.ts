@@ -9,7 +9,8 @@ export const entityWords = {
     traffic: 'Traffic goes to',
     onNode: (node: string) => `On ${node}`,
     more: (what: string) => `Not drawn: ${what}`,
-    onAll: (nodes: number) => `all ${String(nodes)} nodes`,
+    onAll: (nodes: number) =>
+      nodes === 1 ? 'its only node' : nodes === 2 ? 'both nodes' : `all ${String(nodes)} nodes`,
     onNone: 'on no node',
     notKnown: 'location unknown',
     at: (what: string, node: string) => `${what} on ${node}`,

@@ -13,6 +13,7 @@ export const flowWords = {
     busy: 'another run is changing the lab',
     node: 'Node',
     loses: 'What will be lost',
+    forced: (title: string) => `${title} by force`,
     cancel: 'Cancel',
     notStarted: 'Not started',
     close: 'Close the steps',

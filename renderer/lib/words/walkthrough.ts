@@ -1,4 +1,5 @@
 import { targetWords, type DrillAsked } from '../../../shared/drill.ts';
+import { listed, plural } from '../../../shared/sentences.ts';
 import { count } from '../format.ts';
 
 const drillVerbs = {
@@ -81,6 +82,9 @@ export const walkthroughWords = {
       `The lab is restored to an earlier state, and Quorate runs the steps up to "${step}". Your own changes are lost.`,
     jumpGo: 'Restore the lab',
     showStep: (number: number) => `Show step ${String(number)}`,
+    missed: (steps: readonly number[]) =>
+      `You skipped ${plural(steps.length, 'step', 'steps')} ${listed(steps.map(String))}, so the lab may not be as this step expects.`,
+    catchUp: 'Prepare the lab…',
     waiting: 'Waiting for the nodes that this step is about…',
 
     on: {

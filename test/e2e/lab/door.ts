@@ -5,7 +5,7 @@ import type { WireError } from '../../../shared/errors.ts';
 import type { StoredDrill } from '../../../shared/drill.ts';
 import type { LabEvent } from '../../../shared/event.ts';
 import type { LabHistory } from '../../../shared/history.ts';
-import type { LabView, PastView } from '../../../shared/lab.ts';
+import type { LabSummary, LabView, PastView } from '../../../shared/lab.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/frames.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough.ts';
@@ -42,6 +42,8 @@ export class Door {
   readonly #recordingTopics = new Set<number>();
   readonly #runs = new Map<string, RunView>();
   readonly #watched = new Map<number, string>();
+  readonly #runsTopics = new Set<number>();
+  readonly #labsTopics = new Set<number>();
   readonly #drillTopics = new Set<number>();
   readonly acked = new Map<number, number>();
   #view: LabView;
@@ -92,6 +94,17 @@ export class Door {
   run(run: RunView): void {
     this.#runs.set(run.id, run);
     for (const [id, of] of this.#watched) if (of === run.id) this.#send({ t: 'value', id, value: run });
+  }
+
+  /** The same for a run that the page did not start. */
+  listRun(run: RunView): void {
+    this.run(run);
+    for (const id of this.#runsTopics) this.#send({ t: 'value', id, value: [run] });
+  }
+
+  /** Sends the list of labs. */
+  labs(labs: readonly LabSummary[]): void {
+    for (const id of this.#labsTopics) this.#send({ t: 'value', id, value: labs });
   }
 
   /** Sends the results of drills. */
@@ -165,10 +178,14 @@ export class Door {
       this.#eventTopics.add(id);
       value(this.#events);
     } else if (name === 'engine') value(ready);
-    else if (name === 'runs') value([]);
-    else if (name === 'history') value(this.history);
-    else if (name === 'labs') value([]);
-    else if (name === 'walkthroughs') {
+    else if (name === 'runs') {
+      this.#runsTopics.add(id);
+      value([]);
+    } else if (name === 'history') value(this.history);
+    else if (name === 'labs') {
+      this.#labsTopics.add(id);
+      value([]);
+    } else if (name === 'walkthroughs') {
       this.#cardTopics.add(id);
       value([]);
     } else if (name === 'walkthrough') {

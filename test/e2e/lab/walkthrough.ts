@@ -100,6 +100,7 @@ export function viewOfStep(
       ]),
     ),
     complete: false,
+    missed: [],
     waiting: false,
     end: null,
     work: null,

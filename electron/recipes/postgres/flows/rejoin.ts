@@ -39,7 +39,7 @@ export const rejoinFlow: RecipeFlow = {
       },
       forceParameter,
     ],
-    loses: 'Nothing, unless you turn on Force: then the writes that exist only on this node.',
+    loses: 'With Force, the writes that exist only on this node. Without it, nothing.',
   },
   plan,
 };
