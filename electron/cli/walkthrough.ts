@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { plural } from '../../shared/sentences.ts';
 import { askedLabs } from '../../shared/walkthrough-rights.ts';
 import { recipes } from '../recipes/index.ts';
 import { problemLines } from '../walkthroughs/problems.ts';
@@ -55,7 +56,7 @@ export async function runWalkthroughFile(cli: Cli, name: string, options: RunOpt
 function reportLines(file: string, { step, commands, checks, seconds, faults }: StepReport): readonly string[] {
   const mark = faults.length === 0 ? '✓' : '✗';
   return [
-    `${mark} ${step}: ${commands} commands, ${checks} checks, ${seconds.toFixed(1)} s`,
+    `${mark} ${step}: ${commands} ${plural(commands, 'command', 'commands')}, ${checks} ${plural(checks, 'check', 'checks')}, ${seconds.toFixed(1)} s`,
     ...faults.map(({ line, message }) => `${file}:${line}: ${message}`),
   ];
 }

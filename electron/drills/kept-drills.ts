@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { storedDrill, storedResult, maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/drill.ts';
-import { parsed, StateFile } from '../state/state-file.ts';
+import { linesOf, parsed, StateFile } from '../state/state-file.ts';
 import { stateFolder } from '../user-folders.ts';
 
 /** The file with the results of this user's drills. They are not stored in the engine, because they outlive their labs. */
@@ -70,5 +70,3 @@ export class DrillHistory {
 
 /** A line with other keys is from a later version. */
 const exactDrill = v.strictObject(storedDrill.entries);
-
-const linesOf = (text: string | null) => (text ?? '').split(/\r?\n/).filter((line) => line.trim() !== '');

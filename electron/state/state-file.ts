@@ -137,6 +137,10 @@ export class StateFile {
   }
 }
 
+/** The lines of a file that are not empty. */
+export const linesOf = (text: string | null): readonly string[] =>
+  (text ?? '').split(/\r?\n/).filter((line) => line.trim() !== '');
+
 /** The value of a JSON text. Undefined if it is not one. */
 export function parsed(text: string): unknown {
   try {

@@ -70,6 +70,12 @@ describe('a command is read as it is meant', () => {
     expect(readStep(fence(`${language} node-1`, text), { recipe: 'postgres' }).commands).toEqual([`node-1$ ${typed}`]);
   });
 
+  it('SQL whose output is saved, without its table', () => {
+    expect(readStep(fence('sql node-1 save=count', 'SELECT 1;'), { recipe: 'postgres' }).commands).toEqual([
+      'node-1$ psql -qAt -c "SELECT 1;"',
+    ]);
+  });
+
   it('on the default node, unless its language or its prompt says otherwise', () => {
     const body = [
       fence('bash', 'ls'),

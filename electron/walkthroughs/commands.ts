@@ -33,7 +33,7 @@ export function readCommands(asked: Asked, reading: Reading): readonly Block[] {
   if (isOwn && asked.save !== null) add('Only the output of a command on a node can be saved.');
   const isQuery = !isOwn && isSql(text, language);
   const parts = isQuery
-    ? sqlPassages(text)
+    ? sqlPassages(text, asked.save !== null)
     : readPassages(text, isSession(language), reading, (line, why) => problems.warn(placeOf(line), ...why));
   const passages = isOwn ? parts.flatMap(oneByOne) : parts;
   const commands = passages.filter(({ is }) => is === 'command');

@@ -2,7 +2,7 @@ import type { Yaml } from 'mdast';
 import * as v from 'valibot';
 import type { Place } from '../../shared/errors.ts';
 import type { RecipeInfo } from '../../shared/recipe.ts';
-import { requestInput, type RequestInput } from '../../shared/request.ts';
+import { nodeLimitsOf, requestInput, type RequestInput } from '../../shared/request.ts';
 import type { LabNeeds } from '../../shared/walkthrough.ts';
 import { YamlText } from '../files/yaml-text.ts';
 import { AllErrors } from '../requests/all-errors.ts';
@@ -60,9 +60,8 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
     return null;
   }
   const first = yaml.position?.start.line ?? 1;
-  const source = new YamlText(yaml.value, { firstLine: first + 1 });
-  for (const { at, message, fix } of source.faults) problems.add(at, message, fix);
-  if (source.faults.length > 0) return null;
+  const source = readYaml(yaml.value, first + 1, problems);
+  if (source === null) return null;
   /** The place of a value, or of the line before them all. */
   const placeOf = (...path: readonly string[]) => {
     const part = source.find(path) ?? source.find(path.slice(0, 1));
@@ -74,7 +73,9 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
   }
   const values = source.map.toJSON() as Values;
   const add = (key: string, message: string, fix?: string) => problems.add(placeOf(...key.split('.')), message, fix);
-  const recipe = recipeNamed(String(values['recipe']), recipes)?.info;
+  // With the recipe that was probably meant, the mistakes in the steps are found at the same time.
+  const meant = didYouMean(String(values['recipe']), [...recipes.keys()]);
+  const recipe = (recipeNamed(String(values['recipe']), recipes) ?? recipes.get(meant ?? ''))?.info;
   checkKeys(values, recipe, add, (key, ...why) => problems.warn(placeOf(key), ...why));
   const title = oneLine(values['title']);
   if (title === null) add('title', '`title` is missing.');
@@ -90,7 +91,7 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
   for (const { field = '', message, fix } of errors.all)
     add(field, message, fix?.includes('`--on vm`') === true ? 'Add the line `on: vm`.' : fix);
   if (recipe === undefined) return null;
-  const needs = read ?? { recipe: recipe.kind, nodes: recipe.defaultNodes };
+  const needs = read ?? { recipe: recipe.kind, nodes: nodesOf(values['nodes'], recipe) };
   const find = readFind(values['find'], add);
   const nodes = [...nodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
   const nodeKey = Object.keys(values).find((key) => /^(?:default[-_]?)?node$/i.test(key) && !isCount(values[key]));
@@ -109,6 +110,21 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
     placeOf,
   };
 }
+
+/** Null if a mistake leaves open which lab is meant. One in a text for readers does not. */
+function readYaml(text: string, firstLine: number, problems: Problems): YamlText | null {
+  const source = new YamlText(text, { firstLine });
+  if (source.faults.length === 0) return source;
+  for (const { at, message, fix } of source.faults) problems.add(at, message, fix);
+  const rest = new YamlText(text.replaceAll(/^(title|summary|description):.*/gm, '$1: text'), { firstLine });
+  return rest.faults.length === 0 ? rest : null;
+}
+
+/** The size of a lab that has a mistake. */
+const nodesOf = (value: unknown, recipe: RecipeInfo) =>
+  isCount(value) && Number(value) > 0 && Number(value) <= nodeLimitsOf(recipe).max
+    ? Number(value)
+    : recipe.defaultNodes;
 
 type AddAt = (key: string, message: string, fix?: string) => void;
 

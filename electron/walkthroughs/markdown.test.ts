@@ -96,6 +96,12 @@ it('knows the names of `find` wherever a node can stand', () => {
   ]);
 });
 
+it('finds the mistakes of the steps together with those of the front matter', () => {
+  const front = '---\ntitle: A: b\nminutes: 1\nrecipe: postgresql\nnodes: 5\n---\n';
+  const { problems } = readWalkthrough(`${front}## B\n\`\`\`sh node-5\nls\n\`\`\`\n[It](#node-6)`, recipes);
+  expect(problems.map(({ line }) => line)).toEqual([2, 4, 11]);
+});
+
 it('notes that a file has no commands', () => {
   const notes = (body: string) => notesOn(read(body) ?? expect.unreachable());
   expect(notes('## One\n\nA.')).toEqual([expect.stringContaining('no commands')]);

@@ -162,8 +162,8 @@ join $tokn
   });
 
   it('does not complain about nodes if the recipe is unknown', () => {
-    const one = '---\ntitle: A\nminutes: 1\nrecipe: ovn-rfat\n---\n\n## One\n\n```bash node-7\nls\n```\n';
-    expect(problems(one)).toEqual([expect.stringContaining('There is no recipe "ovn-rfat"')]);
+    const one = '---\ntitle: A\nminutes: 1\nrecipe: nomad\n---\n\n## One\n\n```bash node-7\nls\n```\n';
+    expect(problems(one)).toEqual([expect.stringContaining('There is no recipe "nomad"')]);
   });
 
   it('knows nodes that an earlier command adds', () => {

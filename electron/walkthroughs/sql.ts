@@ -20,8 +20,11 @@ export function isSql(text: string, language: string): boolean {
 /** Whether the language of a fence is SQL. */
 export const isSqlLanguage = (language: string): boolean => /^(?:p?g?sql|plpgsql|postgres(?:ql)?)$/.test(language);
 
-/** The command that passes SQL to PostgreSQL, and fails if a statement does. What `psql` printed between its prompts follows it. */
-export function sqlPassages(text: string): readonly Passage[] {
+/**
+ * The command that passes SQL to PostgreSQL, and fails if a statement does. What `psql` printed between its prompts follows it.
+ * @param isSaved its output becomes a variable, so it prints only the values
+ */
+export function sqlPassages(text: string, isSaved: boolean): readonly Passage[] {
   const lines = text.trim().split('\n');
   const database = prompt.exec(lines[0] ?? '')?.[1];
   const typed: string[] = [];
@@ -36,7 +39,7 @@ export function sqlPassages(text: string): readonly Passage[] {
     }
   }
   const sql = typed.join('\n').trim();
-  const psql = database === undefined || database === 'postgres' ? 'psql' : `psql -d ${database}`;
+  const psql = `psql${isSaved ? ' -qAt' : ''}${database === undefined || database === 'postgres' ? '' : ` -d ${database}`}`;
   // With `-c`, several statements would be one transaction.
   const isSimple = !/["$`\\!\n]|;./.test(sql);
   const command = isSimple ? `${psql} -c "${sql}"` : `${psql} -v ON_ERROR_STOP=1 <<'SQL'\n${sql}\nSQL`;

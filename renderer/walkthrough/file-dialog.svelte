@@ -61,6 +61,7 @@
   {#if hasMistakes}
     <Problems title={text.fileMistakes} problems={file?.problems ?? []} />
   {:else if file !== null}
+    {#if file.commands.length > 0}<p class="count">{text.commandCount(file.commands.length)}</p>{/if}
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <dl tabindex="0" aria-label={text.commands}>
@@ -110,8 +111,15 @@
     grid-template-columns: fit-content(160px) minmax(0, 1fr);
     gap: 4px 16px;
     max-height: 28vh;
+    padding: 8px;
     overflow: auto;
+    border: 1px solid var(--line);
+    border-radius: var(--r-4);
     font: var(--t-12) var(--sans);
+  }
+  .count {
+    margin-bottom: 4px;
+    font-weight: 600;
   }
   .lab {
     margin: 12px 0;
@@ -128,6 +136,9 @@
     align-items: center;
     gap: 8px;
     margin-top: 8px;
+  }
+  dl:empty {
+    display: none;
   }
   dt {
     color: var(--ink-3);

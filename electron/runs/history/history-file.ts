@@ -1,13 +1,11 @@
 import { uptime } from 'node:os';
 import * as v from 'valibot';
 import { historyEntry, maxHistoryEntries, type HistoryEntry } from '../../../shared/history.ts';
-import { parsed } from '../../state/state-file.ts';
+import { linesOf, parsed } from '../../state/state-file.ts';
 
 /** A line of a lab's file. `pid` is the process that made the change. */
 const storedEntry = v.object({ ...historyEntry.entries, version: v.literal(1), pid: v.number() });
 type StoredEntry = v.InferOutput<typeof storedEntry>;
-
-const linesOf = (text: string | null) => (text ?? '').split(/\r?\n/).filter((line) => line.trim() !== '');
 
 /** The entries of a file, oldest first. Skips lines that cannot be read. */
 export function entriesOf(text: string | null): readonly HistoryEntry[] {

@@ -47,6 +47,7 @@ export const walkthroughWords = {
     byItself: (on: string) => `${on}, automatically`,
     fileWarnings: 'These lines may not be read as they are meant.',
     fileLab: (lab: string) => `Lab: ${lab}`,
+    commandCount: (commands: number) => count(commands, 'command'),
     privileges: 'Its nodes get:',
     noCommands: 'It has no commands.',
     hostRights: 'This walkthrough gets rights over your machine',
