@@ -11,8 +11,8 @@ import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './requests/all-errors.ts';
 import { checkFile } from './requests/check-file.ts';
 import type { Labs } from './labs/labs.ts';
-import { readLogs } from './labs/logs.ts';
 import { Networks } from './network/networks.ts';
+import { watchLogs } from './logs/watch-logs.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
@@ -47,7 +47,7 @@ export interface HandlerParts {
 
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
-  const { engine, health, places, images, recipes, labs, runs, terminals, kept, walkthroughs } = parts;
+  const { health, places, images, recipes, labs, runs, terminals, kept, walkthroughs } = parts;
   const actions = new KeptActions(parts, parts.history);
   const networks = new Networks(parts);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
@@ -120,7 +120,6 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'walkthrough.keepFile': (input) => walkthroughs.keepFile(input),
       'walkthrough.record': ({ lab }) => walkthroughs.recorders.begin(lab),
       'walkthrough.endRecording': ({ lab }) => walkthroughs.recorders.end(lab),
-      'node.logs': async ({ lab, node, file }) => readLogs(engine, await labs.find(lab), node, file),
     },
     topics: {
       engine: (_input, push) => health.watch(push),
@@ -129,6 +128,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       lab: ({ lab }, push, end) => labs.watch(lab, push, end),
       network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
       events: ({ lab }, push) => labs.watchEvents(lab, push),
+      logs: (input, push, end) => watchLogs(parts, input, push, end),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => parts.history.watch(lab, push),

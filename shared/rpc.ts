@@ -9,6 +9,7 @@ import type { LabHistory } from './history.ts';
 import type { LabSummary, LabView, Millis, PastView } from './lab.ts';
 import type { LogicalFlows, LogicalNetwork } from './network/network.ts';
 import { traceInput, type Trace } from './network/trace.ts';
+import type { LogBatch } from './logs.ts';
 import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from './recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from './request.ts';
 import type { RunView } from './run.ts';
@@ -136,7 +137,6 @@ export const callSchemas = {
   /** Whether a command is running in the foreground. */
   'terminal.busy': terminalId,
   'terminal.list': labName,
-  'node.logs': v.strictObject({ lab: v.string(), node: v.string(), file: v.optional(v.string()) }),
   /**
    * Starts a walkthrough, or continues it. Uses the given lab if it is suitable; without `lab` it returns to its own lab if there still is
    * one, and deploys one otherwise. `confirmed`: the user has seen the commands of a walkthrough that is not part of Quorate.
@@ -239,7 +239,6 @@ interface Outputs {
   'terminal.close': void;
   'terminal.busy': { readonly busy: boolean; readonly command: string };
   'terminal.list': readonly TerminalInfo[];
-  'node.logs': { readonly files: readonly string[]; readonly file: string | null; readonly text: string };
   /** `runId` is the deploy; null if an existing lab is used. */
   'walkthrough.start': { readonly lab: string; readonly runId: string | null };
   'walkthrough.show': void;
@@ -287,6 +286,8 @@ export const topicSchemas = {
   network: labName,
   /** All events so far, then new ones, in batches. */
   events: labName,
+  /** The end of the logs of all nodes or of one, then new lines, in batches. `long`: more of each file. */
+  logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
   run: runId,
   /** Runs that are running or waiting for the user. */
   runs: v.strictObject({}),
@@ -314,6 +315,7 @@ interface TopicValues {
   lab: LabView;
   network: LogicalNetwork;
   events: readonly LabEvent[];
+  logs: LogBatch;
   run: RunView;
   runs: readonly RunView[];
   history: LabHistory;

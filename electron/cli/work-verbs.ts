@@ -1,6 +1,8 @@
 import { Option, type Command } from 'commander';
+import { logLevels } from '../../shared/logs.ts';
 import type { DoOptions } from './do.ts';
 import { exec } from './exec.ts';
+import type { LogsOptions } from './logs.ts';
 import { collect, json, keep, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
 const doHelp = `
@@ -13,6 +15,13 @@ Examples:
   quorate do lxd-1                                list the actions for this lab
   quorate do lxd-1 max-voters --set value=5       change a setting
   quorate do lxd-1 evacuate node-2                run an action on a node`;
+
+const logsHelp = `
+Times are in UTC. With --json, each line is one JSON object. Without --follow, the exit code is 1 if a log could not be read.
+
+Examples:
+  quorate logs demo --since 2m --level warning         what went wrong lately, on any node
+  quorate logs demo node-1 --file ovn-northd --follow  one log, as it is written`;
 
 /** Adds the commands for the work in a running lab. */
 export function addWorkVerbs(program: Command, runner: Runner): void {
@@ -34,13 +43,17 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     );
   program
     .command('logs')
-    .description('list the log files of a node, or print the end of one')
+    .description('print the logs of all nodes or of one, merged by time')
     .argument('<lab>')
-    .argument('<node>')
-    .argument('[file]', 'its path or name, e.g. ovn-northd')
+    .argument('[node]', 'default: all nodes')
+    .option('-f, --follow', 'also print new lines, until Ctrl-C')
+    .option('--since <when>', 'only lines from this age or time on, e.g. 10m or 2026-01-31T14:05:00Z')
+    .option('--file <name>', 'only this log, e.g. ovn-northd')
+    .addOption(new Option('--level <level>', 'only this level and more severe ones').choices([...logLevels]))
     .addOption(json())
-    .action((lab: string, node: string, file: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.logs(cli, lab, node, file)),
+    .addHelpText('after', logsHelp)
+    .action((lab: string, node: string | undefined, options: Options<LogsOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.logs(cli, lab, node, options)),
     );
   program
     .command('events')

@@ -5,6 +5,7 @@ import type { LabRequest, Setting } from '../../shared/request.ts';
 import type { Remote } from '../drills/canary-link.ts';
 import type { Found } from '../engines/engine.ts';
 import type { NodeCommand, Step } from '../flows/step.ts';
+import type { LogFile } from '../logs/log-file.ts';
 import type { Observer, ObserveContext } from '../observe/observer.ts';
 
 /**
@@ -41,6 +42,8 @@ export interface Recipe {
   readonly canary?: Canary;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
   observe(context: ObserveContext): Observer;
+  /** The logs that its nodes can have, the most important first. */
+  readonly logs?: readonly LogFile[];
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
   documents?(lab: Pick<Lab, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**

@@ -146,7 +146,6 @@ const bad: readonly Case<readonly [CallName, unknown]>[] = [
   ['a kill of a whole lab', ['lab.act', { lab: 'mine', action: 'kill' }], 'input/invalid', 'action'],
   ['a terminal of 1e9 columns', open({ cols: 1e9 }), 'input/invalid', 'cols'],
   ['a terminal on an unknown node', open({ node: '$(reboot)' }), 'input/unknown', 'node'],
-  ['logs of an unknown lab', ['node.logs', { lab: 'other', node: 'node-1' }], 'input/unknown', 'lab'],
   ['a script of an unknown recipe', ['lab.script', { recipe: 'other' }], 'input/unknown', 'recipe'],
   ['an unknown run', ['run.cancel', { runId: 'run-0' }], 'input/unknown', 'runId'],
   [

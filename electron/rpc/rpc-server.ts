@@ -1,5 +1,6 @@
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import { binaryHeaderBytes, type ClientFrame, type ServerFrame } from '../../shared/frames.ts';
+import { joinLogs } from '../../shared/logs.ts';
 import {
   callSchemas,
   topicSchemas,
@@ -83,7 +84,7 @@ export function serveClient(transport: Transport, handlers: Handlers, options: S
       if (!isTopic(name)) throw new LabError('input/unknown', `There is no topic "${name}".`);
       const feed = coalesce<TopicValue<TopicName>>({
         send: (value) => send({ t: 'value', id, value }),
-        merge: (waiting, newer) => (name === 'events' ? joinBatches(waiting, newer) : newer),
+        merge: (waiting, newer) => joinValues(name, waiting, newer),
         buffered: () => transport.buffered(),
       });
       const undo = watch(handlers, name, input, feed.push, (error) => {
@@ -164,7 +165,12 @@ function watch(
   return topic(readInput(topicSchemas[name], input), push, end);
 }
 
-/** Joins two batches of the topic `events`, since no event may be lost. */
-function joinBatches(waiting: TopicValue<TopicName>, newer: TopicValue<TopicName>): TopicValue<TopicName> {
-  return [...(waiting as TopicValue<'events'>), ...(newer as TopicValue<'events'>)];
+/** A newer value replaces one that waits, except in topics of batches, of which nothing may be lost. */
+function joinValues(
+  name: TopicName,
+  waiting: TopicValue<TopicName>,
+  newer: TopicValue<TopicName>,
+): TopicValue<TopicName> {
+  if (name === 'logs') return joinLogs(waiting as TopicValue<'logs'>, newer as TopicValue<'logs'>);
+  return name === 'events' ? [...(waiting as TopicValue<'events'>), ...(newer as TopicValue<'events'>)] : newer;
 }

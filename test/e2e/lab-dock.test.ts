@@ -51,32 +51,6 @@ test('output is acknowledged after it was shown, so that the backend can slow do
   await expect.poll(() => Math.max(0, ...door.acked.values())).toBeGreaterThan(200_000 - terminalCredit.ackBytes);
 });
 
-test('Logs opens a file that is not empty, separately for each node', async ({ page }) => {
-  await openScreen(page);
-  await page.getByRole('tab', { name: 'Logs' }).click();
-  await expect(page.getByLabel('Log of node-1')).toHaveText('/var/log/ovn/of-node-1.log: connected');
-  await page.getByRole('combobox', { name: 'File' }).selectOption('/var/log/ovn/ovn-controller.log');
-  await expect(page.getByLabel('Log of node-1')).toHaveText('/var/log/ovn/ovn-controller.log: connected');
-  await page.getByRole('combobox', { name: 'File' }).selectOption('/var/log/ovn/of-node-1.log');
-  await page.getByRole('combobox', { name: 'Node' }).selectOption('node-2');
-  await expect(page.getByLabel('Log of node-2')).toHaveText('/var/log/ovn/of-node-2.log: connected');
-  await expect(page.getByRole('combobox', { name: 'File' })).toHaveValue('/var/log/ovn/of-node-2.log');
-});
-
-test('in a split dock, the controls of Logs stay in their half', async ({ page }) => {
-  await page.setViewportSize({ width: 1024, height: 700 });
-  await openScreen(page);
-  await nodeOn(page, 'node-1').locator('b').first().dblclick();
-  await page.getByRole('tab', { name: 'Logs' }).click();
-  await page.getByRole('button', { name: 'Split' }).click();
-  const again = page.getByRole('button', { name: 'Refresh' });
-  await page
-    .getByRole('combobox', { name: 'File' })
-    .evaluate((select) => select.append(new Option('/var/snap/microovn/common/logs/ovn-controller.log')));
-  const [half, last] = [await page.locator('.pane.left').boundingBox(), await again.boundingBox()];
-  expect((last?.x ?? 0) + (last?.width ?? 0)).toBeLessThanOrEqual((half?.x ?? 0) + (half?.width ?? 0));
-});
-
 test('on a Mac, Option types characters until the user wants Meta; screen readers can read the terminal', async ({
   page,
 }) => {

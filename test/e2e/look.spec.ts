@@ -109,7 +109,7 @@ test('a lab: nothing selected, a node, a database, the dock', async ({ page }) =
   await look(page, 'lab-terminal');
   await lab.dock.getByRole('button', { name: 'Unsplit' }).click();
   await lab.dock.getByRole('tab', { name: 'Logs' }).click();
-  await expect(lab.dock.getByLabel('Log of node-1')).toContainText(/\d\d:\d\d:\d\d.*\|INFO\|/);
+  await expect(lab.dock.getByLabel('Logs of all nodes')).toContainText(/\d\d:\d\d:\d\d.*\|INFO\|/);
   await look(page, 'lab-logs');
 });
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LabView } from '../../shared/lab.ts';
 import { quorumOf } from '../../shared/quorum.ts';
+import { expectLogs } from './expect-logs.ts';
 import { expectPrivileges } from './privileges.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 
@@ -11,6 +12,8 @@ export function basics(lab: RecipeLab): void {
   const quorumIn = (view: LabView) => view.databases.filter(({ id }) => id === suite.database).map(quorumOf)[0];
 
   it('has no more privileges than it needs', () => expectPrivileges(lab.exec, 'node-1', suite.capabilities));
+
+  it('has lines in its logs', () => expectLogs(lab.open, ['watchdog']));
 
   it('goes back to a snapshot, on every node', async () => {
     const { runs, done } = lab.open;

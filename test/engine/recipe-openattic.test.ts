@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openattic } from '../../electron/recipes/openattic/openattic.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { expectLogs } from './expect-logs.ts';
 
 const first = 'openattic01.yourdomain.com';
 const second = 'openattic02.yourdomain.com';
@@ -32,6 +33,9 @@ describe('two hosts with one database', () => {
       return volume?.on[0]?.node === 'node-2' ? null : 'no volume on node-2';
     });
   });
+
+  // The agent only prints errors, and node-2 has no server.
+  it('have lines in their logs', () => expectLogs(lab.open, ['openattic', 'node-2']));
 
   it('refuse requests without a valid token', async () => {
     const url = 'localhost:8080/openattic/api/volumes';

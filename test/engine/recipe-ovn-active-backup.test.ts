@@ -4,6 +4,7 @@ import { followingOf } from '../../shared/activity.ts';
 import { quorumOf } from '../../shared/quorum.ts';
 import { verdictOf } from '../../shared/verdict.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
+import { expectLogs } from './expect-logs.ts';
 
 /** One lab from deploy to destroy: its active server is lost, promoted, split and switched over. */
 const name = `rec-act-${process.pid}`;
@@ -31,6 +32,8 @@ it('deploys in one run, without privileges', async () => {
   const status = await lab.on('node-1', 'grep', '-E', 'CapEff|NoNewPrivs', '/proc/1/status');
   expect(status.replaceAll(/\s+/g, ' ')).toBe('CapEff: 0000000000000000 NoNewPrivs: 1');
 });
+
+it('has lines in its logs', () => expectLogs(lab.open));
 
 it('replicates writes and runs northd; backups refuse writes', async () => {
   await lab.on('node-1', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'written');

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
+import { expectLogs } from './expect-logs.ts';
 
 /** A primary and its standbys: the deploy, a promotion, and the end. */
 const name = `rec-postgres-${process.pid}`;
@@ -24,6 +25,8 @@ it('is deployed with one click, and its commands show no password', async () => 
   expect(password).toMatch(/^[0-9a-f]{32}$/);
   expect(JSON.stringify(run)).not.toContain(password);
 });
+
+it('has lines in its logs', () => expectLogs(lab.open));
 
 it('replicates writes, and standbys refuse them', async () => {
   await lab.write('node-1', 'first');

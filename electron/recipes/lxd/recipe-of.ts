@@ -9,12 +9,14 @@ import { infoOf } from './info.ts';
 import { lxdNetworks } from './nodes.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { checkSettings, settingsFrom } from './settings.ts';
+import { logsOf } from './logs.ts';
 
 /** The recipe for LXD or Incus. They have the same plans with different names. */
 export function recipeOf(dialect: Dialect): Recipe {
   return defineRecipe({
     info: infoOf(dialect),
     image: dialect.kind,
+    logs: logsOf(dialect),
     upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
     check: (request) => checkSettings(dialect, request),
     settingsFrom: (text) => settingsFrom(dialect, text),

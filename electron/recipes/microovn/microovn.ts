@@ -11,6 +11,7 @@ import { defineRecipe, type Canary } from '../recipe.ts';
 import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
+import { logs } from './logs.ts';
 
 const cluster = { id: 'cluster', title: 'MicroOVN cluster', short: 'Cluster', protocol: 'ovsdb-raft' } as const;
 
@@ -98,6 +99,7 @@ const canary: Canary = {
 export const microovn = defineRecipe({
   info,
   image: 'microovn',
+  logs,
   networks: () => ovnNetworks,
   check: checkDatapath,
   deploy: deploySteps,

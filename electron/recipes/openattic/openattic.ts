@@ -13,6 +13,8 @@ import { createMirrorFlow, deleteMirrorFlow } from './flows/mirrors.ts';
 import { createPoolFlow, createVolumeFlow, deleteFlow } from './flows/objects.ts';
 import { addStandbyFlow, pointFlow, promoteAndPointFlow } from './flows/replication.ts';
 import { addSteps, removeSteps } from './resize.ts';
+import type { LogFile } from '../../logs/log-file.ts';
+import { serverLog } from '../postgres/logs.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', protocol: 'postgres-stream' } as const;
 
@@ -46,10 +48,14 @@ const info: Omit<RecipeInfo, 'flows'> = {
   canResize: true,
 };
 
+/** What the agent and the tools for LVM and DRBD print. Their lines have no times. */
+const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', format: {} };
+
 /** Several hosts that are managed as one, because they use the same database. A command goes to the host that owns the object. */
 export const openattic = defineRecipe({
   info,
   image: 'openattic',
+  logs: [serverLog, agentLog],
   networks: () => networks,
   deploy: deploySteps,
   formsCluster: forms,

@@ -7,6 +7,7 @@ import { networks, northdPid } from './commands.ts';
 import { deploySteps } from './deploy.ts';
 import { flows } from './flows/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
+import { centralLogs } from '../ovn-logs.ts';
 
 const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-sync' } as const;
 const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-sync' } as const;
@@ -74,6 +75,7 @@ const sources: OvnSources = {
 export const ovnActiveBackup = defineRecipe({
   info,
   image: 'ovn-active-backup',
+  logs: centralLogs,
   networks: () => networks,
   deploy: deploySteps,
   addMember: addSteps,

@@ -16,6 +16,7 @@ import { privileges } from './nodes.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { parameters, readSettings, settingsOf } from './settings.ts';
 import { certificateOf } from './tls.ts';
+import { logs } from './logs.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
@@ -83,6 +84,7 @@ export const ovnPacemaker = defineRecipe({
   info,
   image: 'pacemaker',
   otherImages: [balancerImage],
+  logs,
   check: (request) => void readSettings(request),
   networks: () => ovnNetworks,
   deploy: deploySteps,

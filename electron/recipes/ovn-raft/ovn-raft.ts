@@ -19,6 +19,7 @@ import { defineRecipe, type Canary } from '../recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { hasServers } from './servers.ts';
+import { ovnLogs } from '../ovn-logs.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-raft',
@@ -91,6 +92,7 @@ const canary: Canary = {
 export const ovnRaft = defineRecipe({
   info,
   image: 'ovn',
+  logs: ovnLogs,
   networks: () => ovnNetworks,
   check: checkDatapath,
   deploy: deploySteps,

@@ -1,6 +1,7 @@
 import type { NodeCommand, Word } from '../../flows/step.ts';
 import { on } from '../commands.ts';
 import type { NodePlace } from '../lab-objects.ts';
+import { serverLog } from './logs.ts';
 
 /** Clients and replication use the same network. */
 export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
@@ -11,7 +12,7 @@ export const programs = '/usr/lib/postgresql/17/bin';
 export const settingsFolder = '/etc/postgresql/17/main';
 export const dataFolder = '/var/lib/postgresql/17/main';
 export const walFolder = `${dataFolder}/pg_wal`;
-const logFile = '/var/log/postgresql/postgresql-17-main.log';
+const logFile = serverLog.path;
 export const pidFile = '/var/run/postgresql/17-main.pid';
 
 /** Passwords for libpq: of the role `replicator` for the user postgres, and of the clients' role for root. */

@@ -7,6 +7,7 @@ import { networks } from './commands.ts';
 import { client, deploySteps, forms } from './deploy.ts';
 import { flows } from './flows/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
+import { serverLog } from './logs.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', protocol: 'postgres-stream' } as const;
 
@@ -50,6 +51,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
 export const postgres = defineRecipe({
   info,
   image: 'postgres',
+  logs: [serverLog],
   networks: () => networks,
   deploy: deploySteps,
   formsCluster: forms,

@@ -1,96 +1,80 @@
 <script lang="ts">
-  import RefreshCw from '@lucide/svelte/icons/refresh-cw';
-  import { toWireError, type WireError } from '../../../shared/errors.ts';
-  import type { CallOutput } from '../../../shared/rpc.ts';
-  import Button from '../../parts/button.svelte';
+  import type { WireError } from '../../../shared/errors.ts';
+  import { filterLogs, joinLogs, type LogBatch, type LogLevel } from '../../../shared/logs.ts';
+  import { clockTime } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
+  import LogLines from './log-lines.svelte';
   import { dockWords } from './words.ts';
 
   interface Props {
-    /** The node whose logs are shown. Null for the first one. */
+    /** The node whose logs are shown. Null for all. */
     node: string | null;
   }
   let { node = $bindable() }: Props = $props();
 
   const words = dockWords.log;
   const lab = getLab();
-  /** The file that the user chose, and its node: each node starts with its own default file. */
-  let chosen = $state.raw<{ readonly node: string; readonly file: string } | null>(null);
-  let last = $state.raw<(CallOutput<'node.logs'> & { readonly of: string }) | null>(null);
+  let logs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
-  let asking = $state(false);
-  let text = $state<HTMLElement | null>(null);
+  let file = $state<string | null>(null);
+  let level = $state<LogLevel>('debug');
+  let text = $state('');
 
-  const names = $derived(lab.live?.nodes.map((one) => one.name) ?? []);
-  const from = $derived(node !== null && names.includes(node) ? node : (names[0] ?? null));
-  const answer = $derived(last?.of === from ? last : null);
-  const file = $derived(chosen?.node === from ? chosen?.file : undefined);
-
+  const createdAt = $derived(lab.live?.createdAt);
   $effect(() => {
-    if (from !== null) void load(from, file);
-  });
-  async function load(of: string, wanted: string | undefined): Promise<void> {
-    asking = true;
-    const request = { lab: lab.name, node: of, ...(wanted === undefined ? {} : { file: wanted }) };
-    const isWanted = () => of === from && wanted === file;
-    try {
-      const next = await lab.client.call('node.logs', request);
-      if (!isWanted()) return;
-      last = { ...next, of };
+    // A walkthrough can replace the lab by one with the same name.
+    void createdAt;
+    let all: LogBatch | null = null;
+    const onBatch = (batch: LogBatch) => {
+      logs = all = all === null ? batch : joinLogs(all, batch);
       error = null;
-      requestAnimationFrame(() => text?.scrollTo({ top: text.scrollHeight }));
-    } catch (thrown) {
-      if (!isWanted()) return;
-      last = null;
-      error = toWireError(thrown);
-    } finally {
-      asking = false;
-    }
-  }
+    };
+    return lab.client.subscribe('logs', { lab: lab.name }, onBatch, (ended) => (error = ended));
+  });
+
+  // The lines of a node that was removed stay.
+  const nodes = $derived([
+    ...new Set([...(lab.live?.nodes ?? []).map(({ name }) => name), ...(logs?.lines ?? []).map((line) => line.node)]),
+  ]);
+  const of = $derived(node !== null && nodes.includes(node) ? node : null);
+  const until = $derived(lab.past.shown);
+  const filter = $derived({ node: of, file, level, text, until });
+  const lines = $derived(filterLogs(logs?.lines ?? [], filter));
+  const notes = $derived((logs?.notes ?? []).filter((note) => note.node === of || note.failed));
+  const isFiltered = $derived(of !== null || file !== null || level !== 'debug' || text.trim() !== '');
+  const from = $derived(logs?.completeFrom ?? null);
 </script>
 
 <div class="logs">
   <header>
-    <label>
-      <span class="unseen">{words.node}</span>
-      <select value={from} onchange={(event) => (node = event.currentTarget.value)}>
-        {#each names as name (name)}<option value={name}>{name}</option>{/each}
-      </select>
-    </label>
-    <label>
-      <span class="unseen">{words.file}</span>
-      <select
-        value={answer?.file ?? ''}
-        disabled={answer === null || answer.file === null}
-        onchange={(event) => {
-          if (from !== null) chosen = { node: from, file: event.currentTarget.value };
-        }}
-      >
-        {#each answer?.files ?? [] as name (name)}<option value={name}>{name}</option>
-        {:else}<option value="">{words.noFile}</option>{/each}
-      </select>
-    </label>
-    <span class="right"
-      ><Button
-        small
-        icon={RefreshCw}
-        busy={asking}
-        disabled={from === null}
-        onclick={() => from !== null && void load(from, file)}>{words.again}</Button
-      ></span
-    >
+    <select aria-label={words.node} bind:value={() => of, (chosen) => (node = chosen)}>
+      <option value={null}>{words.allNodes}</option>
+      {#each nodes as name (name)}<option value={name}>{name}</option>{/each}
+    </select>
+    <select aria-label={words.file} bind:value={file}>
+      <option value={null}>{words.allFiles}</option>
+      {#each logs?.files ?? [] as name (name)}<option value={name}>{name}</option>{/each}
+    </select>
+    <select aria-label={words.level} bind:value={level}>
+      {#each Object.entries(words.levels) as [value, title] (value)}<option {value}>{title}</option>{/each}
+    </select>
+    <input type="search" aria-label={words.filter} placeholder={words.filter} spellcheck="false" bind:value={text} />
+    {#if until !== null}<span class="c-warn">{words.until(clockTime(until))}</span>{/if}
   </header>
-  {#if error}
-    <p class="pad c-danger">{error.message}</p>
-  {:else if answer === null || from === null}
-    <p class="pad sub">{words.loading}</p>
-  {:else if answer.file === null}
-    <p class="pad sub">{words.none(from)}</p>
-  {:else if answer.text === ''}
-    <p class="pad sub">{words.empty}</p>
+  {#if error !== null}<p class="pad c-danger">{error.message}</p>{/if}
+  {#if notes.length > 0}
+    {@const all = notes.map((note) => note.text).join(' ')}
+    <p class="pad note c-warn" role="status" title={all}>{all}</p>
+  {/if}
+  {#if lines.length > 0}
+    {#key filter}<LogLines {lines} name={words.of(of)} completeFrom={from} />{/key}
+  {:else if logs === null}
+    {#if error === null}<p class="pad sub">{words.loading}</p>{/if}
   {:else}
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <pre bind:this={text} tabindex="0" aria-label={words.of(from)}>{answer.text}</pre>
+    <p class="pad sub">
+      {isFiltered ? words.noMatch : until === null ? words.none : words.noneBefore}
+      {from === null ? '' : words.missing(clockTime(from))}
+    </p>
   {/if}
 </div>
 
@@ -103,42 +87,38 @@
   }
   header {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
-    gap: 8px;
+    gap: 4px 8px;
     padding: 4px 16px;
     border-bottom: 1px solid var(--line);
+    font-size: 12px;
   }
-  select {
+  select,
+  input {
     height: 24px;
-    width: 100%;
-    max-width: 320px;
+    max-width: 100%;
     padding: 0 4px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-4);
     background: var(--surface);
     font-size: 12px;
   }
-  /* Half a dock may be narrower than the name of a file. */
-  label {
-    min-width: 64px;
-  }
-  label + label {
-    flex: 0 1 auto;
+  input {
+    flex: 1 1 96px;
     min-width: 0;
-  }
-  pre {
-    flex: 1;
-    min-height: 0;
-    margin: 0;
-    padding: 8px 16px;
-    overflow: auto;
-    scrollbar-width: thin;
-    color: var(--term-ink);
-    font: 12px/16px var(--mono);
-    white-space: pre-wrap;
-    overflow-wrap: anywhere;
+    max-width: 280px;
+    padding: 0 8px;
   }
   .pad {
     padding: 8px 16px;
+  }
+  .note {
+    flex: none;
+    padding-block: 4px;
+    overflow: hidden;
+    font-size: 12px;
+    text-overflow: ellipsis;
+    white-space: nowrap;
   }
 </style>

@@ -1,4 +1,5 @@
 import type { HistoryState } from '../../../shared/history.ts';
+import type { LogLevel } from '../../../shared/logs.ts';
 import { count } from '../../lib/format.ts';
 
 /** Texts of the dock. */
@@ -88,12 +89,25 @@ export const dockWords = {
 
   log: {
     node: 'Node',
-    file: 'File',
-    noFile: 'no file yet',
-    again: 'Refresh',
-    loading: 'Loading the log…',
-    none: (node: string) => `${node} has no log file yet.`,
-    empty: 'This file is empty.',
-    of: (node: string) => `Log of ${node}`,
+    allNodes: 'All nodes',
+    file: 'Log',
+    allFiles: 'All logs',
+    level: 'Level',
+    levels: {
+      debug: 'All levels',
+      info: 'Without debug',
+      warning: 'Warnings and errors',
+      error: 'Errors',
+    } satisfies Record<LogLevel, string>,
+    filter: 'Filter',
+    until: (time: string) => `Until ${time}`,
+    loading: 'Loading the logs…',
+    none: 'Nothing was logged yet.',
+    noneBefore: 'Nothing was logged before this time.',
+    noMatch: 'No line matches.',
+    missing: (time: string) => `Some lines before ${time} are left out. The files on the nodes have more.`,
+    earlier: (lines: number) => `Show earlier lines (${lines})`,
+    follow: 'Go to the newest line',
+    of: (node: string | null) => `Logs of ${node ?? 'all nodes'}`,
   },
 } as const;

@@ -9,8 +9,10 @@ import type { LabSummary, LabView, PastView } from '../../../shared/lab.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/frames.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough.ts';
+import type { LogBatch } from '../../../shared/logs.ts';
 import type { RunView } from '../../../shared/run.ts';
 import { ready } from '../shell/stage.ts';
+import { election } from './logs.ts';
 import { lxdRecipe } from './lxd-parts.ts';
 import { recipe } from './views.ts';
 
@@ -46,6 +48,7 @@ export class Door {
   readonly #labsTopics = new Set<number>();
   readonly #drillTopics = new Set<number>();
   readonly acked = new Map<number, number>();
+  #logTopic = 0;
   #view: LabView;
   #events: readonly LabEvent[];
   #socket: WebSocketRoute | null = null;
@@ -88,6 +91,11 @@ export class Door {
   record(events: readonly LabEvent[]): void {
     this.#events = [...this.#events, ...events];
     for (const id of this.#eventTopics) this.#send({ t: 'value', id, value: events });
+  }
+
+  /** Sends further lines of the logs. */
+  log(batch: LogBatch): void {
+    this.#send({ t: 'value', id: this.#logTopic, value: batch });
   }
 
   /** Sends the current state of a run. */
@@ -182,7 +190,10 @@ export class Door {
       this.#runsTopics.add(id);
       value([]);
     } else if (name === 'history') value(this.history);
-    else if (name === 'labs') {
+    else if (name === 'logs') {
+      this.#logTopic = id;
+      value(election());
+    } else if (name === 'labs') {
       this.#labsTopics.add(id);
       value([]);
     } else if (name === 'walkthroughs') {
@@ -232,12 +243,6 @@ export class Door {
     if (name === 'lab.documents') return ok({ request: this.#view.request, documents: [] });
     if (name === 'lab.followUps') return ok([]);
     if (name === 'lab.past') return ok(this.past(Number(input['at'])));
-    if (name === 'node.logs') {
-      const files = ['/var/log/ovn/ovn-controller.log', `/var/log/ovn/of-${input['node'] ?? ''}.log`];
-      const file = input['file'] ?? files[1] ?? '';
-      if (!files.includes(file)) return this.#send({ t: 'error', id, error: { code: 'input/unknown', message: file } });
-      return ok({ files, file, text: `${file}: connected\n` });
-    }
     if (name === 'terminal.busy') return ok({ busy: false, command: '' });
     if (name === 'terminal.list' || name === 'snapshot.list') return ok([]);
     if (name === 'terminal.open') {

@@ -186,6 +186,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         drills: always<'drills'>([]),
         events: always<'events'>(scene.events ?? []),
         network: silent,
+        logs: silent,
         terminal: silent,
         walkthroughs: always<'walkthroughs'>(scene.walkthroughs ?? []),
         walkthrough: always<'walkthrough'>(null),

@@ -126,7 +126,7 @@ describe('instances', () => {
   it('are not launched in a lab that cannot run them', () => {
     const error = refusal('launch');
     expect(error.message).toBe('a was deployed without "Run instances", so its nodes cannot start any.');
-    expect(error.fix).toContain('`create-instance`');
+    expect(error.fix).toContain('create the instance without starting it');
   });
 
   it('can be used from any node', () => {

@@ -1,0 +1,23 @@
+import type { LogFile } from '../../logs/log-file.ts';
+
+/** `2026-12-26 03:11:00.890 UTC [120] postgres@app ERROR:  …`: PostgreSQL 17 with Debian's `log_line_prefix`. */
+export const serverLog: LogFile = {
+  name: 'postgresql',
+  path: '/var/log/postgresql/postgresql-17-main.log',
+  format: {
+    time: /^([\d-]+ [\d:.]+) UTC /,
+    level: /\b([A-Z]+): {2}/,
+    levels: {
+      debug: 'debug',
+      warning: 'warning',
+      error: 'error',
+      fatal: 'error',
+      panic: 'error',
+      detail: 'same',
+      hint: 'same',
+      context: 'same',
+      statement: 'same',
+      query: 'same',
+    },
+  },
+};

@@ -1,0 +1,92 @@
+import type { Millis } from './lab.ts';
+
+/** From the least to the most severe. The levels of each product are mapped to these. */
+export const logLevels = ['debug', 'info', 'warning', 'error'] as const;
+export type LogLevel = (typeof logLevels)[number];
+
+/** A line of a log on a node. `quorate logs --json` prints it. */
+export interface LogLine {
+  readonly at: Millis;
+  /** The line has no time of its own. `at` only sorts it: it is that of the line before, or of the file's last change. */
+  readonly untimed?: true;
+  readonly node: string;
+  /** The name that the recipe gives the log, e.g. `ovn-northd`. */
+  readonly file: string;
+  readonly level: LogLevel;
+  /** As the product wrote it, without its time. */
+  readonly text: string;
+}
+
+/** Why logs are missing now. */
+export interface LogNote {
+  /** Null if it is about the whole lab. */
+  readonly node: string | null;
+  /** Whole sentences. */
+  readonly text: string;
+  /** False if there is nothing to read. */
+  readonly failed: boolean;
+}
+
+/** A value of the topic `logs`. */
+export interface LogBatch {
+  /** It has the end of every log, and replaces what a client has from before a reconnect. Later ones have the new lines. */
+  readonly first: boolean;
+  /** Oldest first. */
+  readonly lines: readonly LogLine[];
+  /** The names of all logs that the recipe has. */
+  readonly files: readonly string[];
+  readonly notes: readonly LogNote[];
+  /** Before this time, lines are missing because a log was too long. Null if none are. */
+  readonly completeFrom: Millis | null;
+}
+
+/** Most lines that a client keeps, or that wait for a slow one. */
+export const mostLogLines = 50_000;
+
+/** Lines of the same time keep their order. */
+export const byTime = (lines: readonly LogLine[]): readonly LogLine[] => lines.toSorted((a, b) => a.at - b.at);
+
+/** The later of two values of `completeFrom`. */
+export const laterOf = (a: Millis | null, b: Millis | null): Millis | null =>
+  a === null || b === null ? (a ?? b) : Math.max(a, b);
+
+/** Two batches as one. Beyond {@link mostLogLines}, the oldest lines are dropped. */
+export function joinLogs(older: LogBatch, newer: LogBatch): LogBatch {
+  if (newer.first) return newer;
+  const all = byTime([...older.lines, ...newer.lines]);
+  const lines = all.slice(-mostLogLines);
+  const dropped = all.length > lines.length ? (lines[0]?.at ?? null) : null;
+  return {
+    ...newer,
+    first: older.first,
+    lines,
+    completeFrom: [older.completeFrom, newer.completeFrom, dropped].reduce(laterOf),
+  };
+}
+
+/** What is missing or null lets every line pass. */
+export interface LogFilter {
+  readonly node?: string | null;
+  readonly file?: string | null;
+  /** This level and the more severe ones. */
+  readonly level?: LogLevel | null;
+  /** Words that a line must all contain, in any order and case. */
+  readonly text?: string;
+  readonly since?: Millis | null;
+  readonly until?: Millis | null;
+}
+
+/** The lines that pass a filter. */
+export function filterLogs(lines: readonly LogLine[], filter: LogFilter): readonly LogLine[] {
+  const least = logLevels.indexOf(filter.level ?? 'debug');
+  const words = (filter.text ?? '').toLowerCase().match(/\S+/g) ?? [];
+  return lines.filter(
+    ({ at, node, file, level, text }) =>
+      node === (filter.node ?? node) &&
+      file === (filter.file ?? file) &&
+      logLevels.indexOf(level) >= least &&
+      at >= (filter.since ?? at) &&
+      at <= (filter.until ?? at) &&
+      words.every((word) => text.toLowerCase().includes(word)),
+  );
+}

@@ -1,0 +1,72 @@
+import { expect, type Page } from '@playwright/test';
+import { logBatch } from './lab/logs.ts';
+import { healthy, nodeOn, openScreen } from './lab/screen.ts';
+import { labView } from './lab/views.ts';
+import { test } from './layout/test.ts';
+
+async function openLogs(page: Page) {
+  const door = await openScreen(page);
+  await page.getByRole('tab', { name: 'Logs' }).click();
+  const lines = page.getByRole('log', { name: /^Logs of/ }).locator('.line');
+  await expect(lines).toHaveCount(3);
+  return { door, lines };
+}
+
+test('merges all nodes by time, and filters by node, log, level and text', async ({ page }) => {
+  const { door, lines } = await openLogs(page);
+  door.log(logBatch([{ at: Date.now() - 15_000, text: '<b>late</b>' }]));
+  await expect(lines).toHaveText([/node-1.*connected/, /node-2.*dropped/, /<b>late<\/b>/, /node-3.*elected/]);
+  for (const [name, option, all, shown] of [
+    ['Node', 'node-3', 'All nodes', [/elected/]],
+    ['Log', 'chassis', 'All logs', [/connected/, /late/]],
+    ['Level', 'Warnings and errors', 'All levels', [/dropped/]],
+  ] as const) {
+    const select = page.getByRole('combobox', { name, exact: true });
+    await select.selectOption({ label: option });
+    await expect(lines).toHaveText([...shown]);
+    await select.selectOption({ label: all });
+  }
+  await page.getByRole('searchbox', { name: 'Filter' }).fill('LEADER term');
+  await expect(lines).toHaveText([/elected/]);
+  await page.getByRole('searchbox', { name: 'Filter' }).fill('nothing');
+  await expect(page.getByText('No line matches.')).toBeVisible();
+});
+
+test('follows new lines until the user scrolls up', async ({ page }) => {
+  const { door, lines } = await openLogs(page);
+  door.log(logBatch(Array.from({ length: 400 }, (_, index) => ({ text: `line ${index}` }))));
+  await expect(page.getByText('line 399')).toBeInViewport();
+  await page.getByRole('button', { name: /earlier/ }).click();
+  await expect(lines).toHaveCount(403);
+  door.log(logBatch([{ text: 'newest' }], { notes: [{ node: 'node-2', text: 'Cannot read it.', failed: true }] }));
+  await expect(page.getByText('Cannot read it.')).toBeVisible();
+  await expect(page.getByText('line 100')).toBeInViewport();
+  await expect(page.getByText('newest', { exact: true })).toHaveCount(0);
+  await page.getByRole('button', { name: 'Go to the newest line' }).click();
+  await expect(page.getByText('newest', { exact: true })).toBeInViewport();
+});
+
+test('ends where the recorder is, and shows no line twice after a reconnect', async ({ page }) => {
+  const { door, lines } = await openLogs(page);
+  door.past = () => ({ view: labView(healthy), from: 0, until: Date.now() });
+  const at = Date.now() - 240_000;
+  door.log(logBatch([{ at, text: 'early' }]));
+  await expect(lines).toHaveCount(4);
+  const tracks = await page.getByRole('slider').boundingBox();
+  await page.getByRole('slider').click({ position: { x: (tracks?.width ?? 0) / 2, y: (tracks?.height ?? 0) / 2 } });
+  await expect(lines).toHaveText([/early/]);
+  await expect(page.getByText(/^Until \d\d:/)).toBeVisible();
+  await page.getByRole('button', { name: 'Back to live', exact: true }).click();
+  await expect(lines).toHaveCount(4);
+  door.log(logBatch([{ at: at - 1000, text: 'again' }], { first: true }));
+  await expect(lines).toHaveText([/again/]);
+});
+
+test('fits in half of a narrow dock', async ({ page }) => {
+  await page.setViewportSize({ width: 1024, height: 700 });
+  await openLogs(page);
+  await nodeOn(page, 'node-1').locator('b').first().dblclick();
+  await page.getByRole('tab', { name: 'Logs' }).click();
+  await page.getByRole('button', { name: 'Split' }).click();
+  await expect(page.getByText('elected leader')).toBeInViewport();
+});
