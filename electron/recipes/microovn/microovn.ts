@@ -18,7 +18,7 @@ const cluster = { id: 'cluster', title: 'MicroOVN cluster', short: 'Cluster', pr
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'microovn',
   title: 'MicroOVN',
-  purpose: "MicroOVN sets up OVN's virtual switches and routers with a few commands.",
+  purpose: "Sets up OVN's virtual switches and routers with a few commands.",
   recreated: "The `microovn` command is Quorate's re-creation. OVN is real.",
   summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
   defaultNodes: 3,
