@@ -138,7 +138,7 @@ describe('a network like that of Kubernetes', () => {
       'destination to 10.244.3.2',
       true,
     ],
-    ['client', '172.18.2.1', 'tcp 22', 'client ext-2 GR_node-2', 'does not accept', null],
+    ['client', '172.18.2.1', 'tcp 22', 'client ext-2 GR_node-2', 'does not accept', false],
   ])('%s to %s, %s', check);
 });
 
