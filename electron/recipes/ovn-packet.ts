@@ -46,7 +46,7 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
       if (to === undefined) return { message: `ovn-controller on ${from.node} did not install the flows of ${port}.` };
       return {
         message: `No packet came back through the tunnel between ${from.node} and ${to.node}: ${port} cannot ping vm${to.number}.`,
-        fix: `The network ${lab}-underlay must pass ARP and UDP port 6081. Check the firewall, and run \`quorate doctor\`.`,
+        fix: `The network ${lab}-underlay must pass ARP and UDP port 6081. Home and \`quorate doctor\` show whether the firewall of this machine blocks it.`,
       };
     },
   });

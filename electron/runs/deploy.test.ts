@@ -73,7 +73,7 @@ describe('deploying ovn-raft', () => {
       'node-1 done sv up ovn-northd',
       'node-1 done workload-ports',
       'node-1 done wait-for /var/run/ovn/ovnnb_db.sock',
-      'node-1 done ovn-nbctl --db=unix:/var/run/ovn/ovnnb_db.sock --timeout=20',
+      'node-1 done ovn-nbctl --no-leader-only --db=unix:/var/run/ovn/ovnnb_db.sock',
       'node-2 done ovsdb-tool join-cluster /var/lib/ovn/ovnnb_db.db',
       'node-2 done ovsdb-tool join-cluster /var/lib/ovn/ovnsb_db.db',
       'node-2 done wait-for /etc/service/ovn-nb/supervise/ok /etc/service/ovn-sb/supervise/ok',

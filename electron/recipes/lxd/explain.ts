@@ -41,7 +41,7 @@ const errors: readonly Known[] = [
     /Unable to connect to any of the cluster members specified in join token/,
     (node) => ({
       message: `${node} cannot reach any member.`,
-      fix: 'Check whether a member was disconnected. `quorate doctor` shows whether the firewall of this machine blocks traffic between nodes.',
+      fix: 'Check whether a member was disconnected. Home and `quorate doctor` show whether the firewall of this machine blocks traffic between nodes.',
     }),
   ],
   [

@@ -185,11 +185,11 @@ function hasCertificate(lab: OvnLab, node: string): boolean {
 }
 
 /**
- * Creates the logical switch of the demo. In a new cluster the first node is the leader, so the command can use its local socket. In an existing lab
- * another node can be the leader.
+ * Creates the logical switch of the demo. In a new cluster the first node has a server that works, so the command can use its local socket. On a
+ * busy machine it may not lead any more, and then passes the write on.
  */
 function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boolean): readonly NodeCommand[] {
-  const local = ['--db=unix:/var/run/ovn/ovnnb_db.sock'];
+  const local = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
   return [
     on(place.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
     on(place.node, 'ovn-nbctl', ...(isNew ? local : []), '--timeout=20', ...logicalPorts(places)),
