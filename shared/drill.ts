@@ -23,7 +23,7 @@ export const targetWords: Readonly<Record<string, 'leader' | 'follower'>> = {
   standby: 'follower',
 };
 
-/** The input of a drill. `target` is one of {@link targetWords}, or the name of a node. */
+/** The input of a drill. `target` is one of {@link targetWords}, `gateway`, or the name of a node. */
 export const drillInput = {
   fault: v.picklist(faults),
   target: v.optional(v.pipe(v.string(), v.maxLength(63)), 'leader'),
@@ -47,7 +47,7 @@ export interface Lap {
   /**
    * `last-write`, `broken` (the fault was applied), `closed` (the canary's connection to the target),
    * `candidate`, `leader` (the new one, or the promotion), `address` (the address that clients write to moved),
-   * `promote` (a promotion by hand started), `first-write`, `settled`.
+   * `promote` (a promotion by hand started), `gateway` (one of OVN's has moved), `first-write`, `settled`.
    */
   readonly id: string;
   readonly title: string;
@@ -92,6 +92,8 @@ export interface PathView {
   /** Number of pings since the fault. `answered`: the response arrived before the next ping was sent. */
   readonly sent: number;
   readonly answered: number;
+  /** Milliseconds between the answered pings around the longest run of missed ones since the fault. Missing if there is no such run, or it has not ended. */
+  readonly gap?: number;
   /** All pings, including those before the fault. */
   readonly ticks: readonly Tick[];
 }

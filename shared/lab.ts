@@ -187,13 +187,22 @@ export interface ChassisView {
   readonly encapIp: string;
 }
 
+export interface GatewayView {
+  /** Name of the router port. */
+  readonly port: string;
+  /** The running node that has claimed it, if any. */
+  readonly node: string | null;
+  /** Its other chassis that run, highest priority first. */
+  readonly standby: readonly string[];
+}
+
 export interface LogicalView {
   readonly switches: readonly { readonly name: string; readonly ports: number }[];
   readonly routers: readonly { readonly name: string; readonly ports: number }[];
   readonly ports: readonly LogicalPortView[];
   readonly chassis: readonly ChassisView[];
-  /** The distributed gateway ports, each with the running node that has claimed it, if any. Missing if there are none. */
-  readonly gateways?: readonly { readonly port: string; readonly node: string | null }[];
+  /** The distributed gateway ports. Missing if there are none. */
+  readonly gateways?: readonly GatewayView[];
   readonly nb: Observed;
   readonly sb: Observed;
 }

@@ -101,6 +101,7 @@ export function drillLines(drill: DrillView): readonly string[] {
       ? []
       : [
           `Data path during the drill: ${path.answered} of ${path.sent} pings from ${path.from} to ${path.to} were answered.`,
+          ...(path.gap === undefined ? [] : [`Longest time without an answer: ${(path.gap / 1000).toFixed(1)} s.`]),
         ]),
     ...(outcome === 'limit' && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
     ...(left === null ? [] : [`${left} The next drill removes them.`]),

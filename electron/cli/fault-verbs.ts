@@ -65,7 +65,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .addOption(new Option('--fault <fault>', 'how to break the node').choices([...faults]).default('kill'))
     .option(
       '--target <target>',
-      'leader (or active, promoted, primary), follower (or backup, unpromoted, standby), or the name of a node',
+      'leader (or active, promoted, primary), follower (or backup, unpromoted, standby), gateway, or the name of a node',
       'leader',
     )
     .option('--restore', 'bring the node back at the end, and check the writes again')

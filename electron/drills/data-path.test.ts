@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DataPath } from './data-path.ts';
+import { DataPath, isInterrupted } from './data-path.ts';
 
 const ends = { from: { port: 'vm2', node: 'node-2' }, to: { port: 'vm3', address: '10.0.0.3' } };
 
@@ -45,4 +45,14 @@ test('counts a ping as missed if the response arrives after the next ping was se
     [500, false],
     [701, true],
   ]);
+});
+
+test('knows how long no ping was answered, once they are answered again', () => {
+  const { path, answered, missed } = pings();
+  answered(1000, 1, 0);
+  missed(1400, 2);
+  missed(1600, 3);
+  expect([isInterrupted(path.view(1100)), path.view(1100)?.gap]).toEqual([true, undefined]);
+  for (const n of [4, 5, 6]) answered(800 + n * 200, n, 0);
+  expect([isInterrupted(path.view(1100)), path.view(1100)?.gap]).toEqual([false, 600]);
 });

@@ -1,28 +1,62 @@
 import type { PathView, Tick } from '../../shared/drill.ts';
-import type { LabView, Millis } from '../../shared/lab.ts';
+import type { LabView, LogicalPortView, Millis } from '../../shared/lab.ts';
 import type { NodeSockets } from '../observe/node-sockets.ts';
+import { gatewaysOn } from './gateways.ts';
 
-/** Two ports of the same logical switch, on two surviving nodes. */
+/** Two logical ports on two surviving nodes. */
 export interface PingEndpoints {
   readonly from: { readonly port: string; readonly node: string };
   readonly to: { readonly port: string; readonly address: string };
 }
 
 /**
- * Chooses the ports to ping between. Both are on running nodes other than the broken one.
+ * Chooses the ports to ping between: on both sides of a gateway of the broken node, otherwise on one switch. Both are on running nodes other than
+ * the broken one.
  * @param first the node to ping from, if it has a port
  */
-export function choosePingEndpoints({ logical, nodes }: LabView, target: string, first: string): PingEndpoints | null {
+export function choosePingEndpoints(view: LabView, target: string, first: string): PingEndpoints | null {
+  const { logical, nodes } = view;
   const runs = (name: string | null) =>
     name !== target && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
   const ports = logical.ports
-    .filter(({ type, up, node }) => type === '' && up === true && runs(node))
+    .filter((port) => port.type === '' && port.up === true && runs(port.node) && addressOf(port) !== undefined)
+    // `ping` needs an interface with the name of the port.
+    .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
     .toSorted((a, b) => Number(b.node === first) - Number(a.node === first));
-  const [from] = ports;
-  const to = ports.find(({ parent, node }) => from !== undefined && parent === from.parent && node !== from.node);
-  const address = / (\d+\.\d+\.\d+\.\d+)(?: |$)/.exec(to?.addresses[0] ?? '')?.[1];
-  if (from === undefined || from.node === null || to === undefined || address === undefined) return null;
-  return { from: { port: from.name, node: from.node }, to: { port: to.name, address } };
+  const routerOf = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
+  const links = logical.ports.filter(({ type }) => type === 'router');
+  const throughGateways = gatewaysOn(view, target).flatMap(({ port }) => {
+    const outside = links.find(({ peer }) => peer === port)?.parent;
+    const inside = links.filter(({ peer }) => peer !== port && routerOf(peer) === routerOf(port));
+    return inside.map(({ parent }) => [parent, outside]);
+  });
+  for (const [one, other] of [...throughGateways, ...ports.map(({ parent }) => [parent, parent])])
+    for (const from of ports.filter(({ parent }) => parent === one)) {
+      const to = ports.find(({ parent, node }) => parent === other && node !== from.node);
+      if (to !== undefined)
+        return {
+          from: { port: from.name, node: from.node ?? '' },
+          to: { port: to.name, address: addressOf(to) ?? '' },
+        };
+    }
+  return null;
+}
+
+const addressOf = ({ addresses }: LogicalPortView) => / (\d+\.\d+\.\d+\.\d+)(?: |$)/.exec(addresses[0] ?? '')?.[1];
+
+/** Whether pings were answered before the fault, and the last few are not all answered. */
+export const isInterrupted = (path: PathView | null): boolean =>
+  path !== null &&
+  path.ticks.some(({ ms, ok }) => ms < 0 && ok === true) &&
+  path.ticks.slice(-3).some(({ ok }) => ok !== true);
+
+function gapOf(ticks: readonly Tick[]): Pick<PathView, 'gap'> {
+  const answered = ticks.flatMap(({ ms, ok }, index) => (ok === true ? [{ ms, index }] : []));
+  const gaps = answered.flatMap(({ ms, index }, at) => {
+    const before = answered[at - 1];
+    return before !== undefined && ms > 0 && index - before.index > 1 ? [ms - before.ms] : [];
+  });
+  return gaps.length === 0 ? {} : { gap: Math.max(...gaps) };
 }
 
 /** Milliseconds between two pings (`ping -i 0.2`). */
@@ -59,7 +93,7 @@ export class DataPath {
     const ticks = [...this.#pings.values()].map(({ at: sent, ok }): Tick => ({ ms: sent - faultAt, took: 0, ok }));
     const since = at === null ? [] : ticks.filter(({ ms }) => ms >= 0);
     const answered = since.filter(({ ok }) => ok === true).length;
-    return { from: from.port, to: to.port, sent: since.length, answered, ticks };
+    return { from: from.port, to: to.port, sent: since.length, answered, ...(at === null ? {} : gapOf(ticks)), ticks };
   }
 
   close(): void {

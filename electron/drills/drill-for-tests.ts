@@ -36,6 +36,7 @@ export const viewOf = (databases: LabView['databases'], down: readonly string[] 
       state: down.includes(name) ? 'stopped' : 'running',
       cut: false,
     })),
+    logical: {},
   }) as unknown as LabView;
 
 /**

@@ -5,7 +5,8 @@ import type { Task } from '../flows/step.ts';
 import { canaryPace } from './canary-connections.ts';
 import type { Canary } from './canary.ts';
 import { Changes } from './changes.ts';
-import type { DataPath } from './data-path.ts';
+import { isInterrupted, type DataPath } from './data-path.ts';
+import { gatewayLeft } from './gateways.ts';
 import { Laps } from './laps.ts';
 import { refuseOthers } from './leftovers.ts';
 import { writesContinue, ticksOf, wasInterrupted } from './measure.ts';
@@ -184,7 +185,7 @@ export class Drill {
         const { attempts } = this.#canary;
         const working = writesContinue(attempts, at);
         const interrupted = wasInterrupted(attempts, at);
-        const roles = this.#roles();
+        const roles = this.#roles() ?? this.#gateways();
         task.note(progressNote(now - at, working, roles));
         if (working && roles === null && (interrupted || now - at >= limits.calm)) {
           this.#outcome = interrupted ? 'recovered' : 'uninterrupted';
@@ -194,7 +195,7 @@ export class Drill {
     );
     this.#path?.close();
     const { attempts } = this.#canary;
-    task.note(outcomeNote(this.#outcome, attempts, at, this.subject.asked.limit, this.#roles()));
+    task.note(outcomeNote(this.#outcome, attempts, at, this.subject.asked.limit, this.#roles() ?? this.#gateways()));
   }
 
   /**
@@ -286,6 +287,14 @@ export class Drill {
     if (reason !== null) this.#laps?.drop('settled');
     else this.#laps?.addAfterFault('settled', 'Cluster stable', view.at);
     return reason;
+  }
+
+  /** Why the gateways of the broken node do not work elsewhere yet, or null. */
+  #gateways(): string | null {
+    const [ports = [], view] = [this.#laps?.gateways, this.#latest];
+    if (ports.length === 0 || view === null) return null;
+    const pings = isInterrupted(this.#path?.view(this.#at) ?? null) ? 'Pings through the gateway fail.' : null;
+    return gatewayLeft(view, ports, this.subject.target) ?? pings;
   }
 
   /** The broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */

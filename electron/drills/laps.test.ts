@@ -5,7 +5,7 @@ import { Laps } from './laps.ts';
 import { instability } from './roles.ts';
 
 const viewOf = (at: number, databases: LabView['databases'], entities: readonly Partial<EntityView>[] = []) =>
-  ({ at, databases, nodes: [], entities: { answers: true, entities } }) as unknown as LabView;
+  ({ at, databases, nodes: [], logical: {}, entities: { answers: true, entities } }) as unknown as LabView;
 const vip = (...nodes: string[]) => ({
   kind: 'address',
   name: 'VirtualIP',

@@ -2,6 +2,7 @@ import { lapOf, type Lap } from '../../shared/drill.ts';
 import { hasVotes, type DatabaseView } from '../../shared/database.ts';
 import { holdersOf } from '../../shared/holders.ts';
 import type { LabView, Millis } from '../../shared/lab.ts';
+import { gatewaysOn } from './gateways.ts';
 import { leaderOf } from './roles.ts';
 
 /**
@@ -16,6 +17,8 @@ export class Laps {
   /** Whether there was a time without a leader. */
   #wasLeaderless = false;
   readonly #addresses: ReadonlyMap<string, string>;
+  /** The gateway ports that have to leave the broken node. */
+  readonly gateways: readonly string[];
 
   constructor(
     private readonly faultAt: Millis,
@@ -27,6 +30,7 @@ export class Laps {
     const found = before.databases.find(({ id }) => id === database);
     this.#leader = found === undefined ? null : leaderOf(found);
     this.#addresses = addressesIn(before);
+    this.gateways = ignored === null ? [] : gatewaysOn(before, ignored).map(({ port }) => port);
   }
 
   get all(): readonly Lap[] {
@@ -75,6 +79,9 @@ export class Laps {
     for (const [name, holders] of addressesIn(view))
       if (holders !== '' && holders !== this.#addresses.get(name))
         this.add('address', `${name} is on ${holders}`, view.at);
+    for (const { port, node } of view.logical.gateways ?? [])
+      if (this.gateways.includes(port) && node !== null && node !== this.ignored)
+        this.add('gateway', `The gateway ${port} is on ${node}`, view.at);
   }
 
   #roles(database: DatabaseView, at: Millis): void {

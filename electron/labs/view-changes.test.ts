@@ -178,7 +178,7 @@ test('reports in the first view where an address is, and then where it moves', (
 test('reports where a gateway is, that it has no node, and that it has moved', () => {
   const changes = new ViewChanges();
   const on = (node: string | null) =>
-    changesIn(changes, { logical: { ...view({}).logical, gateways: [{ port: 'edge-public', node }] } });
+    changesIn(changes, { logical: { ...view({}).logical, gateways: [{ port: 'edge-public', node, standby: [] }] } });
   const moved = (was: string, is: string) => [{ action: 'on', actor_id: 'gateway edge-public', was, is }];
   expect([on('node-2'), on('node-2'), on(null), on('node-3')]).toEqual([
     moved('', 'node-2'),

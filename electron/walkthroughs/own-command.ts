@@ -34,9 +34,9 @@ export function readOwn(
     if (recipe !== null) refuseUnknownFlow(action, reading, recipe, add);
   } else if (action.verb === 'drill') {
     const { target } = action.asked;
-    if (!Object.hasOwn(targetWords, target) && !isAside(target, reading))
+    if (!Object.hasOwn(targetWords, target) && target !== 'gateway' && !isAside(target, reading))
       refuseUnknownNode(target, reading, (message, fix) =>
-        add(message, `Use leader, follower or a node. ${fix ?? ''}`),
+        add(message, `Use leader, follower, gateway or a node. ${fix ?? ''}`),
       );
   } else if (action.node !== null && !isAside(action.node, reading)) refuseUnknownNode(action.node, reading, add);
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);

@@ -90,6 +90,7 @@ export const viewFields: FieldsOf<ViewFacts> = {
       switches: { items: { name: true, ports: true } },
       routers: { items: { name: true, ports: true } },
       ports: { items: { name: true, parent: true, type: true, node: true, up: ['is up', 'is down'] } },
+      gateways: { items: { port: true, node: true } },
       chassis: { items: { name: true, hostname: true, encapType: true, encapIp: true } },
     },
   },

@@ -209,7 +209,7 @@ sub try_to_open {
   my $handle =
       $path =~ /^tcp:([0-9.]+):([0-9]+)$/ ? connect_to_self($1, $2)
     : $path =~ /^peer:/                   ? connect_by_socat($id, $path)
-    : $path =~ /^ping:(\w+):([0-9.]+)$/   ? start_command($id, 'ping', '-n', '-O', '-i', '0.2', '-I', $1, $2)
+    : $path =~ /^ping:(\w[\w.-]*):([0-9.]+)$/ ? start_command($id, 'ping', '-n', '-O', '-i', '0.2', '-I', $1, $2)
     : $path =~ /^(file|tail):(.*)$/s      ? open_file($2, $1 eq 'tail')
     : $path =~ /^file-as:(\w+):(.*)$/s    ? open_file_as($1, $2)
     : $path eq 'addresses:'               ? follow_addresses()

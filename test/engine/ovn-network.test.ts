@@ -171,4 +171,14 @@ describe('after a node is killed', () => {
     await ping('node-1', 'pod-1', '10.244.2.2');
     await ping('node-2', 'web-2', '10.2.0.11');
   });
+
+  it('a drill measures how long its gateway passes no packets', async () => {
+    const { drill } = await lab.open.done(
+      lab.open.runs.drill(name, { fault: 'kill', target: 'gateway', restore: true, limit: 60 }),
+    );
+    expect(drill).toMatchObject({ target: { node: 'node-2' }, path: { to: 'outside' } });
+    expect(drill?.laps.find(({ id }) => id === 'gateway')?.title).toBe('The gateway edge-public is on node-3');
+    // BFD waits for three packets, of which one was due in less than a second.
+    expect(drill?.path?.gap).toBeGreaterThan(1500);
+  });
 });

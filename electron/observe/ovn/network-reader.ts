@@ -53,6 +53,13 @@ const sourceOf = ({ watch, socket }: Contents): NetworkSource => ({
 function gatewaysOf({ routers }: LogicalNetwork): Pick<LogicalView, 'gateways'> {
   const gateways = routers
     .flatMap(({ ports }) => ports.filter((port) => port.gateways.length > 0))
-    .map(({ name, activeOn }) => ({ port: name, node: activeOn?.runs === true ? activeOn.node : null }));
+    .map(({ name, activeOn, gateways: all }) => {
+      const node = activeOn?.runs === true ? activeOn.node : null;
+      return {
+        port: name,
+        node,
+        standby: all.flatMap((one) => (one.runs && one.node !== node ? (one.node ?? []) : [])),
+      };
+    });
   return gateways.length === 0 ? {} : { gateways };
 }

@@ -97,7 +97,13 @@ export function resultFacts(drill: DrillView): { title: string; note: string; fa
         : []),
       ...(path === null || at === null
         ? []
-        : [{ name: words.path, value: words.pings(path.from, path.to, path.answered, path.sent), plain: true }]),
+        : [
+            {
+              name: words.path,
+              value: words.pings(path.from, path.to, path.answered, path.sent, path.gap),
+              plain: true,
+            },
+          ]),
     ],
   };
 }

@@ -53,8 +53,8 @@ export const drillWords = {
     noneYetWhy:
       'A drill breaks a node while a client writes. The results of all labs appear here, whether started in the app or on the command line.',
     path: 'Data path',
-    pings: (from: string, to: string, answered: number, sent: number) =>
-      `${from} → ${to}: ${answered} of ${sent} pings`,
+    pings: (from: string, to: string, answered: number, sent: number, gap?: number) =>
+      `${from} → ${to}: ${answered} of ${sent} pings${gap === undefined ? '' : `, none for ${(gap / 1000).toFixed(1)} s`}`,
     pingLane: (from: string, to: string) => `Ping ${from} → ${to}`,
     since: was,
     ended,
