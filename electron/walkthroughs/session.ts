@@ -251,6 +251,8 @@ export class Session {
   }
 
   #isComplete(): boolean {
+    // A jump takes the lab through states that can fulfil a check, e.g. one without a majority.
+    if (this.#work.current?.kind === 'jump') return false;
     return this.#answers.areRight(this.step) && !this.nodes.lacks(this.#at) && this.#checks.areDone(this.step);
   }
 

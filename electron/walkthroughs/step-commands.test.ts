@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
 import { ToyLab } from './toy-lab-for-tests.ts';
 
@@ -141,6 +141,17 @@ it('finishes a jump whose caller has gone', async () => {
   caller.abort();
   await jumping;
   expect(await seen(({ work }) => work === null)).toMatchObject({ at: 1, error: null });
+});
+
+it('does not count what a jump does to the lab as the work of the learner', async () => {
+  const changed = seen(({ steps }) => steps[0]?.title === 'In');
+  const steps = `## In\n${fence('node-1', 'join')}\n- [ ] In \`members.node-1\`\n\n## Out\n${fence('node-1', 'leave')}\n- [ ] Out \`not members.node-1\`\n\n## Other`;
+  await writeFile(join(toy.folder, '10-toys.md'), text.replace('## Grow', steps));
+  await changed;
+  await toy.client.call('walkthrough.jump', { lab, step: 1 });
+  onTestFinished(toy.client.subscribe('walkthrough', { lab }, () => undefined));
+  await toy.client.call('walkthrough.jump', { lab, step: 0 });
+  expect((await seen()).steps[1]?.state).toBe('todo');
 });
 
 it('stops "Do it for me" when it is asked to', async () => {
