@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import { byTime, laterOf, type LogBatch } from '../../shared/logs.ts';
+import { byTime, laterOf, type LogBatch, type LogNote } from '../../shared/logs.ts';
 import { compareNames } from '../../shared/name-order.ts';
 import type { TopicInput } from '../../shared/rpc.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
@@ -39,17 +39,20 @@ export function watchLogs(
   const { signal } = stopping;
   const logs = new LabLogs(deps, input);
   let last: Omit<LogBatch, 'first'> | null = null;
+  let told: readonly LogNote[] | null = null;
   const follow = async () => {
     while (!signal.aborted) {
       const began = Date.now();
       const batch = await logs.look(signal).catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
         if (last === null || code === 'input/unknown') throw thrown;
-        return { ...last, lines: [], notes: [{ node: null, text: message, failed: true }] };
+        return { ...last, notes: [{ node: null, text: message, failed: true }] };
       });
-      const isNews = batch.lines.length > 0 || JSON.stringify(batch.notes) !== JSON.stringify(last?.notes);
-      if (isNews && !signal.aborted) push({ ...batch, first: last === null });
-      last = { ...batch, lines: [] };
+      // A node that is being stopped or replaced cannot be read for a moment.
+      const notes = batch.notes.filter(({ node }) => last?.notes.some((one) => one.node === node) !== false);
+      const isNews = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(told);
+      if (isNews && !signal.aborted) push({ ...batch, notes, first: last === null });
+      [last, told] = [{ ...batch, lines: [] }, notes];
       await sleep(Math.max(pause, Date.now() - began), undefined, { signal });
     }
   };
