@@ -13,6 +13,8 @@ it.each([
   ['settings: { demo: true\nnodes: 3', /^1: This `\{` is not closed \(under `settings`\)/],
   ['settings: { demo: true form: false }', /^1: A comma or a closing bracket is missing/],
   ['title: `ls` explained', /^1: This value begins with a character/],
+  ['settings:\n\ta: 1\n  b: 2\n  c: 3', /^2: This line is indented with a tab/],
+  ['then:\n\t- do: a\n    on: b\n  - { do: c, on: d }', /^2: This line is indented with a tab/],
   ['path: "C:\\lab"', /^1: A backslash/],
   ['recipe: lxd\n- do: x', /^2: This item of a list stands among keys/],
 ])('explains %j', (text, first) => {

@@ -15,11 +15,12 @@ const indented: Why = [
   'This line is not indented like the ones it belongs with.',
   'Keys of one level begin in the same column.',
 ];
+const withTab: Why = ['This line is indented with a tab, which YAML does not allow.', 'Use spaces.'];
 const special: Why = ['This value begins with a character that has a meaning in YAML.', inQuotes];
 
 /** By the codes of the package `yaml` 2.9. */
 const byCode: Partial<Record<YAMLError['code'], Why>> = {
-  TAB_AS_INDENT: ['This line is indented with a tab, which YAML does not allow.', 'Use spaces.'],
+  TAB_AS_INDENT: withTab,
   MULTIPLE_DOCS: ['There are several documents, separated by `---`.', 'Keep only one of them.'],
   BAD_DQ_ESCAPE: [
     'A backslash between double quotes begins an escape, and this one does not exist.',
@@ -39,7 +40,7 @@ const byCode: Partial<Record<YAMLError['code'], Why>> = {
 
 const indentOf = (line: string) => /^ *(?:- +)*/.exec(line)?.[0].length ?? 0;
 const isFilled = (line: string) => !/^\s*(?:#|$)/.test(line);
-const keyed = /^\s*(?:- +)*("[^"]*"|'[^']*'|[^\s:#"'[{?][^:#]*):(?:\s+(.*))?$/;
+const keyed = /^\s*(?:- +)*("[^"]*"|'[^']*'|(?!- )[^\s:#"'[{?][^:#]*):(?:\s+(.*))?$/;
 
 /** Says in plain words what is wrong, and under which key. @param at the line where the parser stopped, counted from 0 */
 export function explainYaml({ code, message }: YAMLError, lines: readonly string[], at: number): Explained {
@@ -54,6 +55,9 @@ function causeOf(
   lines: readonly string[],
   at: number,
 ): readonly [number, Why] {
+  // The parser can take a tab for something else, and then stumbles over the lines after it.
+  const tabbed = lines.slice(0, at + 1).findLastIndex((line) => line.startsWith('\t') && isFilled(line));
+  if (tabbed !== -1) return [tabbed, withTab];
   const known = byCode[code];
   if (known !== undefined) return [at, known];
   const lastWith = (isCause: (line: string) => boolean) => {

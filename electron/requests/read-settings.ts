@@ -98,7 +98,7 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
 /** Also finds a choice by what forms call it, e.g. `tls` for `ssl`. */
 function choiceOf(word: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
   if (choices.some(({ value }) => value === word)) return word;
-  const plain = (text: string) => text.toLowerCase().replace(/^tls$/, 'ssl');
+  const plain = (text: string) => text.normalize('NFKC').toLowerCase().replace(/^tls$/, 'ssl');
   return choices.find(({ value, title }) => [value, title].map(plain).includes(plain(word)))?.value ?? word;
 }
 

@@ -160,6 +160,7 @@ describe('what looks like a command and does not run gets a warning', () => {
     [fence('console node-1', '$ ls\novn-nbctl show'), /^12: This line has no prompt/],
     [fence('bash node-1', '> ovn-nbctl show'), /^10: `>` is not read as a prompt/],
     [fence('bash node-1', 'ls \\ \n  -l'), /^10: A space after/],
+    [fence('bash node-1', 'cat <<EOF\na\nEOF '), /^10: This command lacks its closing EOF/],
     [fence('bash node-1', 'ls |'), /^10: This command lacks its next line/],
     [fence('bash node-1', 'while true; do ls'), /^10: This command lacks its closing done/],
     [fence('bash node-1', 'join "$token"'), /^10: No earlier command saves \$token/],

@@ -37,7 +37,8 @@ export function scanShell(text: string): ShellText {
     else if (letter === '\n' && documents.length > 0) {
       bare += letter;
       const end = lineEnd(at + 1);
-      if (text.slice(at + 1, end).trim() === documents[0]) documents.shift();
+      // With a space before or after it, the last word is part of the document.
+      if (text.slice(at + 1, end).replace(/^\t+/, '') === documents[0]) documents.shift();
       hide(end);
     } else {
       hereDocument.lastIndex = at;
