@@ -6,6 +6,7 @@ it.each([
   'psql --no-password shop',
   'psql --password -h node-1',
   'a --token "$t"',
+  'pcs cluster config update totem token=3000',
 ])('keeps %s', (command) => expect(maskPasswords(command)).toBe(command));
 
 it.each([
