@@ -29,8 +29,11 @@ it('a token gives access to the cluster, once', async () => {
   const again = await quorate('remote', 'add', 'again', token);
   expect(again).toMatchObject({ exitCode: 2, stdout: '' });
   expect(again.stderr).toContain('The cluster does not know this token. It was already used, or was revoked.');
-  const list = await answer<readonly object[]>('remote', 'list');
-  expect(list).toMatchObject([{ name: remote, place: `incus:${remote}`, project: 'tests', state: 'ready' }]);
+  const list = await answer<readonly { name: string }[]>('remote', 'list');
+  // Other test files add remotes at the same time.
+  expect(list.filter(({ name }) => name === remote || name === 'again')).toMatchObject([
+    { name: remote, place: `incus:${remote}`, project: 'tests', state: 'ready' },
+  ]);
   expect(JSON.stringify(list)).not.toContain('PRIVATE KEY');
 });
 
