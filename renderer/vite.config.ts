@@ -1,4 +1,5 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
+import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 import { buildPage } from './shell/manual/build-page.ts';
@@ -12,6 +13,22 @@ const manual: Plugin = {
   },
 };
 
+/** ELK's licence asks that it is shipped with a copy of the licence, and a note on where its source is. */
+const elkLicence: Plugin = {
+  name: 'elk-licence',
+  async generateBundle() {
+    const read = (file: string) => readFile(new URL(`../node_modules/elkjs/${file}`, import.meta.url), 'utf8');
+    const { version } = JSON.parse(await read('package.json')) as { version: string };
+    const note = [
+      `assets/elk-worker.min-*.js is lib/elk-worker.min.js of elkjs ${version}, unchanged.`,
+      'Copyright Kiel University and others. Quorate uses it under the Eclipse Public License 2.0, which follows.',
+      'Its source code is at https://github.com/kieler/elkjs and https://github.com/eclipse-elk/elk.',
+    ];
+    const source = `${note.join('\n')}\n\n${await read('LICENSE.md')}`;
+    this.emitFile({ type: 'asset', fileName: 'elkjs-LICENSE.txt', source });
+  },
+};
+
 /**
  * The page, as static files under `dist/renderer`: relative addresses, so that the same files serve from 127.0.0.1 and from the
  * window's own scheme; nothing inline but what the content security policy names.
@@ -21,6 +38,7 @@ export default defineConfig({
   base: './',
   plugins: [
     manual,
+    elkLicence,
     svelte({ compilerOptions: { runes: (file) => (file.filename.includes('node_modules') ? undefined : true) } }),
   ],
   build: {
@@ -32,7 +50,8 @@ export default defineConfig({
     rolldownOptions: {
       // How long plugins take is nobody's news at a start.
       checks: { pluginTimings: false },
-      // Nothing is loaded later: the first terminal opens while a lab starts, when browsers cancel requests (see index.html).
+      // No module is loaded later: browsers cancel requests while a lab starts, and never ask for a failed module again (see index.html).
+      // ELK is a worker, which can be started again (lab/network/picture/elk.ts).
       output: { codeSplitting: false },
     },
   },

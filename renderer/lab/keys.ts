@@ -63,6 +63,7 @@ export class LabKeys {
         doors.addNode();
         return true;
       case 'logical':
+        if (lab.canvas !== 'cluster') return false;
         lab.toggleLayer('logical');
         return true;
       case 'event':

@@ -59,7 +59,7 @@ export function labActions(
     run: () => lab.selectDatabase(database.id),
   }));
   const screen: readonly Action[] = [
-    ...layersOf(view).map(([layer, title]): Action => ({
+    ...(lab.canvas === 'cluster' ? layersOf(view) : []).map(([layer, title]): Action => ({
       id: `layer:${layer}`,
       title: (lab.layers[layer] ? words.hide : words.show)(words.layer(title)),
       group: words.groups.canvas,

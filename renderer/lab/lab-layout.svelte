@@ -14,6 +14,8 @@
 <script lang="ts">
   import { innerHeight, innerWidth } from 'svelte/reactivity/window';
   import { getLab } from './lab-state.svelte.ts';
+  import { getNetwork } from './network/network-state.svelte.ts';
+  import { mostGateways } from './recorder/lanes.ts';
   import Splitter from './splitter.svelte';
   import { labWords } from './words.ts';
 
@@ -32,6 +34,7 @@
 
   const words = labWords.lab;
   const lab = getLab();
+  const { trace } = getNetwork();
   const width = $derived(innerWidth.current ?? 1440);
   const height = $derived(innerHeight.current ?? 900);
   const isNarrow = $derived(width <= 1200);
@@ -43,10 +46,17 @@
   );
   const sideWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 296 : 344), Math.max(240, width - 480)));
   let aboveHeight = $state(0);
-  /** What the bars, a canvas with a logical layer, and the recorder need. That has one line in a low window, else one for each database. */
-  const needed = $derived(height < 760 ? 542 : 534 + 22 * (lab.recipe?.databases.length ?? 3) + aboveHeight);
+  const lanes = $derived(
+    (lab.recipe?.databases.length ?? 3) + Math.min(mostGateways, lab.live?.logical.gateways?.length ?? 0),
+  );
+  /** What the bars, a canvas with a logical layer, and the recorder need. That has one line in a low window, else one for each lane. */
+  const needed = $derived(height < 760 ? 542 : 534 + 22 * lanes + aboveHeight);
+  /** A routed network has three layers. */
+  const forNetwork = $derived(lab.canvas === 'network' ? 80 : 0);
+  /** A trace needs room for its form and a few hops. */
+  const leastDock = $derived(lab.canvas === 'network' && trace.last !== null ? 236 : 158);
   /** By default the dock gets the rest, up to 24 rows of a terminal. */
-  const usualDock = $derived(Math.max(158, Math.min(444, height - needed)));
+  const usualDock = $derived(Math.max(leastDock, Math.min(444, height - needed - forNetwork)));
   const dockHeight = $derived(Math.min(lab.sizes.dock ?? usualDock, Math.max(80, height - 320)));
   const columns = $derived(
     [

@@ -11,6 +11,7 @@ import { FlowTasks } from './flows/flow-tasks.svelte.ts';
 import { LabKeys } from './keys.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { Made } from './made.svelte.ts';
+import { NetworkState } from './network/network-state.svelte.ts';
 import { RecordingState } from '../walkthrough/recording.svelte.ts';
 import { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
 import { RepairTasks } from './flows/repair-tasks.svelte.ts';
@@ -21,6 +22,7 @@ export class LabParts {
   readonly dock: DockState;
   readonly labTasks: LabTasks;
   readonly made: Made;
+  readonly network: NetworkState;
   readonly flows: FlowTasks;
   readonly repairs: RepairTasks;
   readonly drills: DrillTasks;
@@ -44,6 +46,7 @@ export class LabParts {
     this.dock = new DockState(shell, lab, sessionStorage, options, (event) => this.keys.takes(event));
     this.labTasks = new LabTasks(shell);
     this.made = new Made(lab);
+    this.network = new NetworkState(lab, this.dock);
     this.repairs = new RepairTasks(shell, lab, this);
     this.flows = new FlowTasks(shell, lab, this.repairs);
     this.drills = new DrillTasks(shell, lab);

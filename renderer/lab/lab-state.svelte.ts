@@ -12,6 +12,9 @@ import { keepStored, layersSchema, readStored, sizesSchema } from './stored.ts';
 
 export type Layer = 'management' | 'tunnels' | 'logical';
 
+/** The views of the canvas. Only labs with OVN have the second one. */
+export type CanvasView = 'cluster' | 'network';
+
 /** In CSS pixels. Null for the default size. */
 interface Sizes {
   readonly side: number | null;
@@ -38,6 +41,8 @@ export class LabState {
   #nodes = $state.raw<readonly string[]>([]);
   #database = $state.raw<string | null>(null);
   #link = $state.raw<string | null>(null);
+  #object = $state.raw<string | null>(null);
+  #canvas = $state.raw<CanvasView>('cluster');
   #layers = $state.raw({ management: true, tunnels: true, logical: true });
   #sizes = $state.raw<Sizes>({
     side: null,
@@ -141,14 +146,19 @@ export class LabState {
   get link(): string | null {
     return this.#link;
   }
-  /** Whether a node, database or link is selected. */
+  /** Id of the selected switch, router or port. */
+  get object(): string | null {
+    return this.#object;
+  }
+  /** Whether anything is selected. */
   get hasSelection(): boolean {
-    return this.#nodes.length > 0 || this.#database !== null || this.#link !== null;
+    return this.#nodes.length > 0 || this.#database !== null || this.#link !== null || this.#object !== null;
   }
 
   selectNodes(names: readonly string[]): void {
     this.#nodes = names;
     this.#link = null;
+    this.#object = null;
   }
   /** Selects only this node, or with `add` adds it to the selection or removes it. */
   selectNode(name: string, add = false): void {
@@ -158,24 +168,34 @@ export class LabState {
   /** Selects a database, and with `node` its copy on that node. */
   selectDatabase(id: string | null, node: string | null = null): void {
     this.#database = id;
-    this.#nodes = node === null ? [] : [node];
-    this.#link = null;
+    this.selectNodes(node === null ? [] : [node]);
   }
   selectLink(key: string): void {
+    this.selectDatabase(null);
     this.#link = key;
-    this.#nodes = [];
-    this.#database = null;
   }
-  /** Clears the selected nodes or link, or else the selected database. Returns false if nothing was selected. */
+  selectObject(id: string): void {
+    this.selectDatabase(null);
+    this.#object = id;
+  }
+  /** Clears the selected nodes, link or object, or else the selected database. Returns false if nothing was selected. */
   deselect(): boolean {
-    if (this.#nodes.length > 0 || this.#link !== null) {
-      this.#nodes = [];
-      this.#link = null;
+    if (this.#nodes.length > 0 || this.#link !== null || this.#object !== null) {
+      this.selectNodes([]);
       return true;
     }
     const had = this.#database !== null;
     this.#database = null;
     return had;
+  }
+
+  get canvas(): CanvasView {
+    return this.#canvas;
+  }
+  /** What the other view does not show is deselected. */
+  showCanvas(view: CanvasView): void {
+    if (view === 'cluster') this.#object = null;
+    this.#canvas = view;
   }
 
   get layers(): Readonly<Record<Layer, boolean>> {

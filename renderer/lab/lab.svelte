@@ -22,6 +22,7 @@
   import LabLayout, { type LeftPlace } from './lab-layout.svelte';
   import { LabParts } from './lab-parts.svelte.ts';
   import { LabState, setLab } from './lab-state.svelte.ts';
+  import { setNetwork } from './network/network-state.svelte.ts';
   import Recorder from './recorder/recorder.svelte';
   import Side from './side/side.svelte';
   import Stage from './stage.svelte';
@@ -50,6 +51,7 @@
   const { dock, flows, drills, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
+  setNetwork(parts.network);
 
   const menu = $derived(menus.open);
   /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
@@ -75,10 +77,13 @@
     return () => {
       stop();
       dock.dispose();
+      parts.network.close();
     };
   });
   $effect(() => drills.watch());
   $effect(flows.watch);
+  $effect(parts.network.watch);
+  $effect(parts.network.followRecorder);
   $effect(parts.repairs.watch);
   $effect(walkthrough.watch);
   $effect(recording.watch);
@@ -92,6 +97,7 @@
     shell.actions.offer(
       () => [
         ...labActions(lab, dock, tasks, flows, parts),
+        ...parts.network.actions(),
         ...drills.actions(),
         ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
       ],
@@ -131,6 +137,7 @@
       {...{ tasks, flows, made, breaks }}
       onOpenShell={parts.openShell}
       onTry={parts.typeInto}
+      onBreak={menus.breakNode}
       onFinish={(from) => void parts.labTasks.finish(name, from)}
       onDocument={showDocuments}
     />

@@ -9,6 +9,7 @@ const almost = 2000;
 interface Answered {
   /** The time that is shown. */
   readonly at: number;
+  readonly asked: number;
   readonly seen: PastView;
   /** The backend did not respond. */
   readonly failed: boolean;
@@ -36,6 +37,11 @@ export class Past {
     return this.#answered?.at ?? null;
   }
 
+  /** The time that the backend was asked for, which is a little after an event. Null if `shown` is. */
+  get asked(): number | null {
+    return this.#answered?.asked ?? null;
+  }
+
   /** Null if nothing was recorded, see `why`. Only valid while `shown` is not null. */
   get view(): LabView | null {
     return this.#answered?.seen.view ?? null;
@@ -61,7 +67,7 @@ export class Past {
       asked < known.seen.until
     ) {
       this.#wanted = null;
-      this.#answered = { ...known, at };
+      this.#answered = { ...known, at, asked };
       return;
     }
     this.#wanted = { at, asked };
@@ -81,8 +87,8 @@ export class Past {
       this.#wanted = null;
       const { at, asked } = next;
       const answer = await this.#viewAt(asked).then(
-        (seen) => ({ at, seen, failed: false }),
-        () => ({ at, seen: { view: null, from: null, until: 0 }, failed: true }),
+        (seen) => ({ at, asked: Math.max(asked, seen.from ?? asked), seen, failed: false }),
+        () => ({ at, asked, seen: { view: null, from: null, until: 0 }, failed: true }),
       );
       if (this.#cursor !== null) this.#answered = answer;
     }

@@ -4,6 +4,8 @@
   import Saving from '../snapshots/saving.svelte';
   import Canvas from './canvas/canvas.svelte';
   import { getLab } from './lab-state.svelte.ts';
+  import NetworkView from './network/network-view.svelte';
+  import ViewSwitch from './network/view-switch.svelte';
   import PastBanner from './past-banner.svelte';
   import { labWords } from './words.ts';
 
@@ -16,17 +18,18 @@
   const words = labWords.lab;
   const lab = getLab();
 
-  /** F6 and the skip link focus the region itself. From there, an arrow key goes to the nodes. */
+  /** F6 and the skip link focus the region itself. From there, an arrow key goes to the nodes or the switches. */
   function onkeydown({ key, target, currentTarget }: KeyboardEvent & { currentTarget: HTMLElement }): void {
     if (target === currentTarget && key.startsWith('Arrow'))
-      currentTarget.querySelector<HTMLElement>('[data-node][tabindex="0"]')?.focus();
+      currentTarget.querySelector<HTMLElement>(':is([data-node], [data-select])[tabindex="0"]')?.focus();
   }
 </script>
 
 <!-- The canvas, with what is shown on top of it. -->
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
-  <Canvas {onOpenShell} {onMenu} />
+  {#if lab.recipe?.hasNetwork}<ViewSwitch />{/if}
+  {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} {onMenu} />{/if}
   <span class="toggle">
     <Button
       kind="quiet"

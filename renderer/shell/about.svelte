@@ -26,6 +26,8 @@
     <dd>{engine.title}{engine.facts ? ` · ${engine.facts}` : ''}</dd>
     <dt>{words.about.canvas}</dt>
     <dd>{words.about.canvasLibrary}</dd>
+    <dt>{words.about.layout}</dt>
+    <dd>{words.about.layoutLibrary}</dd>
   </dl>
   {#snippet actions()}<Button onclick={onClose}>{words.common.close}</Button>{/snippet}
 </Dialog>

@@ -100,7 +100,8 @@ test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell ge
   const once = await top();
   expect(once).toBeGreaterThan(before + 40);
   await drag();
-  expect(await top()).toBeGreaterThan(once + 40);
+  // The canvas grows, and centring it takes back half of the move.
+  expect(await top()).toBeGreaterThan(once + 20);
   await page.keyboard.press('Control+z');
   await expect.poll(top).toBe(once);
   await nodeOn(page, 'node-1').locator('b').first().dblclick();

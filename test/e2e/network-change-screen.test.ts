@@ -64,8 +64,9 @@ test('a page with an old token still says so', async ({ page, url }) => {
   await expect(page.getByText('no longer accepts its access token')).toBeVisible();
 });
 
-test('the page has no chunks, workers or fonts that it would have to load later', async () => {
-  expect((await readdir(new URL('assets', built))).map(extname).toSorted()).toEqual(['.css', '.js']);
+test('the page has no chunks or fonts that it would have to load later, and no worker but that of ELK', async () => {
+  const files = (await readdir(new URL('assets', built))).map((name) => name.replace(/-[\w-]{8}\./, '.'));
+  expect(files.toSorted()).toEqual(['elk-worker.min.js', 'index.css', 'index.js']);
 });
 
 test('the security policy has the hash of the inline script', async () => {

@@ -11,30 +11,17 @@
     y: number;
     /** Where the lines of the nodes end, in world units. */
     dots?: readonly { readonly node: string; readonly x: number }[];
-    /** For switches and routers. */
-    tall?: boolean;
     pending?: boolean;
     /** It has failed. */
     failed?: boolean;
     /** These are the last known values. */
     old?: boolean;
   }
-  let {
-    name,
-    detail,
-    left,
-    width,
-    y,
-    dots = [],
-    tall = false,
-    pending = false,
-    failed = false,
-    old = false,
-  }: Props = $props();
+  let { name, detail, left, width, y, dots = [], pending = false, failed = false, old = false }: Props = $props();
   const canvas = getCanvas();
 </script>
 
-<span class="bar" class:tall class:pending class:failed class:old style="left:{left}px;top:{y}px;width:{width}px">
+<span class="bar" class:pending class:failed class:old style="left:{left}px;top:{y}px;width:{width}px">
   <span class="in" style="width:{width / canvas.inverse}px" title="{name} · {detail}">
     {#if failed}<Mark kind="warn" size={14} />{/if}
     <b class="cut">{name}</b><span class="what cut">{detail}</span>
@@ -75,14 +62,6 @@
   }
   .what {
     color: var(--ink-3);
-  }
-  .tall .in {
-    height: 32px;
-    padding: 0 14px;
-    border-radius: 16px;
-  }
-  .tall b {
-    font-size: 13px;
   }
   .dot {
     position: absolute;

@@ -9,8 +9,8 @@
     state: string;
     /** Its middle, in world units. */
     place: Place;
-    /** Maximum width in world units. The default fits a port. */
-    room?: number;
+    /** Maximum width in world units. */
+    room: number;
     /** In a monospace font, e.g. for a port. */
     mono?: boolean;
     pending?: boolean;
@@ -33,7 +33,7 @@
     old = false,
   }: Props = $props();
   const canvas = getCanvas();
-  const widest = $derived(room === undefined ? 210 : room / canvas.inverse);
+  const widest = $derived(room / canvas.inverse);
 </script>
 
 <span
@@ -79,12 +79,6 @@
   }
   span > span {
     color: var(--ink-3);
-  }
-  .mono b {
-    max-width: 120px;
-  }
-  .mono span {
-    flex: none;
   }
   .pending {
     border-style: dashed;

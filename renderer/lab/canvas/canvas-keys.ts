@@ -25,6 +25,18 @@ const ways: Readonly<Record<string, Direction>> = {
 /** Distance that one key press moves the view, in CSS pixels. */
 const panStep = 64;
 
+/** A key that keyboards do not have. With null, @xyflow/svelte 1.7.0 logs a warning for every key. */
+export const noKey = 'F24';
+
+/** The direction of an arrow key. */
+export const wayOf = ({ key }: KeyboardEvent): Direction => ways[key] ?? 'left';
+
+/** How far the content moves if the view goes this way, in CSS pixels. */
+export const panOf = (way: Direction): [x: number, y: number] => [
+  way === 'left' ? panStep : way === 'right' ? -panStep : 0,
+  way === 'up' ? panStep : way === 'down' ? -panStep : 0,
+];
+
 /** The keys of a focused node on the canvas, and undo. */
 export class CanvasKeys {
   constructor(
@@ -49,13 +61,14 @@ export class CanvasKeys {
   }
 
   #does(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
-    const way = ways[event.key] ?? 'left';
+    const way = wayOf(event);
     const { lab, doors } = this;
     switch (keyOf('node', event)) {
       case 'neighbour':
         return this.#goTo(nearestNode(this.canvas.places, name, way));
       case 'pan':
-        return this.#pan(way);
+        doors.panBy(...panOf(way));
+        return true;
       case 'ends':
         return this.#goTo([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));
       case 'shell':
@@ -80,13 +93,6 @@ export class CanvasKeys {
 
   #goTo(name: string | null | undefined): true {
     if (name !== null && name !== undefined) this.doors.focusNode(name);
-    return true;
-  }
-
-  #pan(way: Direction): true {
-    const x = way === 'left' ? panStep : way === 'right' ? -panStep : 0;
-    const y = way === 'up' ? panStep : way === 'down' ? -panStep : 0;
-    this.doors.panBy(x, y);
     return true;
   }
 

@@ -49,7 +49,7 @@ export class CanvasState {
     const below = $derived.by(() => {
       const { view } = lab;
       if (!lab.layers.logical || view === null) return 0;
-      return hasLogical(view) ? logicalHeight(view.logical, lab.cards.size <= 6) : entitiesBelow(barsUnderCards);
+      return hasLogical(view) ? logicalHeight : entitiesBelow(barsUnderCards);
     });
     // The ports of a logical network are wider than a tile.
     const belowTiles = $derived(
@@ -79,7 +79,7 @@ export class CanvasState {
   get #usable(): Size {
     if (this.screen.width === 0) return { width: 1096, height: 430 };
     const { width, height } = this.screen;
-    return { width, height: height - aboveIn(width) };
+    return { width, height: height - this.#aboveIn(width) };
   }
 
   /** Stores the positions of nodes that the user moved. */
@@ -123,7 +123,7 @@ export class CanvasState {
     const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + half.x));
     const bottom = Math.max(bounds.y + bounds.height, ...ys.map((y) => y + half.y));
     const { width, height } = this.#usable;
-    const above = aboveIn(width);
+    const above = this.#aboveIn(width);
     const whole = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
     // Use smaller margins instead, because text is sharpest at 100 %.
     const zoom = whole > 0.985 ? 1 : whole;
@@ -133,11 +133,11 @@ export class CanvasState {
       y: above + (height - (bottom - top) * zoom) / 2 - top * zoom,
     };
   }
-}
 
-/** Height of the legend in CSS pixels, if it is at the top because the canvas is narrow (see controls.svelte). */
-function aboveIn(width: number): number {
-  return width <= 800 && window.innerWidth > 1200 ? 32 : 0;
+  /** CSS pixels at the top for the switch between the views, or for the legend if the canvas is narrow (see controls.svelte). */
+  #aboveIn(width: number): number {
+    return this.lab.recipe?.hasNetwork === true || (width <= 800 && window.innerWidth > 1200) ? 32 : 0;
+  }
 }
 
 /** canvas.svelte sets it, and the components below it call `getCanvas()`. */

@@ -1,14 +1,12 @@
 <script lang="ts">
-  import Maximize from '@lucide/svelte/icons/maximize';
-  import Minus from '@lucide/svelte/icons/minus';
-  import Plus from '@lucide/svelte/icons/plus';
   import { hasVotes } from '../../../shared/database.ts';
   import type { GlyphKind } from '../../parts/glyph.svelte';
   import Glyph from '../../parts/glyph.svelte';
-  import Icon from '../../parts/icon.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { layersOf } from './layers.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
+  import Segments from './segments.svelte';
+  import ZoomButtons from './zoom-buttons.svelte';
 
   interface Props {
     zoom: number;
@@ -42,26 +40,12 @@
 </script>
 
 <div class="float left">
-  <div class="seg" role="group" aria-label="Zoom">
-    <button aria-label="Zoom out" title="Zoom out (-)" onclick={() => zoomBy(0.8)}
-      ><Icon icon={Minus} size={14} /></button
-    >
-    <button
-      class="figure"
-      title="Zoom to 100 %"
-      aria-label="Zoom {Math.round(zoom * 100)} %, set to 100 %"
-      onclick={() => zoomBy(1 / zoom)}>{Math.round(zoom * 100)} %</button
-    >
-    <button aria-label="Zoom in" title="Zoom in (+)" onclick={() => zoomBy(1.25)}><Icon icon={Plus} size={14} /></button
-    >
-    <button aria-label="Show everything" title="Show everything (0)" onclick={fit}
-      ><Icon icon={Maximize} size={14} /></button
-    >
+  <ZoomButtons {zoom} {zoomBy} {fit}>
     {#if canvas.arranged}<button title="Reset the positions of all nodes" onclick={() => canvas.rearrange()}
         >Arrange</button
       >{/if}
-  </div>
-  <div class="seg" role="group" aria-label="Layers">
+  </ZoomButtons>
+  <Segments name="Layers">
     {#each layers as [layer, title] (layer)}
       <button aria-pressed={lab.layers[layer]} onclick={() => lab.toggleLayer(layer)}>
         <span class="box"
@@ -71,7 +55,7 @@
         >{title}
       </button>
     {/each}
-  </div>
+  </Segments>
 </div>
 <div class="float right legend" aria-hidden="true">
   {#each legend as [kind, word] (kind)}
@@ -93,40 +77,6 @@
   }
   .right {
     right: 16px;
-  }
-  .seg {
-    display: inline-flex;
-    border: 1px solid var(--line-2);
-    border-radius: var(--r-4);
-    background: var(--surface);
-  }
-  .seg button {
-    display: flex;
-    gap: 6px;
-    align-items: center;
-    height: 26px;
-    padding: 0 9px;
-    border: 0;
-    border-right: 1px solid var(--line);
-    background: none;
-    font: var(--regular) var(--t-12) var(--sans);
-    color: var(--ink-2);
-    white-space: nowrap;
-    cursor: pointer;
-  }
-  .seg button:hover {
-    background: var(--hover);
-  }
-  .seg button:last-child {
-    border-right: 0;
-  }
-  .seg button[aria-pressed='true'] {
-    color: var(--ink);
-    font-weight: var(--strong);
-  }
-  .figure {
-    min-width: 52px;
-    justify-content: center;
   }
   .box {
     width: 12px;
@@ -159,10 +109,9 @@
   /* Next to the steps of a run, there is no room for both in one row. */
   @container canvas (max-width: 800px) {
     .legend {
-      top: 12px;
-      right: auto;
+      top: 8px;
+      right: 40px;
       bottom: auto;
-      left: 16px;
     }
   }
   @media (max-width: 1200px) {

@@ -3,7 +3,7 @@
   import '@xyflow/svelte/dist/base.css';
   import { untrack } from 'svelte';
   import { getLab } from '../lab-state.svelte.ts';
-  import { CanvasKeys } from './canvas-keys.ts';
+  import { CanvasKeys, noKey } from './canvas-keys.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import { flowNodes, type CardNode } from './flow-nodes.ts';
   import { formBox } from './form.ts';
@@ -26,8 +26,6 @@
   const canvas = getCanvas();
   const flow = useSvelteFlow();
   const nodeTypes = { card: NodeView };
-  // A key that keyboards do not have. With null, @xyflow/svelte 1.7.0 logs a warning for every key.
-  const noKey = 'F24';
 
   let nodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });

@@ -1,61 +1,71 @@
 <script lang="ts">
+  import Unbroken from '../../parts/unbroken.svelte';
   import { getLab } from '../lab-state.svelte.ts';
+  import { firstCommand } from '../network/commands.ts';
+  import { networkWords } from '../network/words.ts';
   import { labWords } from '../words.ts';
-  import BeneathBar from './beneath-bar.svelte';
   import BeneathNote from './beneath-note.svelte';
   import BeneathPill from './beneath-pill.svelte';
   import { getCanvas } from './canvas-state.svelte.ts';
   import Lines from './lines.svelte';
-  import { logicalDrawing, type PortPill } from './logical.ts';
-  import Unbroken from '../../parts/unbroken.svelte';
+  import { pillPitch, portPills, summaryAt, summaryOf } from './logical.ts';
 
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.entities;
   const northbound = 'OVN Northbound';
 
-  const logical = $derived(lab.view?.logical);
-  const drawing = $derived(
-    logical === undefined || canvas.places.size === 0 ? null : logicalDrawing(canvas.layout, canvas.places, logical),
-  );
-  /** The product's command that creates a logical switch. */
-  const first = $derived(
-    lab.recipe?.console.find((line) => line.includes('nbctl'))?.replace(/nbctl\b.*/, 'nbctl ls-add ls0') ??
-      'ovn-nbctl ls-add ls0',
-  );
-  /** OVN keeps a port bound to a dead node, where it has no connection. */
-  const isOff = (port: PortPill): boolean => port.up === false || lab.cards.get(port.node)?.state !== 'running';
+  const logical = $derived(canvas.places.size === 0 ? undefined : lab.view?.logical);
+  const pills = $derived.by(() => {
+    const { layout, places, floor } = canvas;
+    const runs = (node: string) => lab.cards.get(node)?.state === 'running';
+    return logical === undefined ? [] : portPills({ layout, places, floor, runs }, logical);
+  });
+  const old = $derived(logical?.nb.answers === false);
+  /** Characters that fit next to the button. */
+  const room = $derived((canvas.screen.width - (old ? 320 : 220)) / 8);
+  const summary = $derived(logical === undefined ? '' : summaryOf(logical, room));
 </script>
 
-{#if drawing && logical}
+<!-- Only what is true of any network. How it is connected is for the Network view. -->
+{#if logical !== undefined}
   <Lines dotted>
-    {#each drawing.ports as port (port.key)}<path class:off={isOff(port)} d={port.path} />{/each}
-    {#each drawing.links as link (link.key)}<path d={link.path} />{/each}
+    {#each pills as { key, isOff, path } (key)}<path class:off={isOff} d={path} />{/each}
   </Lines>
-  {#each drawing.bars as { key, name, detail, left, width, y } (key)}
-    <BeneathBar {name} {detail} {left} {width} {y} tall />
+  {#each pills as { key, name, detail, place, isOff } (key)}
+    <BeneathPill {name} state={detail} {place} room={pillPitch - 6} mono off={isOff} {old} />
   {/each}
-  {#each drawing.ports as port (port.key)}
-    <BeneathPill
-      name={port.name}
-      state={port.up === false ? 'down' : port.detail}
-      place={port.place}
-      mono
-      off={isOff(port)}
-    />
-  {/each}
-  <!-- A deploy that is still running may create a switch. -->
-  {#if drawing.bars.length === 0 && (lab.view?.runId === null || !logical.nb.answers)}
+  {#if summary !== ''}
+    <BeneathNote x={canvas.center} y={summaryAt(canvas.floor)} plain>
+      <span class="sub">{summary}{old ? ` · ${networkWords.side.lastKnown}` : ''}</span>
+      {#if lab.recipe?.hasNetwork}
+        <button class="nopan" onclick={() => lab.showCanvas('network')}>{networkWords.views.open}</button>
+      {/if}
+    </BeneathNote>
+    <!-- A deploy that is still running may create a switch. -->
+  {:else if lab.view?.runId === null || old}
     <BeneathNote x={canvas.center} y={canvas.floor + 36}>
       {#if logical.nb.observedAt === null}
         {words.noResponseYet(northbound)}
-      {:else if !logical.nb.answers}
+      {:else if old}
         {words.silent(northbound)}
       {:else}
-        <b>{words.noSwitch}</b> {words.emptyNorthbound} <code><Unbroken text={first} /></code>
+        <b>{words.noSwitch}</b> {words.emptyNorthbound} <code><Unbroken text={firstCommand(lab.recipe)} /></code>
       {/if}
     </BeneathNote>
-  {:else if drawing.more}
-    <BeneathNote x={canvas.center} y={canvas.floor + drawing.height - 8} plain>{drawing.more}</BeneathNote>
   {/if}
 {/if}
+
+<style>
+  button {
+    margin-left: 4px;
+    padding: 4px;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    font: inherit;
+    text-decoration: underline;
+    pointer-events: auto;
+    cursor: pointer;
+  }
+</style>

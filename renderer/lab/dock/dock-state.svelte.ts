@@ -16,6 +16,7 @@ import {
   tabIds,
   tabsSchema,
   toggleSplit,
+  withTrace,
   type Tabs,
 } from './tabs.ts';
 import type { TerminalChoices, TerminalOptions } from './terminal-options.svelte.ts';
@@ -27,6 +28,7 @@ export class DockState {
   #broadcast = $state(false);
   /** Key of the shell with the search bar. */
   finding = $state<string | null>(null);
+  readonly tabs: Tabs;
   readonly sessions = new SvelteMap<string, Session>();
   private readonly client: Client;
   /** Name of the lab. */
@@ -34,20 +36,20 @@ export class DockState {
 
   constructor(
     private readonly shell: Shell,
-    { client, name }: Pick<LabState, 'client' | 'name'>,
+    lab: Pick<LabState, 'client' | 'name' | 'recipe'>,
     private readonly storage: Storage,
     readonly options: TerminalOptions,
     private readonly onKey: (event: KeyboardEvent) => boolean,
   ) {
+    const { client, name } = lab;
+    const hasTrace = $derived(lab.recipe?.hasNetwork === true);
+    this.tabs = $derived(withTrace(this.#tabs, hasTrace));
     this.client = client;
     this.lab = name;
     this.#tabs = readStored(storage, name, 'dock', tabsSchema) ?? noTabs;
     for (const { key, node } of this.#tabs.shells) this.#session(key, node);
   }
 
-  get tabs(): Tabs {
-    return this.#tabs;
-  }
   get broadcast(): boolean {
     return this.#broadcast;
   }
@@ -126,7 +128,7 @@ export class DockState {
   }
   /** Shows the n-th tab, counted from 1. Returns its id. */
   showNth(n: number): string | null {
-    const id = tabIds(this.#tabs)[n - 1] ?? null;
+    const id = tabIds(this.tabs)[n - 1] ?? null;
     if (id !== null) this.show(id);
     return id;
   }

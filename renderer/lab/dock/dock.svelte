@@ -5,6 +5,7 @@
   import Icon from '../../parts/icon.svelte';
   import Menu, { type MenuItem } from '../../parts/menu.svelte';
   import { getLab } from '../lab-state.svelte.ts';
+  import TraceTab from '../network/trace/trace-tab.svelte';
   import CommandHistory from './command-history.svelte';
   import type { DockState } from './dock-state.svelte.ts';
   import DockTools from './dock-tools.svelte';
@@ -96,6 +97,7 @@
             />
           {/if}
         {:else if place !== null && id === 'history'}<CommandHistory />
+        {:else if place !== null && id === 'trace'}<TraceTab />
         {:else if place !== null && id === 'logs'}<Logs bind:node={logsOf} />
         {/if}
       </div>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import FileText from '@lucide/svelte/icons/file-text';
   import List from '@lucide/svelte/icons/list';
+  import Route from '@lucide/svelte/icons/route';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
   import Unplug from '@lucide/svelte/icons/unplug';
   import X from '@lucide/svelte/icons/x';
@@ -22,15 +23,17 @@
   }
   let { dock, isShown, onShow, children }: Props = $props();
 
-  /** CSS pixels that each part needs in a wide font. `named` and `icons` are the two fixed tabs, with and without their titles. */
-  const needs = { shell: 112, named: 260, icons: 80, button: 28, more: 48 } as const;
+  /** CSS pixels that each part needs in a wide font. `named` and `icons` are for each of the fixed tabs, with and without its title. */
+  const needs = { shell: 112, named: 130, icons: 40, button: 28, more: 48 } as const;
+  const icons: Readonly<Record<string, typeof List>> = { history: List, trace: Route };
   let width = $state(Infinity);
 
   const tabs = $derived(dock.tabs);
+  const fixed = $derived(fixedTabs(tabs));
   const ids = $derived(tabIds(tabs));
   /** If room is short, first the fixed tabs lose their titles, then shells move to a menu. */
-  const isNamed = $derived(tabs.shells.length * needs.shell + needs.named + needs.button <= width);
-  const room = $derived(width - needs.icons - needs.button);
+  const isNamed = $derived(tabs.shells.length * needs.shell + fixed.length * needs.named + needs.button <= width);
+  const room = $derived(width - fixed.length * needs.icons - needs.button);
   const fitting = $derived(
     fittingShells(
       tabs,
@@ -65,7 +68,7 @@
 
 <div class="bar" bind:clientWidth={width}>
   <div class="list" role="tablist" aria-label={words.name}>
-    {#each [...fitting, ...fixedTabs] as id (id)}
+    {#each [...fitting, ...fixed] as id (id)}
       {@const session = dock.sessions.get(id)}
       {@const shown = isShown(id)}
       {@const title = tabTitle(tabs, id)}
@@ -90,7 +93,7 @@
           onkeydown={(event) => onkeydown(event, id)}
         >
           <Icon
-            icon={session !== undefined ? (state === '' ? SquareTerminal : Unplug) : id === 'history' ? List : FileText}
+            icon={session !== undefined ? (state === '' ? SquareTerminal : Unplug) : (icons[id] ?? FileText)}
             size={14}
           />
           <span class={session !== undefined || isNamed ? 'cut' : 'unseen'} class:dim={state !== ''}>{title}</span>

@@ -6,13 +6,23 @@ import { dockWords } from './words.ts';
 export interface Tabs {
   /** Shells in the order of their tabs. */
   readonly shells: readonly { readonly key: string; readonly node: string }[];
-  /** Id of the tab shown at the left: a shell's key, `history` or `logs`. */
+  /** Id of the tab shown at the left: a shell's key, `history`, `logs` or `trace`. */
   readonly left: string;
   /** Id of the tab shown at the right; null while the dock is not split. */
   readonly right: string | null;
+  /** Set if the lab has a logical network. Not stored. */
+  readonly hasTrace?: true;
 }
 
-export const fixedTabs = ['history', 'logs'] as const;
+/** The tabs that are no shells. */
+export const fixedTabs = ({ hasTrace }: Tabs): readonly string[] => ['history', 'logs', ...(hasTrace ? ['trace'] : [])];
+
+/** The tabs of a lab with or without a logical network. The stored ones can be those of an earlier lab with the same name. */
+export function withTrace(tabs: Tabs, hasTrace: boolean): Tabs {
+  if (hasTrace) return { ...tabs, hasTrace };
+  const left = tabs.left === 'trace' ? 'history' : tabs.left;
+  return { ...tabs, left, right: tabs.right === 'trace' || tabs.right === left ? null : tabs.right };
+}
 
 export const noTabs: Tabs = { shells: [], left: 'history', right: null };
 
@@ -22,15 +32,16 @@ export const tabsSchema = v.object({
   right: v.nullable(v.string()),
 });
 
-/** Ids of all tabs in order: shells, then command history and logs. Ctrl+1 is the first. */
+/** Ids of all tabs in order: shells, then command history, logs and trace. Ctrl+1 is the first. */
 export function tabIds(tabs: Tabs): readonly string[] {
-  return [...tabs.shells.map((shell) => shell.key), ...fixedTabs];
+  return [...tabs.shells.map((shell) => shell.key), ...fixedTabs(tabs)];
 }
 
 /** `node-1`, and `node-1 (2)` for a second shell on the same node. */
 export function tabTitle(tabs: Tabs, key: string): string {
   const shell = tabs.shells.find((one) => one.key === key);
-  if (shell === undefined) return key === 'history' ? dockWords.history : dockWords.logs;
+  if (shell === undefined)
+    return key === 'history' ? dockWords.history : key === 'trace' ? dockWords.trace : dockWords.logs;
   const same = tabs.shells.filter((one) => one.node === shell.node);
   const index = same.indexOf(shell);
   return index === 0 ? shell.node : `${shell.node} (${String(index + 1)})`;
@@ -70,7 +81,7 @@ export function toggleSplit(tabs: Tabs): Tabs {
   if (tabs.right !== null) return { ...tabs, right: null };
   const keys = tabs.shells.map(({ key }) => key);
   const at = keys.indexOf(tabs.left);
-  const right = [keys[at + 1], keys[at - 1], ...fixedTabs].find((id) => id !== undefined && id !== tabs.left);
+  const right = [keys[at + 1], keys[at - 1], ...fixedTabs(tabs)].find((id) => id !== undefined && id !== tabs.left);
   return { ...tabs, right: right ?? null };
 }
 

@@ -7,6 +7,7 @@ export const dockWords = {
   name: 'Terminals, command history, logs',
   history: 'Command history',
   logs: 'Logs',
+  trace: 'Trace',
   newTerminal: 'New terminal',
   shellOn: (node: string) => `Shell on ${node}`,
   newOutput: ', new output',

@@ -47,7 +47,7 @@ it('shows which node has the address that moves, and when none or two have it', 
     { kind: 'address', name: 'VirtualIP' },
     { kind: 'resource', name: 'ovn' },
   ];
-  const subjects = subjectsOf({ databases: [], entities: { entities } } as unknown as LabView);
+  const subjects = subjectsOf({ databases: [], entities: { entities }, logical: {} } as unknown as LabView, []);
   const address = 'address VirtualIP';
   expect(subjects).toEqual([{ id: address, title: 'VirtualIP' }]);
   const events = [
@@ -87,5 +87,30 @@ it('does not blame a database for the pause of a snapshot, but for a gap that ou
   expect([kinds(21), kinds(40)]).toEqual([
     ['held', 'lead'],
     ['gap', 'lead'],
+  ]);
+});
+
+it('has a lane for each gateway, and of many for those that have moved last', () => {
+  const gateways = ['a', 'b', 'c', 'd'].map((port) => ({ port, node: 'node-1' }));
+  const moved = (second: number, port: string, was: string, is: string) => ({
+    timestamp: new Date(second * 1000).toISOString(),
+    type: 'entity' as const,
+    action: 'on',
+    actor_id: `gateway ${port}`,
+    actor_name: `gateway ${port}`,
+    attributes: { was, is },
+  });
+  const events = [
+    ...gateways.map(({ port }) => moved(1, port, '', 'node-1')),
+    moved(2, 'd', 'node-1', ''),
+    moved(5, 'd', '', 'node-2'),
+  ];
+  const view = { databases: [], entities: null, logical: { gateways } } as unknown as LabView;
+  expect(
+    lanesOf(events, subjectsOf(view, events)).map(({ title, bars }) => [title, bars.map(({ label }) => label)]),
+  ).toEqual([
+    ['Gateway a', ['node-1']],
+    ['Gateway b', ['node-1']],
+    ['Gateway d', ['node-1', 'on no node', 'node-2']],
   ]);
 });

@@ -19,7 +19,7 @@ export interface Bar {
   readonly label: string;
 }
 
-/** What a lane is about: a database, or an address that moves between nodes. */
+/** What a lane is about: a database, or an address or gateway that moves between nodes. */
 export interface Subject {
   /** The `actor_id` of its events. */
   readonly id: string;
@@ -30,13 +30,30 @@ export interface Lane extends Subject {
   readonly bars: readonly Bar[];
 }
 
-/** The databases of a lab, then its moving addresses. */
-export function subjectsOf({ databases, entities }: Pick<LabView, 'databases' | 'entities'>): readonly Subject[] {
+/** The databases of a lab, then its moving addresses and its gateways. */
+export function subjectsOf(
+  view: Pick<LabView, 'databases' | 'entities' | 'logical'>,
+  events: readonly LabEvent[],
+): readonly Subject[] {
+  const { databases, entities, logical } = view;
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return [
     ...databases.map(({ id, title }) => ({ id, title })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
+    ...gatewaysOf(logical, events),
   ];
+}
+
+/** More lanes would take the room of the canvas. */
+export const mostGateways = 3;
+
+/** If there are too many, those that have moved last. */
+function gatewaysOf({ gateways = [] }: LabView['logical'], events: readonly LabEvent[]): readonly Subject[] {
+  const all = gateways.map(({ port }) => ({ id: `gateway ${port}`, title: words.gateway(port) }));
+  const moves = events.filter(({ action, attributes }) => action === 'on' && attributes['was'] !== '');
+  const movedAt = ({ id }: Subject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
+  const chosen = all.toSorted((a, b) => movedAt(b) - movedAt(a)).slice(0, mostGateways);
+  return all.filter((one) => chosen.includes(one));
 }
 
 /** A lane is empty until the first event of its subject. Every bar ends when the recorder stops or starts, because nothing is observed in between. */

@@ -21,7 +21,7 @@
   const words = labWords.recorder;
   const past = labWords.past;
 
-  const lanes = $derived(lab.live === null ? [] : lanesOf(lab.events, subjectsOf(lab.live)));
+  const lanes = $derived(lab.live === null ? [] : lanesOf(lab.events, subjectsOf(lab.live, lab.events)));
   const marks = $derived(marksOf(lab.events));
   const first = $derived(lab.events[0] === undefined ? null : Date.parse(lab.events[0].timestamp));
   /** A drill is shown in seconds instead of minutes, so that single writes are visible. */

@@ -1,7 +1,5 @@
 <script lang="ts">
-  import SquareTerminal from '@lucide/svelte/icons/square-terminal';
   import type { NodeView, Warning } from '../../../shared/lab.ts';
-  import Icon from '../../parts/icon.svelte';
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import type { FlowTasks } from '../flows/flow-tasks.svelte.ts';
@@ -17,8 +15,8 @@
   import { replicaFacts } from './replica-facts.ts';
   import Replicas from './replicas.svelte';
   import Section from './section.svelte';
+  import TryCommands from './try-commands.svelte';
   import Warnings from './warnings.svelte';
-  import Unbroken from '../../parts/unbroken.svelte';
 
   interface Props {
     node: NodeView;
@@ -107,47 +105,11 @@
 </Section>
 
 {#if commands.length > 0}
-  <Section title={words.tryOn(node.name)} note={words.typed}>
-    <ul>
-      {#each commands as command (command)}
-        <li>
-          <button onclick={() => onTry(node.name, command)} title={words.typeInto(node.name)}>
-            <code><Unbroken text={command} /></code><Icon icon={SquareTerminal} size={14} />
-          </button>
-        </li>
-      {/each}
-    </ul>
-  </Section>
-{/if}
+  <TryCommands node={node.name} {commands} {onTry} />{/if}
 
 <style>
   .after {
     margin-bottom: 6px;
     font: var(--regular) var(--t-12) var(--sans);
-  }
-  li + li {
-    border-top: 1px solid var(--line);
-  }
-  li button {
-    display: flex;
-    align-items: center;
-    gap: 8px;
-    width: 100%;
-    min-height: 28px;
-    padding: 4px 0;
-    border: 0;
-    background: none;
-    text-align: left;
-    cursor: pointer;
-  }
-  li button:hover {
-    background: var(--hover);
-  }
-  li code {
-    flex: 1;
-    overflow-wrap: anywhere;
-  }
-  li :global(svg) {
-    color: var(--ink-3);
   }
 </style>

@@ -6,6 +6,7 @@
   import type { FlowTasks } from '../flows/flow-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import type { Made } from '../made.svelte.ts';
+  import ObjectPanel from '../network/side/object-panel.svelte';
   import { labWords } from '../words.ts';
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
@@ -20,11 +21,12 @@
     breaks: BreakList;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
+    onBreak: (node: string) => void;
     onFinish: (from?: number) => void;
     made: Made;
     onDocument: (name: string) => void;
   }
-  let { tasks, flows, made, breaks, onOpenShell, onTry, onFinish, onDocument }: Props = $props();
+  let { tasks, flows, made, breaks, onOpenShell, onTry, onBreak, onFinish, onDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.side;
@@ -39,6 +41,8 @@
   {#if at !== null}<p class="then">{(lab.past.why === '' ? labWords.past.asItWas : labWords.past.unseen)(at)}</p>{/if}
   {#if view === null}
     <p class="wait">{at === null ? words.waiting : lab.past.why}</p>
+  {:else if lab.object !== null}
+    {#key lab.object}<ObjectPanel id={lab.object} {flows} {onTry} {onBreak} />{/key}
   {:else if node !== undefined}
     <SideNode {node} {tasks} {flows} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
   {:else if at !== null && lab.node !== null}

@@ -95,6 +95,7 @@ export const screenWords = {
     restored: (name: string) => `Restored to ${name}`,
     restoring: (name: string) => `Restoring to ${name}`,
     leads: (database: string, node: string, term: string) => `${database}: ${node} leads${term}`,
+    gateway: (port: string) => `Gateway ${port}`,
     onNoNode: 'on no node',
     isOn: (what: string, nodes: string) => `${what} is on ${nodes === '' ? 'no node' : nodes}`,
     isActive: (database: string, node: string) => `${database}: ${node} is active`,

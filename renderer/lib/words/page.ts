@@ -84,5 +84,7 @@ export const pageWords = {
     engine: 'Engine',
     canvas: 'Canvas',
     canvasLibrary: 'Svelte Flow (MIT)',
+    layout: 'Network layout',
+    layoutLibrary: 'elkjs, unchanged (EPL-2.0). Source: github.com/kieler/elkjs',
   },
 } as const;

@@ -6,6 +6,7 @@ import type { StoredDrill } from '../../../shared/drill.ts';
 import type { LabEvent } from '../../../shared/event.ts';
 import type { LabHistory } from '../../../shared/history.ts';
 import type { LabSummary, LabView, PastView } from '../../../shared/lab.ts';
+import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/frames.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough.ts';
@@ -38,6 +39,9 @@ export class Door {
   history: LabHistory = { entries: [] };
   /** Stored results of drills. */
   #drills: readonly StoredDrill[] = [];
+  #network: LogicalNetwork | null = null;
+  /** The subscriptions to the logical network. */
+  readonly networkTopics = new Set<number>();
   #walkthrough: WalkthroughView | null = null;
   readonly #walkthroughTopics = new Set<number>();
   readonly #cardTopics = new Set<number>();
@@ -85,6 +89,12 @@ export class Door {
   push(view: LabView): void {
     this.#view = view;
     for (const id of this.#lab) this.#send({ t: 'value', id, value: view });
+  }
+
+  /** Sends the logical network. */
+  network(network: LogicalNetwork): void {
+    this.#network = network;
+    for (const id of this.networkTopics) this.#send({ t: 'value', id, value: network });
   }
 
   /** Sends further events. */
@@ -185,6 +195,9 @@ export class Door {
     } else if (name === 'events') {
       this.#eventTopics.add(id);
       value(this.#events);
+    } else if (name === 'network') {
+      this.networkTopics.add(id);
+      if (this.#network !== null) value(this.#network);
     } else if (name === 'engine') value(ready);
     else if (name === 'runs') {
       this.#runsTopics.add(id);

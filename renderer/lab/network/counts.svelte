@@ -1,0 +1,53 @@
+<script lang="ts">
+  import KindIcon from './kind-icon.svelte';
+  import type { Indexed } from './objects.ts';
+  import { troubleOf } from './status.ts';
+  import { networkWords as words } from './words.ts';
+
+  interface Props {
+    shown: Indexed;
+  }
+  let { shown }: Props = $props();
+
+  /** Those that are drawn as a connection do not count. */
+  const ports = $derived(shown.switches.flatMap((one) => one.ports.filter(({ id }) => !shown.peers.has(id))));
+  const portWords = $derived([words.ports(ports.length), troubleOf(ports).text].filter(Boolean).join(', '));
+</script>
+
+<p class="counts">
+  <span><KindIcon name="router" />{words.routers(shown.routers.length)}</span>
+  <span><KindIcon name="switch" />{words.switches(shown.switches.length)}</span>
+  <span class="ports"><KindIcon name="port" /><span class="cut">{portWords}</span></span>
+</p>
+
+<style>
+  .counts {
+    position: absolute;
+    right: 16px;
+    bottom: 12px;
+    z-index: 6;
+    display: flex;
+    gap: 14px;
+    max-width: calc(100% - 290px);
+    padding: 5px 10px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-4);
+    background: var(--surface);
+    color: var(--ink-2);
+    font: var(--t-12) var(--sans);
+    white-space: nowrap;
+  }
+  .counts > span {
+    display: flex;
+    gap: 5px;
+    align-items: center;
+  }
+  .ports {
+    min-width: 0;
+  }
+  @container network (max-width: 620px) {
+    .counts {
+      display: none;
+    }
+  }
+</style>

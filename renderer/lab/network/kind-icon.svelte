@@ -1,0 +1,21 @@
+<script lang="ts">
+  import { iconPaths, type IconName } from './picture/shapes.ts';
+
+  interface Props {
+    name: IconName;
+  }
+  let { name }: Props = $props();
+</script>
+
+<svg width="14" height="14" viewBox="0 0 16 16" aria-hidden="true"><path d={iconPaths[name]} /></svg>
+
+<style>
+  svg {
+    flex: none;
+    fill: none;
+    stroke: currentColor;
+    stroke-width: 1.5;
+    stroke-linecap: round;
+    stroke-linejoin: round;
+  }
+</style>

@@ -1,0 +1,136 @@
+<script lang="ts">
+  import List from '@lucide/svelte/icons/list';
+  import { SvelteFlowProvider } from '@xyflow/svelte';
+  import { onMount } from 'svelte';
+  import Button from '../../parts/button.svelte';
+  import Empty from '../../parts/empty.svelte';
+  import Mark from '../../parts/mark.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { firstCommand } from './commands.ts';
+  import Counts from './counts.svelte';
+  import { getNetwork } from './network-state.svelte.ts';
+  import ObjectList from './object-list.svelte';
+  import { Arranged } from './picture/arranged.svelte.ts';
+  import { diagramOf } from './picture/diagram.ts';
+  import { drawLimit } from './picture/layout.ts';
+  import Picture from './picture/picture.svelte';
+  import SearchBox from './search-box.svelte';
+  import { networkWords } from './words.ts';
+
+  const lab = getLab();
+  const network = getNetwork();
+  const words = networkWords.view;
+  onMount(network.want);
+
+  let wantsList = $state(false);
+  const shown = $derived(network.shown);
+  const boxes = $derived(shown === null ? 0 : shown.switches.length + shown.routers.length);
+  const isTooLarge = $derived(boxes > drawLimit.boxes || (shown?.connections.length ?? 0) > drawLimit.lines);
+  const diagram = $derived(
+    shown === null || isTooLarge || wantsList
+      ? null
+      : diagramOf(shown, {
+          trace: network.isPast ? null : network.trace.current,
+          found: network.found,
+          selected: lab.object,
+        }),
+  );
+  const arranged = new Arranged(network.elk, () => diagram);
+  $effect(arranged.follow);
+
+  const mustList = $derived(isTooLarge || arranged.failure !== null);
+  const notes = $derived.by(() => {
+    if (shown === null) return [];
+    const silent = !shown.northbound.answers ? words.northboundSilent : words.southboundSilent;
+    return [
+      ...(shown.northbound.answers && shown.southbound.answers ? [] : [silent]),
+      ...(isTooLarge ? [words.tooLarge(drawLimit.boxes, drawLimit.lines)] : []),
+    ];
+  });
+  const why = $derived(network.error?.message ?? (network.isPast ? words.notRecorded : words.noResponseYet));
+  let above = $state(0);
+</script>
+
+{#snippet listButton()}
+  <Button icon={List} name={words.list} aria-pressed={wantsList} onclick={() => (wantsList = !wantsList)} />
+{/snippet}
+
+<!-- If nothing at all was recorded at a past time, the canvas says so itself. -->
+<div class="network" role="group" aria-label={words.name}>
+  {#if lab.past.why === ''}
+    {#if boxes > 0}<SearchBox />{/if}
+    <div class="notes" role="status" bind:clientHeight={above}>
+      {#each notes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}
+      {#if arranged.failure !== null}
+        <p>
+          <Mark kind="warn" size={14} />{words.failed(arranged.failure)}
+          <Button small onclick={() => arranged.retry()}>{words.again}</Button>
+        </p>
+      {/if}
+    </div>
+    {#if shown === null}
+      <div class="middle">
+        {#if network.isPast || network.error !== null || lab.live?.logical.nb.answers === false}
+          <Empty title={words.unknown} text={why} />
+        {:else}<p class="sub">{words.loading}</p>{/if}
+      </div>
+    {:else if boxes === 0}
+      <div class="middle"><Empty title={words.empty} text={words.emptyText(firstCommand(lab.recipe))} /></div>
+    {:else}
+      {#if wantsList || mustList}
+        <ObjectList {shown} {above} />
+        {#if !mustList}<div class="tools">{@render listButton()}</div>{/if}
+      {:else if arranged.picture === null}
+        <div class="middle"><p class="sub">{words.arranging}</p></div>
+      {:else}
+        <SvelteFlowProvider><Picture picture={arranged.picture} {above} tools={listButton} /></SvelteFlowProvider>
+      {/if}
+      <Counts {shown} />
+    {/if}
+  {/if}
+</div>
+
+<style>
+  .network {
+    container: network / inline-size;
+    position: relative;
+    min-width: 0;
+    min-height: 0;
+    overflow: hidden;
+    background: var(--sunken) radial-gradient(var(--grid) 1px, transparent 1.4px) 0 0/16px 16px;
+  }
+  .notes {
+    position: absolute;
+    inset: 46px 16px auto;
+    z-index: 6;
+    pointer-events: none;
+  }
+  .notes p {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    width: fit-content;
+    margin: 0 auto 4px;
+    padding: 4px 12px;
+    border: 1px solid var(--warn-line);
+    border-radius: var(--r-4);
+    background: var(--warn-soft);
+    font: var(--t-12) var(--sans);
+    pointer-events: auto;
+  }
+  .middle {
+    position: absolute;
+    inset: 48px 16px 16px;
+    display: grid;
+    place-content: center;
+  }
+  .middle :global(.empty) {
+    max-width: 480px;
+    background: var(--surface);
+  }
+  .tools {
+    position: absolute;
+    left: 16px;
+    bottom: 12px;
+  }
+</style>

@@ -1,0 +1,91 @@
+<script lang="ts">
+  import { titleOf } from '../../../shared/network/network.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import KindIcon from './kind-icon.svelte';
+  import { getNetwork } from './network-state.svelte.ts';
+  import { rowOf, type Indexed, type NetworkObject } from './objects.ts';
+  import { portStatus, troubleOf } from './status.ts';
+  import { networkWords as words } from './words.ts';
+
+  interface Props {
+    shown: Indexed;
+    /** Height of the notes above it, in CSS pixels. */
+    above: number;
+  }
+  let { shown, above }: Props = $props();
+
+  /** More rows would make each change of a large network slow. */
+  const most = 200;
+  const lab = getLab();
+  const network = getNetwork();
+  const all = $derived(
+    network.query.trim() === ''
+      ? [...shown.objects.values()].filter(({ port }) => port === null)
+      : network.found.flatMap((id) => shown.objects.get(id) ?? []),
+  );
+
+  function detailsOf(object: NetworkObject): readonly string[] {
+    const { kind, owner, port } = object;
+    if (object.port !== null) {
+      const addresses = object.kind === 'switch' ? object.port.ips : object.port.networks;
+      return [titleOf(owner), ...addresses, portStatus(shown, object).text];
+    }
+    const ports = words.ports(owner.ports.length);
+    return kind === 'switch' && port === null ? [...owner.subnets, ports, troubleOf(owner.ports).text] : [ports];
+  }
+</script>
+
+<div class="list" style="top:{48 + above}px">
+  <ul aria-label={words.view.listed}>
+    {#each all.slice(0, most) as object (rowOf(object).id)}
+      {@const row = rowOf(object)}
+      <li>
+        <button aria-pressed={lab.object === row.id} onclick={() => network.select(row.id)}>
+          <KindIcon name={object.port === null ? object.kind : 'port'} />
+          <b class="cut">{titleOf(row)}</b>
+          <span class="cut sub">{detailsOf(object).filter(Boolean).join(' · ')}</span>
+        </button>
+      </li>
+    {/each}
+  </ul>
+  {#if all.length > most}<p>{words.view.first(most, all.length)}</p>{/if}
+  {#if all.length === 0}<p>{words.search.none}</p>{/if}
+</div>
+
+<style>
+  .list {
+    position: absolute;
+    inset: 48px 16px 48px;
+    overflow-y: auto;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-4);
+    background: var(--surface);
+  }
+  button {
+    display: grid;
+    grid-template-columns: 14px minmax(0, 1fr) minmax(0, 2fr);
+    gap: 8px;
+    align-items: center;
+    width: 100%;
+    height: 28px;
+    padding: 0 12px;
+    border: 0;
+    border-bottom: 1px solid var(--line);
+    background: none;
+    font-size: 12px;
+    text-align: left;
+    outline-offset: -2px;
+    cursor: pointer;
+  }
+  button:hover {
+    background: var(--hover);
+  }
+  button[aria-pressed='true'] {
+    background: var(--accent-soft);
+  }
+  p {
+    padding: 6px 12px;
+    color: var(--ink-2);
+    font-size: 12px;
+  }
+</style>

@@ -1,0 +1,101 @@
+import type { Viewport } from '@xyflow/svelte';
+import { untrack } from 'svelte';
+import type { Layout } from './layout.ts';
+import { middleOf, type Rect } from './shapes.ts';
+import { anchored, centred, fittingZoom, isWithin, worldOf, zoomRange } from './viewports.ts';
+
+/** Below these, the names of boxes and the rows of ports are not drawn (see `scaleAt`). */
+const leastZoom = { names: 0.3, rows: 0.58 };
+/** Room for the controls at the upper and the lower edge, in CSS pixels. */
+const margin = { top: 44, bottom: 48, side: 16 };
+/** In CSS pixels. What is drawn changes when the picture has moved this far. */
+const tile = 512;
+
+/** Which part of the picture is on the screen. It shows everything until the user moves it. */
+export class Camera {
+  viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
+  /** Of the canvas, in CSS pixels. */
+  width = $state(0);
+  height = $state(0);
+  isMoved = false;
+  #before: Layout | null = null;
+
+  /** @param of `above` and `below`: CSS pixels that are covered in addition to the margins */
+  constructor(private readonly of: () => { readonly layout: Layout; readonly above: number; readonly below: number }) {}
+
+  /** The screen and its surroundings in world units, as a text so that it only changes now and then. */
+  readonly #near = $derived.by(() => {
+    const { x, y, width, height } = worldOf({ x: 0, y: 0, width: this.width, height: this.height }, this.viewport);
+    const step = tile * 2 ** Math.round(Math.log2(1 / this.viewport.zoom));
+    const ends = [
+      Math.floor(x / step),
+      Math.floor(y / step),
+      Math.ceil((x + width) / step),
+      Math.ceil((y + height) / step),
+    ];
+    return ends.map((end) => end * step).join(' ');
+  });
+
+  /** The part of the world that has to be drawn. */
+  readonly near: Rect = $derived.by(() => {
+    const [x = 0, y = 0, right = 0, bottom = 0] = this.#near.split(' ').map(Number);
+    return { x, y, width: right - x, height: bottom - y };
+  });
+
+  get #free(): Rect {
+    const y = margin.top + this.of().above;
+    const [width, height] = [this.width - 2 * margin.side, this.height - y - margin.bottom - this.of().below];
+    return { x: margin.side, y, width: Math.max(80, width), height: Math.max(40, height) };
+  }
+
+  get #whole(): Rect {
+    const { width, height } = this.of().layout;
+    return { x: 0, y: 0, width, height };
+  }
+
+  /** Reacts to a new layout, and to a new size of the canvas. For an effect. */
+  readonly follow = (): void => {
+    const [free, whole, { layout }] = [this.#free, this.#whole, this.of()];
+    const before = this.#before;
+    this.#before = layout;
+    untrack(() => {
+      if (!this.isMoved) this.viewport = centred(whole, free, Math.max(leastZoom.names, fittingZoom(whole, free)));
+      else if (before !== null && before !== layout) this.viewport = anchored(this.viewport, free, before, layout);
+    });
+  };
+
+  fit(): void {
+    const zoom = fittingZoom(this.#whole, this.#free);
+    this.isMoved = zoom < leastZoom.names;
+    this.viewport = centred(this.#whole, this.#free, zoom);
+  }
+
+  zoomBy(factor: number): void {
+    const zoom = Math.min(zoomRange.most, Math.max(zoomRange.least, this.viewport.zoom * factor));
+    this.#move(centred(worldOf(this.#free, this.viewport), this.#free, zoom));
+  }
+
+  /** In CSS pixels. */
+  panBy(x: number, y: number): void {
+    this.#move({ ...this.viewport, x: this.viewport.x + x, y: this.viewport.y + y });
+  }
+
+  /** Moves a part of the world into view. @param needsRows zooms in if the rows of ports are not drawn */
+  reveal(part: Rect, needsRows: boolean): void {
+    const zoom = needsRows && this.viewport.zoom < leastZoom.rows ? 1 : this.viewport.zoom;
+    if (zoom === this.viewport.zoom && isWithin(part, worldOf(this.#free, this.viewport))) return;
+    this.#move(centred({ ...middleOf(part), width: 0, height: 0 }, this.#free, zoom));
+  }
+
+  /** Shows a part of the world as large as possible, unless all of it can be read already. */
+  frame(part: Rect): void {
+    const zoom = fittingZoom(part, this.#free);
+    const isReadable = this.viewport.zoom >= Math.min(zoom, leastZoom.rows);
+    if (!isReadable || !isWithin(part, worldOf(this.#free, this.viewport))) this.#move(centred(part, this.#free, zoom));
+  }
+
+  #move(viewport: Viewport): void {
+    this.isMoved = true;
+    this.viewport = viewport;
+  }
+}

@@ -1,0 +1,101 @@
+<script lang="ts">
+  import type { Placed } from './figures.ts';
+  import type { Shape } from './shapes.ts';
+
+  interface Props {
+    placed: Placed;
+    scale: number;
+    /** Id of the selected object. */
+    selected: string | null;
+    /** Key of the only target that Tab leads to. */
+    focused: string | null;
+  }
+  let { placed, scale, selected, focused }: Props = $props();
+
+  const figure = $derived(placed.draw(scale));
+  const first = $derived(figure.targets[0]);
+  /** Without its rows, a box stands for its ports too. */
+  const isOutlined = $derived((figure.targets.length === 1 ? placed.ids : first.ids).includes(selected ?? ''));
+</script>
+
+{#snippet drawn(shapes: readonly Shape[])}
+  {#each shapes as { tag, attributes, text, hop }, index (index)}
+    <svelte:element
+      this={tag}
+      xmlns="http://www.w3.org/2000/svg"
+      {...attributes}
+      class:hop={hop !== undefined}
+      style:--hop={hop}>{text}</svelte:element
+    >
+  {/each}
+{/snippet}
+
+<!-- picture.svelte handles the clicks and the keys. -->
+<g class={placed.kind} data-select={first.ids[0]} data-key={first.key} style:--scale={Math.min(scale, 8)}>
+  {#if isOutlined}<path class="halo" d={figure.outline} />{/if}
+  {#if placed.kind === 'line'}<path class="reach" d={figure.outline} />{/if}
+  <g aria-hidden="true">{@render drawn([...figure.shapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}</g>
+  {#if isOutlined}<path class="outline" d={figure.outline} />{/if}
+  {#each figure.targets as { key, ids, name, bounds } (key)}
+    <rect
+      class:row={key !== first.key}
+      class="target"
+      rx="4"
+      {...bounds}
+      role="button"
+      tabindex={key === focused ? 0 : -1}
+      aria-label={name}
+      aria-pressed={ids.includes(selected ?? '')}
+      data-select={ids[0]}
+      data-key={key}><title>{name}</title></rect
+    >
+  {/each}
+</g>
+
+<style>
+  g {
+    cursor: pointer;
+  }
+  .halo,
+  .outline,
+  .reach {
+    fill: none;
+    stroke: var(--accent);
+    stroke-width: calc(2px * var(--scale));
+  }
+  .halo {
+    stroke: var(--accent-soft);
+    stroke-width: calc(8px * var(--scale));
+  }
+  /* Only the traced path is solid. */
+  .line .outline {
+    stroke-dasharray: calc(2px * var(--scale)) calc(4px * var(--scale));
+  }
+  .reach {
+    stroke: transparent;
+    stroke-width: 10px;
+  }
+  .target {
+    fill: transparent;
+    outline: none;
+    stroke-width: calc(1.5px * var(--scale));
+  }
+  .row:hover {
+    stroke: var(--line-2);
+  }
+  .row[aria-pressed='true'] {
+    stroke: var(--accent);
+  }
+  rect.target:focus-visible {
+    stroke: var(--accent);
+    stroke-width: calc(3px * var(--scale));
+  }
+  .hop {
+    animation: reached var(--m-move) calc(var(--m-state) * (var(--hop) - 1)) backwards;
+  }
+  @keyframes reached {
+    from {
+      opacity: 0;
+    }
+  }
+</style>

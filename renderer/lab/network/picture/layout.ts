@@ -1,0 +1,153 @@
+import type { ElkNode } from 'elkjs/lib/elk-api.js';
+import type { Size } from '../../canvas/form.ts';
+import type { Box, Diagram } from './diagram.ts';
+import type { Point, Rect } from './shapes.ts';
+import { boxSize, labelSize } from './sizes.ts';
+
+/** The largest network that is drawn. The time of ELK grows faster than the network. */
+export const drawLimit = { boxes: 600, lines: 800 } as const;
+
+/** Where everything is, in world units from 0. */
+export interface Layout extends Size {
+  readonly boxes: ReadonlyMap<string, Rect>;
+  /** `points` lead from the box `from` to the box `to`. */
+  readonly lines: ReadonlyMap<string, { readonly points: readonly Point[]; readonly label: Rect }>;
+}
+
+export interface Picture {
+  readonly diagram: Diagram;
+  readonly layout: Layout;
+}
+
+/** All that a layout depends on, as plain data. */
+export interface Plan {
+  /** The connected boxes, for ELK. */
+  readonly graph: ElkNode;
+  /** Ids of the lines that ELK gets in the opposite direction. */
+  readonly turned: readonly string[];
+  /** The boxes without a connection. ELK would put all of them in one row. */
+  readonly alone: readonly (Size & { readonly id: string })[];
+}
+
+/** With more boxes than this in one layer, the layers are columns instead of rows, because boxes are much wider than high. */
+const mostInRow = 6;
+const gap = 24;
+
+/** The order of the boxes is forced, so that a new one does not make others change places. */
+const options = {
+  'elk.algorithm': 'layered',
+  'elk.edgeRouting': 'ORTHOGONAL',
+  'elk.separateConnectedComponents': 'false',
+  'elk.padding': '[top=0,left=0,bottom=0,right=0]',
+  'elk.spacing.nodeNode': String(gap),
+  'elk.spacing.edgeLabel': '3',
+  'elk.layered.spacing.nodeNodeBetweenLayers': '14',
+  'elk.layered.spacing.edgeNodeBetweenLayers': '18',
+  'elk.layered.spacing.edgeEdgeBetweenLayers': '8',
+  'elk.layered.considerModelOrder.strategy': 'NODES_AND_EDGES',
+  'elk.layered.crossingMinimization.forceNodeModelOrder': 'true',
+  'elk.layered.nodePlacement.bk.fixedAlignment': 'BALANCED',
+};
+
+/** Lines lead away from the switches with a localnet port, or in a network without one, from its first router. */
+export function planOf(diagram: Diagram): Plan {
+  const { order, depths } = walk(diagram);
+  const places = new Map(order.map(({ id }, index) => [id, index]));
+  const placeOf = (id: string) => places.get(id) ?? 0;
+  const rankOf = (id: string) => (depths.get(id) ?? 0) * order.length + placeOf(id);
+  const edges = diagram.lines
+    .map((line) => {
+      const isTurned = rankOf(line.from) > rankOf(line.to);
+      return { line, isTurned, source: isTurned ? line.to : line.from, target: isTurned ? line.from : line.to };
+    })
+    .toSorted((a, b) => placeOf(a.source) - placeOf(b.source) || placeOf(a.target) - placeOf(b.target));
+  const layers: number[] = [];
+  for (const depth of depths.values()) layers[depth] = (layers[depth] ?? 0) + 1;
+  const sized = (box: Box) => ({ id: box.id, ...boxSize(box) });
+  return {
+    graph: {
+      id: 'network',
+      layoutOptions: { ...options, 'elk.direction': Math.max(0, ...layers) > mostInRow ? 'RIGHT' : 'DOWN' },
+      children: order.map(sized),
+      // ELK ignores a label without a text.
+      edges: edges.map(({ line, source, target }) => ({
+        id: line.id,
+        sources: [source],
+        targets: [target],
+        labels: [{ text: '.', ...labelSize(line) }],
+      })),
+    },
+    turned: edges.filter(({ isTurned }) => isTurned).map(({ line }) => line.id),
+    alone: diagram.boxes.filter(({ id }) => !places.has(id)).map(sized),
+  };
+}
+
+/** The connected boxes, each before those that it leads to, and the distance of each from the top. */
+function walk({ boxes, lines }: Diagram) {
+  const ends = new Map<string, Set<string>>();
+  const join = (one: string, other: string) => ends.set(one, (ends.get(one) ?? new Set<string>()).add(other));
+  for (const { from, to } of lines) {
+    join(from, to);
+    join(to, from);
+  }
+  const connected = boxes.filter(({ id }) => ends.has(id));
+  const depths = new Map<string, number>();
+  const below = new Map<Box, readonly Box[]>();
+  const spread = (tops: readonly Box[]): readonly Box[] => {
+    const queue = [...tops];
+    for (const { id } of tops) depths.set(id, 0);
+    for (const box of queue) {
+      const next = connected.filter(({ id }) => !depths.has(id) && ends.get(box.id)?.has(id));
+      for (const { id } of next) depths.set(id, (depths.get(box.id) ?? 0) + 1);
+      below.set(box, next);
+      queue.push(...next);
+    }
+    return tops;
+  };
+  const tops = [
+    ...spread(connected.filter(({ isUplink }) => isUplink)),
+    ...connected.flatMap((box) => (depths.has(box.id) ? [] : spread([box]))),
+  ];
+  const withBelow = (box: Box): readonly Box[] => [box, ...(below.get(box) ?? []).flatMap(withBelow)];
+  return { order: tops.flatMap(withBelow), depths };
+}
+
+/** Whole numbers, so that lines are sharp. */
+const pointOf = ({ x = 0, y = 0 }: Partial<Point>): Point => ({ x: Math.round(x), y: Math.round(y) });
+const rectOf = (shape: Partial<Rect> = {}): Rect => ({
+  ...pointOf(shape),
+  width: shape.width ?? 0,
+  height: shape.height ?? 0,
+});
+
+/** @param arranged what ELK has made of `plan.graph` */
+export function layoutOf(plan: Plan, arranged: ElkNode): Layout {
+  const turned = new Set(plan.turned);
+  const graph = rectOf(arranged);
+  const alone = inColumns(plan.alone, graph);
+  const lines = (arranged.edges ?? []).map(({ id, sections = [], labels = [] }) => {
+    const points = sections.flatMap((one) => [one.startPoint, ...(one.bendPoints ?? []), one.endPoint]).map(pointOf);
+    return [id, { points: turned.has(id) ? points.toReversed() : points, label: rectOf(labels[0]) }] as const;
+  });
+  return {
+    width: Math.ceil(Math.max(graph.width, ...alone.map(([, { x, width }]) => x + width))),
+    height: Math.ceil(Math.max(graph.height, ...alone.map(([, { y, height }]) => y + height))),
+    boxes: new Map([...(arranged.children ?? []).map((box) => [box.id, rectOf(box)] as const), ...alone]),
+    lines: new Map(lines),
+  };
+}
+
+/** To the right of the graph. The columns are as high as the graph, or else as makes them about the shape of the canvas. */
+function inColumns(boxes: Plan['alone'], graph: Size): readonly (readonly [string, Rect])[] {
+  const area = boxes.reduce((sum, { width, height }) => sum + (width + gap) * (height + gap), 0);
+  const limit = Math.max(graph.height, Math.sqrt(area / 2.5), 280);
+  let x = graph.width === 0 ? 0 : Math.ceil(graph.width) + 2 * gap;
+  let [y, widest] = [0, 0];
+  return boxes.map(({ id, width, height }) => {
+    if (y > 0 && y + height > limit) [x, y, widest] = [x + widest + gap, 0, 0];
+    const rect = { x, y, width, height };
+    y += height + gap;
+    widest = Math.max(widest, width);
+    return [id, rect];
+  });
+}

@@ -1,0 +1,218 @@
+<script lang="ts">
+  import Download from '@lucide/svelte/icons/download';
+  import { SvelteFlow, ViewportPortal } from '@xyflow/svelte';
+  import { tick, untrack, type Snippet } from 'svelte';
+  import { keyOf } from '../../../lib/keys.ts';
+  import { getShell } from '../../../lib/shell.svelte.ts';
+  import Icon from '../../../parts/icon.svelte';
+  import Menu from '../../../parts/menu.svelte';
+  import { noKey, panOf, wayOf } from '../../canvas/canvas-keys.ts';
+  import { nearestNode } from '../../canvas/nearest.ts';
+  import ZoomButtons from '../../canvas/zoom-buttons.svelte';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { getNetwork } from '../network-state.svelte.ts';
+  import { networkWords } from '../words.ts';
+  import { Camera } from './camera.svelte.ts';
+  import Figure from './figure.svelte';
+  import { around, placedOf, scaleAt } from './figures.ts';
+  import type { Picture } from './layout.ts';
+  import { savePicture } from './save.ts';
+  import { middleOf, type Target } from './shapes.ts';
+  import { touches, zoomRange } from './viewports.ts';
+
+  interface Props {
+    picture: Picture;
+    /** Height of the notes that cover its upper edge, in CSS pixels. */
+    above: number;
+    /** More buttons. */
+    tools: Snippet;
+  }
+  let { picture, above, tools }: Props = $props();
+
+  const shell = getShell();
+  const lab = getLab();
+  const network = getNetwork();
+  const words = networkWords.view;
+  const layout = $derived(picture.layout);
+  /** The events at the cursor of the recorder cover the lower edge. */
+  const below = $derived(lab.past.cursor === null ? 0 : 40);
+  const framing = $derived({ layout, above, below });
+  const camera = new Camera(() => framing);
+  $effect(camera.follow);
+
+  let element = $state<HTMLElement | null>(null);
+  let isMoving = $state(false);
+  let lastFocused = $state<string | null>(null);
+  const placed = $derived(placedOf(picture));
+  const scale = $derived(scaleAt(camera.viewport.zoom));
+  const holder = $derived(
+    placed.find(({ key, ids }) => key === lastFocused || ids.includes(lastFocused ?? '')) ??
+      placed.find(({ kind }) => kind !== 'line'),
+  );
+  const focused = $derived(
+    holder?.draw(scale).targets.find(({ key }) => key === lastFocused)?.key ?? holder?.key ?? null,
+  );
+  const drawn = $derived(placed.filter((one) => one === holder || touches(one.bounds, camera.near)));
+
+  // A port of a large switch only has a place after the next layout, so this waits for it.
+  const selected = $derived(placed.find(({ ids }) => ids.includes(lab.object ?? '')));
+  const toReveal = $derived(selected === undefined || camera.width === 0 ? null : lab.object);
+  $effect(() => {
+    const id = toReveal;
+    if (id === null) return;
+    untrack(() => {
+      const target = selected?.draw(1).targets.find(({ ids }) => ids.includes(id));
+      // What was clicked is in view already, if only partly.
+      if (target === undefined || target.key === lastFocused) return;
+      lastFocused = target.key;
+      camera.reveal(target.bounds, target.key !== selected?.key);
+    });
+  });
+
+  const traced = $derived(picture.diagram.boxes.filter(({ step }) => step !== null));
+  const toFrame = $derived(
+    camera.width === 0 || traced.length === 0
+      ? ''
+      : [network.trace.current?.at, ...traced.map(({ id }) => id)].join(' '),
+  );
+  $effect(() => {
+    if (toFrame === '') return;
+    untrack(() => {
+      const boxes = traced.flatMap(({ id }) => layout.boxes.get(id) ?? []);
+      camera.frame(around(boxes.flatMap((box) => [box, { x: box.x + box.width, y: box.y + box.height }])));
+    });
+  });
+
+  function onclick({ target }: MouseEvent): void {
+    const { select, key } = (target instanceof Element && target.closest<SVGElement>('[data-select]')?.dataset) || {};
+    if (select === undefined || key === undefined) return;
+    lastFocused = key;
+    network.select(select);
+  }
+
+  function goTo(target: Target | undefined): void {
+    if (target === undefined) return;
+    lastFocused = target.key;
+    lab.selectObject(target.ids[0]);
+    camera.reveal(target.bounds, false);
+    void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
+  }
+
+  /** The same keys as on a node of the Cluster view. */
+  function onkeydown(event: KeyboardEvent): void {
+    const { select, key } = event.target instanceof SVGElement ? event.target.dataset : {};
+    const does = keyOf('node', event);
+    if (select === undefined || key === undefined || does === null || does === 'menu') return;
+    event.preventDefault();
+    event.stopPropagation();
+    const targetsOf = (figures: typeof placed) => figures.flatMap((one) => one.draw(scale).targets);
+    if (does === 'neighbour') {
+      const targets = targetsOf(placed);
+      const next = nearestNode(new Map(targets.map((one) => [one.key, middleOf(one.bounds)])), key, wayOf(event));
+      goTo(targets.find((one) => one.key === next));
+    } else if (does === 'ends')
+      goTo(targetsOf(placed.filter(({ kind }) => kind !== 'line')).at(event.key === 'Home' ? 0 : -1));
+    else if (does === 'pan') camera.panBy(...panOf(wayOf(event)));
+    else if (does === 'zoom') camera.zoomBy(event.key === '-' ? 0.8 : 1.25);
+    else if (does === 'fit') camera.fit();
+    else network.select(select);
+  }
+
+  const formats = (['svg', 'png'] as const).map((format) => ({
+    id: format,
+    title: words[format],
+    run: () =>
+      void savePicture(picture, `${lab.name}-network`, format).catch(() =>
+        shell.toasts.show({ mark: 'danger', title: words.notExported }),
+      ),
+  }));
+</script>
+
+<!-- svelte-ignore a11y_no_static_element_interactions -->
+<div
+  class="picture"
+  class:moving={isMoving}
+  bind:this={element}
+  bind:clientWidth={camera.width}
+  bind:clientHeight={camera.height}
+  {onclick}
+  {onkeydown}
+>
+  <SvelteFlow
+    nodes={[]}
+    edges={[]}
+    bind:viewport={camera.viewport}
+    minZoom={zoomRange.least}
+    maxZoom={zoomRange.most}
+    disableKeyboardA11y
+    zoomOnDoubleClick={false}
+    panActivationKey={noKey}
+    selectionKey={noKey}
+    deleteKey={noKey}
+    proOptions={{ hideAttribution: true }}
+    onmove={(event) => {
+      if (event !== null) camera.isMoved = isMoving = true;
+    }}
+    onmoveend={() => (isMoving = false)}
+    onpaneclick={() => lab.deselect()}
+  >
+    <ViewportPortal target="back">
+      <div class="world" style="width:{layout.width}px;height:{layout.height}px">
+        <svg role="presentation">
+          {#each drawn as one (one.key)}<Figure placed={one} {scale} selected={lab.object} {focused} />{/each}
+        </svg>
+      </div>
+    </ViewportPortal>
+  </SvelteFlow>
+  <div class="tools">
+    <ZoomButtons zoom={camera.viewport.zoom} zoomBy={(factor) => camera.zoomBy(factor)} fit={() => camera.fit()} />
+    {@render tools()}
+    <Menu items={formats} name={words.export} kind="plain" align="start">
+      {#snippet trigger()}<Icon icon={Download} />{/snippet}
+    </Menu>
+  </div>
+</div>
+
+<style>
+  .picture {
+    position: absolute;
+    inset: 0;
+  }
+  .picture :global(.svelte-flow) {
+    background: none;
+  }
+  .picture :global(.svelte-flow__pane.draggable) {
+    cursor: default;
+  }
+  .picture :global(.svelte-flow__pane.dragging) {
+    cursor: grabbing;
+  }
+  /* The browser then moves an image instead of drawing each frame. It would stay blurred after zooming, so this ends with the movement. */
+  .moving :global(.svelte-flow__viewport) {
+    will-change: transform;
+  }
+  .world {
+    position: absolute;
+    pointer-events: none;
+  }
+  svg {
+    position: absolute;
+    width: 1px;
+    height: 1px;
+    overflow: visible;
+    pointer-events: visiblePainted;
+    font-variant-ligatures: none;
+  }
+  .tools {
+    position: absolute;
+    left: 16px;
+    bottom: 12px;
+    z-index: 6;
+    display: flex;
+    gap: 8px;
+  }
+  .tools :global(.menu-button) {
+    width: 28px;
+    padding: 0;
+  }
+</style>

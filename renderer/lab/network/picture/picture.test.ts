@@ -1,0 +1,193 @@
+import { DOMParser, onWarningStopParsing } from '@xmldom/xmldom';
+import Elk from 'elkjs/lib/elk.bundled.js';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { projectsOf, routerPort, special, switchOf } from '../../../../shared/fakes/networks.ts';
+import { dotOf, graphOf, mermaidOf } from '../../../../shared/network/graph-text.ts';
+import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
+import { indexed } from '../objects.ts';
+import { diagramOf, mostRows, type Interest } from './diagram.ts';
+import { placedOf, scales } from './figures.ts';
+import { layoutOf, planOf, type Picture } from './layout.ts';
+import { anyNetwork } from './networks-for-tests.ts';
+import type { Point, Rect, Shape } from './shapes.ts';
+import { svgOf } from './svg.ts';
+import { printable, widthOf } from './text.ts';
+
+const elk = new Elk();
+const seeded = { seed: 26, numRuns: 50 };
+const nothing: Interest = { trace: null, found: [], selected: null };
+
+async function pictureOf(network: LogicalNetwork): Promise<Picture> {
+  const diagram = diagramOf(indexed(network), nothing);
+  const plan = planOf(diagram);
+  return { diagram, layout: layoutOf(plan, await elk.layout(structuredClone(plan.graph))) };
+}
+
+/** By more than rounding explains. */
+const overlap = (a: Rect, b: Rect) =>
+  a.x + 1 < b.x + b.width && b.x + 1 < a.x + a.width && a.y + 1 < b.y + b.height && b.y + 1 < a.y + a.height;
+const between = (a: Point, b: Point): Rect => ({
+  x: Math.min(a.x, b.x),
+  y: Math.min(a.y, b.y),
+  width: Math.abs(a.x - b.x),
+  height: Math.abs(a.y - b.y),
+});
+const grown = ({ x, y, width, height }: Rect, by: number): Rect => ({
+  x: x - by,
+  y: y - by,
+  width: width + 2 * by,
+  height: height + 2 * by,
+});
+const overlapping = (rects: readonly Rect[]) =>
+  rects.flatMap((a, at) => rects.slice(at + 1).flatMap((b) => (overlap(a, b) ? [[a, b]] : [])));
+
+function expectAllDrawnOnce(network: LogicalNetwork, picture: Picture): void {
+  const ids = placedOf(picture).flatMap((placed) => placed.draw(1).targets.flatMap((target) => target.ids));
+  expect(ids).toEqual([...new Set(ids)]);
+  for (const owner of [...network.routers, ...network.switches]) {
+    expect(ids).toContain(owner.id);
+    const rows = picture.diagram.boxes.find(({ id }) => id === owner.id)?.rows ?? [];
+    const counted = parseInt(rows.find(({ icon }) => icon === 'more')?.name ?? '0');
+    expect(owner.ports.filter(({ id }) => ids.includes(id)).length + counted).toBe(owner.ports.length);
+    expect(rows.length).toBeLessThanOrEqual(mostRows + 1);
+  }
+}
+
+function expectNothingCrossed({ diagram, layout }: Picture): void {
+  const boxes = [...layout.boxes.values()];
+  const all = [...boxes, ...[...layout.lines.values()].map(({ label }) => label)];
+  expect(overlapping(all)).toEqual([]);
+  expect(
+    all.filter(({ x, y, width, height }) => Math.min(x, y, layout.width - x - width, layout.height - y - height) < -1),
+  ).toEqual([]);
+  for (const { id, from, to } of diagram.lines) {
+    const points = layout.lines.get(id)?.points ?? [];
+    const parts = points.slice(1).map((at, index) => between(points[index] ?? at, at));
+    expect(parts.filter((part) => boxes.some((box) => overlap(part, box)))).toEqual([]);
+    const isAt = (at: Point | undefined, box: Rect | undefined) =>
+      at !== undefined && box !== undefined && overlap(between(at, at), grown(box, 3));
+    expect([isAt(points[0], layout.boxes.get(from)), isAt(points.at(-1), layout.boxes.get(to))]).toEqual([true, true]);
+  }
+}
+
+function inkOf({ attributes, text = '' }: Shape): Rect {
+  const size = Number(attributes['font-size']);
+  const isMono = attributes['font-family'] === 'var(--mono)';
+  const width = widthOf(text, { size, isMono, isBold: attributes['font-weight'] === 600 });
+  const before = { start: 0, middle: 0.5, end: 1 }[String(attributes['text-anchor'])] ?? 0;
+  return {
+    x: Number(attributes['x']) - before * width,
+    y: Number(attributes['y']) - 0.7 * size,
+    width,
+    height: 0.7 * size,
+  };
+}
+
+function expectTextsFit(picture: Picture): void {
+  for (const placed of placedOf(picture))
+    for (const scale of scales) {
+      const { shapes, targets } = placed.draw(scale);
+      const inks = [...shapes, ...targets.flatMap((one) => one.shapes)].filter(({ tag }) => tag === 'text').map(inkOf);
+      const { x, width } = placed.kind === 'line' ? targets[0].bounds : placed.bounds;
+      const faults = [...overlapping(inks), ...inks.filter((ink) => ink.x < x || ink.x + ink.width > x + width)];
+      if (faults.length > 0) expect(faults, `${targets[0].name} at ${scale}`).toEqual([]);
+    }
+}
+
+function expectNamesAreText(network: LogicalNetwork, picture: Picture): void {
+  const svg = new DOMParser({ onError: onWarningStopParsing }).parseFromString(
+    svgOf(picture, () => 'black'),
+    'image/svg+xml',
+  );
+  const elements = [...svg.getElementsByTagName('*')];
+  const tags = ['svg', 'g', 'title', 'rect', 'path', 'circle', 'text'];
+  expect(elements.map(({ tagName }) => tagName).filter((tag) => !tags.includes(tag))).toEqual([]);
+  const titles = (kind: string) =>
+    elements
+      .filter((one) => one.getAttribute('class') === kind)
+      .map((one) => one.getElementsByTagName('title')[0]?.textContent);
+  const starts = (kind: string, all: readonly { id: string; name: string }[]) =>
+    all.map((one) => expect.stringContaining(`${kind} ${printable(titleOf(one))}`) as unknown);
+  expect(titles('switch')).toEqual(starts('Switch', network.switches));
+  expect(titles('router')).toEqual(starts('Router', network.routers));
+  expect(titles('line')).toHaveLength(picture.diagram.lines.length);
+}
+
+it('any network has every object once, with nothing over anything else, and with names as text in its SVG', async () => {
+  const property = fc.asyncProperty(anyNetwork, async (network) => {
+    const picture = await pictureOf(network);
+    expectAllDrawnOnce(network, picture);
+    expectNothingCrossed(picture);
+    expectTextsFit(picture);
+    expectNamesAreText(network, picture);
+  });
+  await fc.assert(property, { ...seeded, endOnFailure: true });
+});
+
+it('names stay text for Graphviz and Mermaid', () => {
+  const property = fc.property(anyNetwork, (network) => {
+    const graph = graphOf(network);
+    const names = graph.boxes.map(({ name }) => name.replace(/\p{Cc}/gu, ' '));
+    const labels = (text: string, box: RegExp, line: RegExp) => {
+      const lines = text.split('\n').slice(1);
+      expect(lines.slice(names.length).filter((one) => line.test(one))).toHaveLength(graph.connections.length);
+      return lines.slice(0, names.length).map((one) => box.exec(one)?.[1] ?? `not a box: ${one}`);
+    };
+
+    const dot = labels(
+      dotOf(graph),
+      /^ {2}"box-\d+" \[shape=box(?:, style=rounded)?, label="((?:[^"\\&]|\\["\\]|&amp;)*)\\l(?:[^"\\]|\\["\\l])*"\];$/,
+      /^ {2}"box-\d+" -- "box-\d+" \[label="(?:[^"\\]|\\["\\n])*"\];$/,
+    );
+    expect(dot.map((one) => one.replace(/\\(.)|(&)amp;/g, '$1$2'))).toEqual(names);
+
+    const mermaid = labels(
+      mermaidOf(graph),
+      /^ {2}\w+\(?\["([^"<>&`*]*)(?:<br>[^"<>&`*]*)*"\]\)?$/,
+      /^ {2}\w+ ---(?:\|"(?:[^"<>&`*|]|<br>)*"\|)? \w+$/,
+    );
+    expect(mermaid.map((one) => one.replace(/#(\d+);/g, (_, code) => String.fromCodePoint(Number(code))))).toEqual(
+      names,
+    );
+  });
+  fc.assert(property, seeded);
+});
+
+it('a large switch has rows for its selected, found and faulty ports, and counts the others', () => {
+  const network = projectsOf(1);
+  const switches = network.switches.map((one) => ({
+    ...one,
+    ports: one.ports.map((port) => (port.name === 'p0-1-13' ? { ...port, state: 'down' as const } : port)),
+  }));
+  const interest = { trace: null, found: ['lsp p0-1-20'], selected: 'lsp p0-1-11' };
+  const { boxes } = diagramOf(indexed({ ...network, switches }), interest);
+  expect(boxes.slice(1, 3).map(({ rows }) => rows.map(({ name, status }) => `${name}: ${status.text}`))).toEqual([
+    ['p0-1-11: unbound', 'p0-1-13: not up', 'p0-1-20: unbound', '7 more ports: 7 unbound'],
+    ['10 ports: 10 unbound'],
+  ]);
+});
+
+it('a new switch makes no boxes change places, and one without a router moves nothing', async () => {
+  const network = projectsOf(4);
+  const before = (await pictureOf(network)).layout.boxes;
+  const orderIn = (boxes: typeof before) =>
+    [...before.keys()].toSorted((one, other) => {
+      const [a, b] = [boxes.get(one), boxes.get(other)];
+      return a === undefined || b === undefined ? 0 : Math.abs(a.x - b.x) > 200 ? a.x - b.x : a.y - b.y;
+    });
+
+  const alone = await pictureOf({ ...network, switches: [switchOf('a'), ...network.switches] });
+  expect([...alone.layout.boxes].filter(([id]) => before.has(id))).toEqual([...before]);
+
+  for (const router of network.routers) {
+    const routed = await pictureOf({
+      ...network,
+      switches: [switchOf('a', [special('a-r', 'router', 'r-a')]), ...network.switches],
+      routers: network.routers.map((one) =>
+        one === router ? { ...one, ports: [routerPort('r-a', '10.99.0.1/24'), ...one.ports] } : one,
+      ),
+    });
+    expect(orderIn(routed.layout.boxes)).toEqual(orderIn(before));
+  }
+});

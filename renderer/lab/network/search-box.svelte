@@ -1,0 +1,73 @@
+<script lang="ts">
+  import Search from '@lucide/svelte/icons/search';
+  import { keyOf } from '../../lib/keys.ts';
+  import Icon from '../../parts/icon.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { getNetwork } from './network-state.svelte.ts';
+  import { networkWords } from './words.ts';
+
+  const lab = getLab();
+  const network = getNetwork();
+  const words = networkWords.search;
+  const at = $derived(network.found.indexOf(lab.object ?? ''));
+
+  function onkeydown(event: KeyboardEvent): void {
+    const { found } = network;
+    const key = keyOf('search', event);
+    if (key === null) return;
+    event.preventDefault();
+    if (key === 'close') network.query = '';
+    const next = found.at(event.shiftKey ? Math.max(at, 0) - 1 : (at + 1) % found.length);
+    if (key === 'match' && next !== undefined) network.select(next);
+  }
+</script>
+
+<label class="search">
+  <Icon icon={Search} size={14} />
+  <input
+    aria-label={words.name}
+    placeholder={words.placeholder}
+    spellcheck="false"
+    bind:value={network.query}
+    {onkeydown}
+  />
+  <small aria-live="polite">{network.query.trim() === '' ? '' : words.count(at + 1, network.found.length)}</small>
+</label>
+
+<style>
+  .search {
+    position: absolute;
+    right: 40px;
+    top: 8px;
+    z-index: 6;
+    display: flex;
+    gap: 6px;
+    align-items: center;
+    /* The time of a past view is shown in the middle. */
+    width: clamp(120px, 50cqw - 190px, 240px);
+    height: 28px;
+    padding: 0 8px;
+    border: 1px solid var(--edge);
+    border-radius: var(--r-4);
+    background: var(--surface);
+    color: var(--ink-3);
+  }
+  .search:focus-within {
+    outline: 2px solid var(--accent);
+    outline-offset: 1px;
+  }
+  input {
+    flex: 1;
+    min-width: 0;
+    padding: 0;
+    border: 0;
+    outline: none;
+    background: none;
+    color: var(--ink);
+    font-size: 12px;
+  }
+  small {
+    font: var(--t-11) var(--sans);
+    white-space: nowrap;
+  }
+</style>

@@ -1,0 +1,39 @@
+import { withIds, type Indexed, type NetworkObject } from './objects.ts';
+
+/**
+ * The ids of the objects with this text in a name or an address, or at the start of their UUID. Exact matches come first, so that `10.0.0.1` finds
+ * that port before `10.0.0.10`. ACLs, routes, NAT rules and load balancers are found as the switch or router that has them.
+ */
+export function search(network: Indexed, query: string): readonly string[] {
+  const wanted = query.trim().toLowerCase();
+  if (wanted === '') return [];
+  const exact: string[] = [];
+  const partly: string[] = [];
+  for (const [id, object] of network.objects) {
+    const texts = textsOf(network, object).map((text) => text.toLowerCase());
+    // A few digits would be the start of some UUID by chance.
+    if (texts.includes(wanted) || (wanted.length >= 6 && id.startsWith(wanted))) exact.push(id);
+    else if (texts.some((text) => text.includes(wanted))) partly.push(id);
+  }
+  return [...exact, ...partly];
+}
+
+const withoutLength = (address: string) => address.replace(/\/\d+$/, '');
+
+function textsOf(network: Indexed, { kind, owner, port }: NetworkObject): readonly string[] {
+  if (kind === 'switch' && port !== null) return [port.name, port.mac ?? '', ...port.ips];
+  if (kind === 'router' && port !== null)
+    return [port.name, port.mac, ...port.networks, ...port.networks.map(withoutLength)];
+  const balancers = withIds(network.loadBalancers, owner.loadBalancers).flatMap(({ name, vips }) => [
+    name,
+    ...vips.map(({ vip }) => vip),
+  ]);
+  const own =
+    kind === 'switch'
+      ? [...owner.subnets, ...withIds(network.acls, owner.acls).map(({ name }) => name)]
+      : [
+          ...owner.nat.map(({ externalIp }) => externalIp),
+          ...owner.routes.filter((route) => route.kind === 'static').map(({ prefix }) => prefix),
+        ];
+  return [owner.name, ...own, ...balancers];
+}

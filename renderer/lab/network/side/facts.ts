@@ -1,0 +1,67 @@
+import type { OwnedPort } from '../../../../shared/network/graph.ts';
+import { titleOf } from '../../../../shared/network/network.ts';
+import { rowOf, type Indexed, type NetworkObject } from '../objects.ts';
+import { placeName, portStatus } from '../status.ts';
+import { networkWords } from '../words.ts';
+
+const words = networkWords.side;
+const names = words.facts;
+
+/** As side/facts.svelte takes it. */
+interface Fact {
+  readonly name: string;
+  readonly value: string;
+  readonly plain?: boolean;
+}
+
+const plain = (name: string, value: string): Fact => ({ name, value, plain: true });
+
+/** The single values of an object. Empty ones are left out. */
+export function factsOf(network: Indexed, object: NetworkObject): readonly Fact[] {
+  const own = object.port === null ? ownerFacts(object) : portFacts(network, object);
+  return [...own, { name: names.id, value: rowOf(object).id }].filter(({ value }) => value !== '');
+}
+
+function ownerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
+  if (kind === 'switch') return [{ name: names.subnets, value: owner.subnets.join(' ') }];
+  const { enabled, pinnedTo } = owner;
+  const node = pinnedTo === null ? '' : placeName(pinnedTo);
+  return [
+    plain(names.state, !enabled ? networkWords.states.disabled : pinnedTo?.runs === false ? words.nodeDown(node) : ''),
+    plain(names.pinnedTo, node),
+  ];
+}
+
+function portFacts(network: Indexed, owned: OwnedPort): readonly Fact[] {
+  const { kind, port } = owned;
+  const status = portStatus(network, owned);
+  if (kind === 'router')
+    return [
+      plain(names.state, status.text),
+      { name: names.addresses, value: port.networks.join(' ') },
+      { name: names.mac, value: port.mac },
+    ];
+  const node = port.boundTo === null ? '' : placeName(port.boundTo);
+  const own = port.state === null ? '' : networkWords.states[port.state];
+  const state = port.state === 'node-down' ? words.nodeDown(node) : status.tone === 'fault' ? status.text : own;
+  const written = port.addresses.join(' ').split(' ');
+  return [
+    plain(names.state, state),
+    plain(names.boundTo, node),
+    plain(names.type, port.type === '' ? names.workload : port.type),
+    { name: names.addresses, value: port.addresses.join(', ') },
+    { name: names.ips, value: port.ips.every((ip) => written.includes(ip)) ? '' : port.ips.join(' ') },
+    { name: names.mac, value: port.mac === null || written.includes(port.mac) ? '' : port.mac },
+    { name: names.security, value: port.portSecurity.join(', ') },
+  ];
+}
+
+/** The switch or router of a port, and the port that it is connected to. */
+export function neighboursOf(network: Indexed, { kind, owner, port }: NetworkObject) {
+  if (port === null) return [];
+  const peer = network.peers.get(port.id);
+  return [
+    { id: owner.id, role: names[kind], name: titleOf(owner) },
+    ...(peer === undefined ? [] : [{ id: peer.port.id, role: names.peer, name: titleOf(peer.port) }]),
+  ];
+}

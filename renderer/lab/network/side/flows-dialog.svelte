@@ -1,0 +1,128 @@
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { toWireError, type WireError } from '../../../../shared/errors.ts';
+  import type { LogicalFlows } from '../../../../shared/network/network.ts';
+  import { words as pageWords } from '../../../lib/words.ts';
+  import Button from '../../../parts/button.svelte';
+  import CommandLine from '../../../parts/command-line.svelte';
+  import Dialog from '../../../parts/dialog.svelte';
+  import Notice from '../../../parts/notice.svelte';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { networkWords } from '../words.ts';
+
+  interface Props {
+    /** Of the switch or router. */
+    id: string;
+    name: string;
+    onClose: () => void;
+  }
+  let { id, name, onClose }: Props = $props();
+
+  const most = 400;
+  const lab = getLab();
+  const words = networkWords.flows;
+  let read = $state.raw<(LogicalFlows & { readonly at: number }) | null>(null);
+  let error = $state.raw<WireError | null>(null);
+  let filter = $state('');
+  let field = $state<HTMLElement | null>(null);
+  const found = $derived.by(() => {
+    const wanted = filter.trim().toLowerCase();
+    const all = read?.flows ?? [];
+    return all.filter(({ stage, match, actions }) => `${stage} ${match} ${actions}`.toLowerCase().includes(wanted));
+  });
+  const shown = $derived(found.slice(0, most));
+
+  onMount(() => {
+    const closed = new AbortController();
+    lab.client.call('network.flows', { lab: lab.name, id }, closed.signal).then(
+      (flows) => (read = { ...flows, at: lab.present }),
+      (failure: unknown) => (error = toWireError(failure)),
+    );
+    return () => closed.abort();
+  });
+</script>
+
+<Dialog open title={words.title(name)} width={1000} focus={() => field} {onClose}>
+  <div class="row">
+    <input bind:this={field} bind:value={filter} aria-label={words.filter} placeholder={words.filter} />
+    <span class="sub t12" role="status">
+      {#if read !== null}{words.count(shown.length, found.length, read.flows.length)}
+      {:else if error === null}{words.loading}{/if}
+    </span>
+  </div>
+  {#if error !== null}<Notice kind="danger" title={error.message} text={error.fix ?? ''} urgent />{/if}
+  {#if read !== null}
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <div class="flows" role="region" aria-label={words.title(name)} tabindex="0">
+      <table>
+        <thead
+          ><tr
+            >{#each words.columns as column (column)}<th>{column}</th>{/each}</tr
+          ></thead
+        >
+        <tbody>
+          {#each shown as flow, index (index)}
+            {@const isFirst = flow.stage !== shown[index - 1]?.stage}
+            <tr class:first={isFirst}>
+              <td
+                >{#if isFirst}{flow.table} <b>{flow.stage}</b>{/if}</td
+              >
+              <td>{flow.priority}</td>
+              <td>{flow.match}</td>
+              <td>{flow.actions}</td>
+            </tr>
+          {/each}
+        </tbody>
+      </table>
+    </div>
+    <p class="sub t12">{words.readOn(read.node, read.at)}</p>
+    <CommandLine command={read.command} />
+  {/if}
+  {#snippet actions()}<Button onclick={onClose}>{pageWords.common.close}</Button>{/snippet}
+</Dialog>
+
+<style>
+  .row {
+    margin-bottom: 8px;
+  }
+  input {
+    width: 280px;
+    height: 28px;
+    padding: 0 8px;
+    border: 1px solid var(--edge);
+    border-radius: var(--r-4);
+    background: var(--surface);
+  }
+  .flows {
+    height: calc(100vh - 320px);
+    overflow-y: auto;
+  }
+  table {
+    width: 100%;
+    border-collapse: collapse;
+    table-layout: fixed;
+  }
+  th {
+    color: var(--ink-3);
+    font: var(--t-11) var(--sans);
+    text-align: left;
+  }
+  th:nth-child(1) {
+    width: 220px;
+  }
+  th:nth-child(2) {
+    width: 60px;
+  }
+  td {
+    padding: 2px 12px 2px 0;
+    font: 11px/16px var(--mono);
+    vertical-align: top;
+    overflow-wrap: anywhere;
+  }
+  .first {
+    border-top: 1px solid var(--line);
+  }
+  p {
+    margin: 8px 0 4px;
+  }
+</style>

@@ -1,0 +1,140 @@
+<script lang="ts">
+  import List from '@lucide/svelte/icons/list';
+  import Zap from '@lucide/svelte/icons/zap';
+  import { titleOf } from '../../../../shared/network/network.ts';
+  import Button from '../../../parts/button.svelte';
+  import type { FlowTasks } from '../../flows/flow-tasks.svelte.ts';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import Facts from '../../side/facts.svelte';
+  import PanelHead from '../../side/panel-head.svelte';
+  import Section from '../../side/section.svelte';
+  import TryCommands from '../../side/try-commands.svelte';
+  import { commandsOf, referenceOf } from '../commands.ts';
+  import { getNetwork } from '../network-state.svelte.ts';
+  import { rowOf } from '../objects.ts';
+  import { networkWords } from '../words.ts';
+  import { factsOf, neighboursOf } from './facts.ts';
+  import FlowsDialog from './flows-dialog.svelte';
+  import Table from './table.svelte';
+  import { tablesOf } from './tables.ts';
+
+  interface Props {
+    /** Of a switch, router or port. Another one needs a new instance of this component. */
+    id: string;
+    flows: FlowTasks;
+    onTry: (node: string, command: string) => void;
+    onBreak: (node: string) => void;
+  }
+  let { id, flows, onTry, onBreak }: Props = $props();
+
+  const lab = getLab();
+  const network = getNetwork();
+  const words = networkWords.side;
+  let showsFlows = $state(false);
+
+  const shown = $derived(network.shown);
+  const object = $derived(shown?.objects.get(id));
+  const isLive = $derived(lab.past.shown === null);
+  const matched = $derived((isLive && network.trace.current?.hops.flatMap((hop) => hop.matched)) || []);
+  const addWorkload = $derived(lab.recipe?.flows.find((flow) => flow.id === 'add-workload'));
+  /** The nodes whose failure moves a gateway. */
+  const gatewayNodes = $derived.by(() => {
+    if (object?.kind !== 'router') return [];
+    const places = (object.port === null ? object.owner.ports : [object.port]).map(({ activeOn }) => activeOn);
+    return [...new Set(places.flatMap((place) => (place?.runs === true ? (place.node ?? []) : [])))];
+  });
+  /** Any member that can reach the databases will do. */
+  const node = $derived(
+    lab.live?.nodes.find(({ state, aside, cut }) => state === 'running' && aside === undefined && !cut)?.name,
+  );
+</script>
+
+{#if shown === null || object === undefined}
+  <PanelHead title={shown === null ? networkWords.view.unknown : words.goneTitle} onClose={() => lab.deselect()}>
+    {#if shown !== null}<p class="sub">{lab.past.shown === null ? words.gone : words.notThen(lab.past.shown)}</p>{/if}
+  </PanelHead>
+{:else}
+  {@const { kind, port } = object}
+  {@const name = titleOf(rowOf(object))}
+  {@const what = networkWords.kinds[port === null ? kind : (`${kind}Port` as const)]}
+  <PanelHead
+    title={name}
+    note={shown.northbound.answers ? what : `${what} · ${words.lastKnown}`}
+    onClose={() => lab.deselect()}
+  >
+    {#if isLive}
+      <div class="buttons">
+        {#if port === null}
+          <Button small icon={List} onclick={() => (showsFlows = true)}>{words.flows}</Button>
+          {#if kind === 'switch' && addWorkload !== undefined}
+            <Button small onclick={() => flows.ask(addWorkload, null, { switch: referenceOf(shown, object) })}>
+              {words.addWorkload}
+            </Button>
+          {/if}
+        {/if}
+        {#each [['from', words.traceFrom], ['to', words.traceTo]] as const as [end, title] (end)}
+          {#if network.trace.ends[end].some((group) => group.ports.some((one) => one.id === id))}
+            <Button
+              small
+              onclick={() => {
+                network.trace[end] = name;
+                network.openTrace();
+              }}>{title}</Button
+            >
+          {/if}
+        {/each}
+        {#each gatewayNodes as gateway (gateway)}
+          <Button small icon={Zap} onclick={() => onBreak(gateway)}>{words.breakNode(gateway)}</Button>
+        {/each}
+      </div>
+    {/if}
+  </PanelHead>
+  {#snippet details()}
+    <Section title={words.details}>
+      {#each neighboursOf(shown, object) as other (other.id)}
+        <p class="link">
+          <span class="dim">{other.role}</span><button onclick={() => network.select(other.id)}>{other.name}</button>
+        </p>
+      {/each}
+      <Facts facts={factsOf(shown, object)} />
+    </Section>
+  {/snippet}
+  {#if port !== null}{@render details()}{/if}
+  {#each tablesOf(shown, object) as table (`${table.title} ${table.note}`)}<Table {table} {matched} />{/each}
+  {#if isLive && node !== undefined}
+    <TryCommands {node} commands={commandsOf(shown, object, lab.recipe)} {onTry} />
+  {/if}
+  {#if port === null}{@render details()}{/if}
+  {#if showsFlows}<FlowsDialog {id} {name} onClose={() => (showsFlows = false)} />{/if}
+{/if}
+
+<style>
+  .buttons {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 6px;
+    margin-top: 8px;
+  }
+  .buttons:not(:has(:global(button))) {
+    display: none;
+  }
+  .link {
+    display: grid;
+    grid-template-columns: 96px minmax(0, 1fr);
+    gap: 8px;
+    align-items: baseline;
+    font-size: 12px;
+  }
+  .link button {
+    min-height: 24px;
+    padding: 0;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    font-size: 12px;
+    text-align: left;
+    text-decoration: underline;
+    overflow-wrap: anywhere;
+    cursor: pointer;
+  }
+</style>

@@ -1,0 +1,109 @@
+<script lang="ts">
+  import type { LogicalNetwork } from '../../../../shared/network/network.ts';
+  import type { Hop } from '../../../../shared/network/trace.ts';
+  import { networkWords } from '../words.ts';
+  import { aclsAt, resultOf } from './acl-results.ts';
+
+  interface Props {
+    network: LogicalNetwork;
+    hop: Hop;
+  }
+  let { network, hop }: Props = $props();
+
+  const words = networkWords.trace;
+  const all = $derived(aclsAt(network, hop));
+  const matched = $derived(all.filter(({ id }) => hop.matched.includes(id)));
+  /** If an ACL has matched, only those that it competes with. */
+  const directions = $derived(
+    ['from-lport', 'to-lport'].filter((one) =>
+      (matched.length > 0 ? matched : all).some((acl) => acl.direction === one),
+    ),
+  );
+  const groups = $derived(network.portGroups.filter(({ acls }) => matched.some(({ id }) => acls.includes(id))));
+
+  /** Only this list scrolls, not the page around it. */
+  function scrollTo(row: HTMLElement): void {
+    const list = row.closest('section');
+    if (list !== null) list.scrollTop = row.offsetTop + row.offsetHeight + 8 - list.clientHeight;
+  }
+</script>
+
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<section aria-label={words.acls(hop.name)} tabindex="0">
+  {#each directions as direction (direction)}
+    <h3>
+      <span class="cut">{words.acls(hop.name)}</span>
+      <small class="cut">{[direction, ...groups.map(({ name }) => words.group(name))].join(' · ')}</small>
+    </h3>
+    <ol>
+      {#each all.filter((acl) => acl.direction === direction).toSorted((a, b) => a.tier - b.tier) as acl (acl.id)}
+        {@const result = resultOf(acl, all, hop)}
+        {@const drops = acl.action === 'drop' || acl.action === 'reject'}
+        <li class={result} class:drops title={acl.match} {@attach result === 'matches' ? scrollTo : undefined}>
+          <code>{acl.priority}</code>
+          <span class="cut name">{acl.name === '' ? acl.match : acl.name}</span>
+          <span class="cut">{acl.action}{acl.tier === 0 ? '' : `, ${networkWords.side.tier(acl.tier)}`}</span>
+          <span class="result">{words.results[result]}</span>
+          {#if result === 'matches'}<code class="match">{acl.match}</code>{/if}
+        </li>
+      {/each}
+    </ol>
+  {/each}
+</section>
+
+<style>
+  section {
+    position: relative;
+    padding: 4px 8px 8px;
+    overflow-y: auto;
+    border-left: 1px solid var(--line);
+    outline-offset: -2px;
+  }
+  h3 {
+    display: flex;
+    justify-content: space-between;
+    gap: 12px;
+    padding: 6px 8px 4px;
+    color: var(--ink-2);
+    font: var(--strong) var(--t-12) var(--sans);
+  }
+  small {
+    color: var(--ink-3);
+    font: var(--regular) var(--t-11) var(--sans);
+  }
+  li {
+    display: grid;
+    grid-template-columns: 38px minmax(0, 1fr) minmax(0, 1fr) 84px;
+    gap: 2px 8px;
+    padding: 4px 8px;
+    border-radius: var(--r-4);
+    color: var(--ink-3);
+    font: var(--t-12) var(--sans);
+  }
+  .result {
+    text-align: right;
+    white-space: nowrap;
+  }
+  .matches {
+    --mark: var(--accent);
+    background: var(--accent-soft);
+    color: var(--ink);
+  }
+  .matches.drops {
+    --mark: var(--danger);
+    background: var(--danger-soft);
+  }
+  .matches .name,
+  .matches .result {
+    font-weight: var(--strong);
+  }
+  .matches .result {
+    color: var(--mark);
+  }
+  .match {
+    grid-column: 1 / -1;
+    color: var(--ink-2);
+    font-size: 11px;
+    overflow-wrap: anywhere;
+  }
+</style>

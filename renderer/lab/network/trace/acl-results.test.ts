@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { aclOf, networkOf, switchOf } from '../../../../shared/fakes/networks.ts';
+import type { Hop } from '../../../../shared/network/trace.ts';
+import { decidingHop, resultOf } from './acl-results.ts';
+
+const inbound = { direction: 'from-lport' };
+const acls = [
+  aclOf('high', 3, 'allow'),
+  aclOf('same', 2, 'allow'),
+  aclOf('out', 2, 'drop'),
+  aclOf('low', 1, 'allow'),
+  aclOf('later', 9, 'allow', { tier: 1 }),
+  aclOf('in-high', 3, 'allow', inbound),
+  aclOf('in', 2, 'drop', inbound),
+];
+const hop = (name: string, rest: Partial<Hop> = {}): Hop => ({
+  kind: 'switch',
+  id: `ls ${name}`,
+  name,
+  node: null,
+  inPort: null,
+  outPort: null,
+  state: 'passed',
+  text: '',
+  stage: null,
+  matched: [],
+  ...rest,
+});
+const resultsAt = (at: Hop) => acls.map((acl) => resultOf(acl, acls, at));
+
+it('only says "no match" of ACLs that come before the one that matched', () => {
+  const results = resultsAt(hop('db', { state: 'dropped', stage: 'ls_out_acl_eval', matched: ['acl out'] }));
+  expect(results).toEqual(['no-match', 'unknown', 'matches', 'skipped', 'unknown', 'unknown', 'unknown']);
+});
+
+it('a packet that is dropped as it enters meets no to-lport ACL, and perhaps no other from-lport one', () => {
+  const results = resultsAt(hop('db', { state: 'dropped', stage: 'ls_in_acl_eval', matched: ['acl in'] }));
+  expect(results).toEqual(['skipped', 'skipped', 'skipped', 'skipped', 'skipped', 'unknown', 'matches']);
+});
+
+it('explains the last switch with a matching ACL, and never one that the packet did not reach', () => {
+  const switches = ['a', 'b', 'c'].map((name) => switchOf(name, [], { acls: ['acl high'] }));
+  const network = networkOf({ acls, switches });
+  const matched = ['acl high'];
+  expect(decidingHop(network, [hop('a', { matched }), hop('b'), hop('c', { matched, state: 'unreached' })])).toBe(0);
+  expect(decidingHop(network, [hop('a'), hop('b'), hop('other')])).toBe(1);
+  expect(decidingHop(network, [hop('other')])).toBe(-1);
+});

@@ -1,0 +1,153 @@
+<script lang="ts">
+  import X from '@lucide/svelte/icons/x';
+  import { onMount } from 'svelte';
+  import Button from '../../../parts/button.svelte';
+  import Mark from '../../../parts/mark.svelte';
+  import RichText from '../../../parts/rich-text.svelte';
+  import Unbroken from '../../../parts/unbroken.svelte';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { getNetwork } from '../network-state.svelte.ts';
+  import { networkWords } from '../words.ts';
+  import AclList from './acl-list.svelte';
+  import { aclsAt, decidingHop } from './acl-results.ts';
+  import HopList from './hop-list.svelte';
+  import OutputDialog from './output-dialog.svelte';
+  import PacketForm from './packet-form.svelte';
+
+  const lab = getLab();
+  const network = getNetwork();
+  const { trace } = network;
+  const words = networkWords.trace;
+  onMount(network.want);
+
+  let showsOutput = $state(false);
+  const last = $derived(trace.last);
+  /** The user can choose another hop, until the next trace. */
+  let explained = $derived(last === null ? -1 : decidingHop(last.network, last.trace.hops));
+  const explainedHop = $derived(last?.trace.hops[explained]);
+  const unread = $derived(
+    network.error?.message ?? networkWords.view[lab.live?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
+  );
+</script>
+
+<div class="trace">
+  {#if trace.from !== '' || last !== null}
+    <div class="bar">
+      {#if trace.from !== ''}<PacketForm {trace} />{/if}
+      <div class="result">
+        <p role="status">
+          {#if trace.running !== null}<Mark kind="run" />{trace.running.sends ? words.sending : words.tracing}
+          {:else if last !== null}
+            {@const { delivered, headline } = last.trace}
+            <Mark kind={trace.isOutdated ? 'todo' : delivered ? 'ok' : 'danger'} />
+            <b class="cut" class:c-danger={!delivered && !trace.isOutdated}>{headline}</b>
+          {/if}
+        </p>
+        {#if last !== null}
+          <span class="dim age">{words.age(lab.present - last.trace.at)}</span>
+          {#if last.trace.simulation !== null}<Button onclick={() => (showsOutput = true)}>{words.output}</Button>{/if}
+        {/if}
+        {#if last !== null || trace.running !== null}
+          <Button kind="quiet" small icon={X} name={words.clear} onclick={() => trace.clear()} />
+        {/if}
+      </div>
+    </div>
+  {/if}
+  <div role="status">
+    {#if trace.isOutdated}<p class="note warn"><Mark kind="warn" size={14} />{words.changed}</p>{/if}
+    {#if last?.trace.sent}
+      {@const { agrees, text } = last.trace.sent}
+      <p class="note" class:warn={agrees !== true}>
+        <Mark kind={agrees === true ? 'ok' : 'warn'} size={14} /><span><Unbroken {text} /></span>
+      </p>
+    {/if}
+  </div>
+  {#if last !== null}
+    <div class="body" class:both={explainedHop !== undefined}>
+      <HopList
+        hops={last.trace.hops}
+        {explained}
+        onChoose={(hop, index) => {
+          if (aclsAt(last.network, hop).length > 0) explained = index;
+          network.select(hop.id);
+        }}
+      />
+      {#if explainedHop !== undefined}<AclList network={last.network} hop={explainedHop} />{/if}
+    </div>
+    {#if showsOutput && last.trace.simulation !== null}
+      <OutputDialog simulation={last.trace.simulation} onClose={() => (showsOutput = false)} />
+    {/if}
+  {:else if trace.error !== null}
+    <p class="note danger" role="alert">
+      <Mark kind="danger" size={14} /><span><RichText text={`${trace.error.message} ${trace.error.fix ?? ''}`} /></span>
+    </p>
+  {:else if trace.running === null}
+    <p class="hint">{network.live === null ? unread : trace.from === '' ? words.noPorts : words.hint}</p>
+  {/if}
+</div>
+
+<style>
+  .trace {
+    container: trace / inline-size;
+    display: flex;
+    flex-direction: column;
+    height: 100%;
+    overflow-y: auto;
+    background: var(--surface);
+    font-size: 12px;
+  }
+  .bar {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 4px 8px;
+    padding: 7px 8px 7px 16px;
+    border-bottom: 1px solid var(--line);
+  }
+  .result,
+  .result p {
+    display: flex;
+    gap: 6px;
+    align-items: center;
+    min-width: 0;
+  }
+  .result {
+    margin-left: auto;
+  }
+  .result > :global(button),
+  .age {
+    flex: none;
+  }
+  .note {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    padding: 2px 16px;
+    border-bottom: 1px solid var(--line);
+    overflow-wrap: anywhere;
+  }
+  .warn {
+    background: var(--warn-soft);
+  }
+  .danger {
+    background: var(--danger-soft);
+  }
+  .hint {
+    padding: 12px 16px;
+    color: var(--ink-2);
+  }
+  .body {
+    display: grid;
+    flex: 1 1 0;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    min-height: 96px;
+  }
+  .both {
+    grid-template-columns: minmax(0, 4fr) minmax(0, 3fr);
+  }
+  @container trace (max-width: 600px) {
+    .body {
+      display: block;
+      flex: none;
+    }
+  }
+</style>
