@@ -1,12 +1,12 @@
 import { expect, test } from '@playwright/test';
-import { recipes } from '../../electron/recipes/index.ts';
-import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/shipped.ts';
+import { nextInCourse } from '../../electron/walkthroughs/shipped.ts';
 import { healthy } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { viewOfStep } from './lab/walkthrough.ts';
 import { longName, openLab } from './layout/labs.ts';
 import { expectFits, windows } from './layout/layout.ts';
+import { walkMenus } from './layout/walk.ts';
+import { courseCards, shipped } from './shell/real-cards.ts';
 
 // A trace of so many steps would take longer than the steps.
 test.use({ trace: 'off' });
@@ -20,14 +20,18 @@ for (const viewport of windows)
       test.slow();
       const door = await openLab(page, labView({ ...healthy, name: longName }));
       const pane = page.getByRole('region', { name: 'Walkthrough' });
-      for (const name of await shippedNames()) {
-        const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
-        if (walkthrough === null) throw new Error(`${name} cannot be read.`);
+      door.walkthroughs(courseCards);
+      for (const [name, walkthrough] of shipped) {
         for (const [at, { title }] of walkthrough.steps.entries()) {
           door.walkthrough(viewOfStep(walkthrough, longName, at));
           await expect(pane.getByRole('heading', { name: title })).toBeVisible();
           await expectFits(page, `step ${at + 1} of ${name}`);
         }
+        const end = { learned: walkthrough.learned ?? [], next: nextInCourse(name) };
+        door.walkthrough(viewOfStep(walkthrough, longName, walkthrough.steps.length - 1, { end }));
+        await expect(pane.getByRole('heading', { name: 'What you learned' })).toBeVisible();
+        await expectFits(page, `the end of ${name}`);
       }
+      await walkMenus(page, pane.locator('[aria-haspopup="menu"]'), new Set());
     });
   });

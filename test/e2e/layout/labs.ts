@@ -31,6 +31,7 @@ export const labs: Readonly<Record<string, () => LabView>> = {
   'active-backup': () => named('ovn-active-backup', pacemakerView(1)),
   Pacemaker: () => named('ovn-pacemaker', pacemakerView(2)),
   LXD: () => named('lxd', lxdView({ nodes: 5, leader: 2, domains, fate: { 4: 'killed' } })),
+  Incus: () => named('incus', lxdView({ nodes: 3, called: { 3: 'Evacuated' } })),
   PostgreSQL: () => named('postgres', postgresView(streaming)),
   openATTIC: () => named('openattic', postgresView(streaming)),
 };
