@@ -67,6 +67,11 @@ test('warns before it brings back a primary that another has replaced', () => {
   expect(offered(lab(['stopped', 'running', 'running'], standby))).toEqual(['start a node-1']);
 });
 
+test('a start that would cause a split comes after the repairs that cannot', () => {
+  const judged = lab(['stopped', 'running', 'running'], activeBackup(['dead', 'active', 'stopped'], 2));
+  expect(offered(judged)).toEqual(['restart a node-3', 'start a node-1?']);
+});
+
 test('of two stopped primaries, starts the one that was promoted last', () => {
   const states = ['stopped', 'stopped', 'running'] as const;
   const followed = activeBackup(['dead', 'dead', 'backup'], 2);
