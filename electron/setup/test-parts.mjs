@@ -88,8 +88,9 @@ export const parts = [
   { name: 'fresh-machine', files: 'endurance/fresh-machine', images: '' },
   { name: 'walkthroughs', files: 'engine/walkthrough engine/terminal-commands endurance/walkthroughs endurance/jumps' },
   { name: 'careless', files: 'endurance/careless' },
-  // Apart from all others: one compares the images of the whole engine, and the other keeps both processors busy.
-  { name: 'load', files: 'endurance/rounds endurance/large-lab', images: 'ovn lxd ovn-active-backup pacemaker' },
+  // Each runs alone: one compares the images of the whole engine, and the other keeps both processors busy.
+  { name: 'rounds', files: 'endurance/rounds', images: 'ovn lxd ovn-active-backup pacemaker' },
+  { name: 'large-lab', files: 'endurance/large-lab', images: 'ovn' },
   { name: 'browser', files: 'e2e/*' },
   { name: 'backend', files: '*', packages: podman },
 ];
