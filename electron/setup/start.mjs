@@ -12,6 +12,12 @@ import { electronBinary, fetchElectron, hasDisplay, runWindow, sandboxProblem } 
 
 const usage = 'npm start [--yes] [-- --port N], or npm start [--yes] -- deploy RECIPE|FILE [OPTION…]';
 
+/** Before a `--`, npm takes any option for itself, and passes it on only as a variable. */
+const takenByNpm = () =>
+  ['name', 'nodes', 'memory', 'set', 'set_file', 'on', 'vm', 'replace', 'keep', 'port'].find(
+    (option) => `npm_config_${option}` in process.env,
+  );
+
 /** @param {readonly string[]} args none, or `--port N`, which asks for the browser */
 async function openApp(args) {
   const wantsWindow = hasDisplay() && args.length === 0;
@@ -49,6 +55,12 @@ async function deploy(words) {
 try {
   const words = process.argv.slice(2).filter((word) => !yesFlags.includes(word));
   const deploys = words[0] === 'deploy' && words.length > 1;
+  if (takenByNpm() !== undefined)
+    throw new SetupError(
+      `npm has kept --${takenByNpm()} for itself. Nothing was changed.`,
+      `Put -- before the options: ${usage}`,
+      2,
+    );
   if (!deploys && !/^(--port[ =]\d+)?$/.test(words.join(' ')))
     throw new SetupError(`Cannot start with "${words.join(' ')}". Nothing was changed.`, usage, 2);
   await setUp({ getsBase: true, later: deploys ? ['renderer'] : [] });
