@@ -77,7 +77,7 @@ describe('detectEngine', () => {
       state: 'missing',
       engine: null,
       tried: [`${home}/none.sock: no such file`],
-      message: `No container engine found. Tried ${home}/none.sock (no such file).`,
+      message: `No container engine found. Tried ${home}/none.sock (no such file). DOCKER_HOST is set: unset it to look in the usual places.`,
     });
     expect(found.health.fix).not.toBe('');
     expect(notReady(found.health)).toMatchObject({ code: 'engine/unreachable', fix: `\`${found.health.fix}\`` });

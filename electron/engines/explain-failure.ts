@@ -29,7 +29,7 @@ export async function explainFailure(
   const silent = failures.find(({ outcome }) => outcome === 'silent');
   if (silent !== undefined) {
     const title = silent.kind === 'podman' ? 'Podman' : 'Docker';
-    const message = `${title} is not responding. ${silent.text}: ${silent.reason}.`;
+    const message = `${title} is not responding. ${silent.text}: ${silent.reason}.${variableNote(host)}`;
     return {
       ...unknown,
       engine: silent.kind,
@@ -47,7 +47,7 @@ export async function explainFailure(
   const message =
     first === undefined
       ? 'No container engine found.'
-      : `No container engine found. Tried ${first.text} (${first.reason}).`;
+      : `No container engine found. Tried ${first.text} (${first.reason}).${variableNote(host)}`;
   const onlyPodman = failures.length > 0 && failures.every(({ kind }) => kind === 'podman');
   return {
     ...unknown,
@@ -56,6 +56,12 @@ export async function explainFailure(
     message,
     fix: await installFix(host, onlyPodman ? 'podman' : 'docker'),
   };
+}
+
+/** Starting the system's engine does not help while a variable names another address. */
+function variableNote({ env }: Host): string {
+  const name = ['DOCKER_HOST', 'CONTAINER_HOST'].find((one) => (env[one] ?? '') !== '');
+  return name === undefined ? '' : ` ${name} is set: unset it to look in the usual places.`;
 }
 
 async function explainDenied({ kind, text }: Failure): Promise<{ message: string; fix: string }> {
