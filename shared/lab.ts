@@ -170,6 +170,8 @@ export interface LogicalPortView {
   /** Type in OVN, e.g. `router`, `localnet`. */
   readonly type: string;
   readonly addresses: readonly string[];
+  /** The addresses that OVN has chosen for `dynamic`, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
+  readonly dynamic?: string;
   /**
    * The router port that a switch port of type `router` is connected to (ovn-nb(5), `options:router-port`).
    * Missing for other types.
@@ -185,6 +187,8 @@ export interface ChassisView {
   readonly hostname: string;
   readonly encapType: string;
   readonly encapIp: string;
+  /** Its ovn-controller says that it is connected to the Southbound, and its bridge responds. */
+  readonly connected?: true;
 }
 
 export interface GatewayView {

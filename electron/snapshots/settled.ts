@@ -9,6 +9,8 @@ export interface Settled {
   readonly answering: Readonly<Record<string, number>>;
   /** The product's status of each member on a running node, e.g. `ONLINE`, by name. */
   readonly members: Readonly<Record<string, string>>;
+  /** Names of OVN's chassis that were connected. Missing in snapshots of earlier versions. */
+  readonly chassis?: readonly string[];
 }
 
 export function settledIn(view: LabView): Settled {
@@ -20,11 +22,16 @@ export function settledIn(view: LabView): Settled {
     leading: quorums.filter(([, { leader }]) => leader !== null).map(([id]) => id),
     answering: Object.fromEntries(quorums.map(([id, { answering }]) => [id, answering])),
     members: Object.fromEntries(present.flatMap(({ name, status }) => (status === null ? [] : [[name, status]]))),
+    chassis: connectedIn(view),
   };
 }
 
+const connectedIn = ({ logical }: LabView) =>
+  logical.chassis.filter(({ connected }) => connected).map(({ name }) => name);
+
 /** What does not work yet, in words. Null once everything works that worked when the snapshot was taken. */
-export function missingAfterSnapshotRestore({ leading, answering, members }: Settled, view: LabView): string | null {
+export function missingAfterSnapshotRestore(settled: Settled, view: LabView): string | null {
+  const { leading, answering, members, chassis = [] } = settled;
   for (const database of view.databases) {
     const quorum = quorumOf(database);
     if (leading.includes(database.id) && quorum.leader === null) return `${database.short} has no leader yet`;
@@ -36,6 +43,9 @@ export function missingAfterSnapshotRestore({ leading, answering, members }: Set
     const now = member?.answers === true ? member.status : null;
     if (now !== status) return `${name} is ${now ?? 'not listed yet'}, expected ${status}`;
   }
+  // Until then it has no flows, and passes no packets.
+  const waiting = chassis.filter((name) => !connectedIn(view).includes(name));
+  if (waiting.length > 0) return `ovn-controller is not connected yet on ${waiting.join(', ')}`;
   const unseen = leading.filter((id) => !view.databases.some((database) => database.id === id));
   return unseen.length === 0 ? null : `no response yet from ${unseen.join(', ')}`;
 }

@@ -22,6 +22,8 @@ const timeout = 900_000;
 /** Saves all nodes of a lab at the same moment. @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if they cannot be paused */
 export async function planTake(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
   const plan = async () => {
+    // Whether a chassis is connected is only known a moment after the lab is first observed.
+    await deps.labs.inspect(lab, { timeout: 1500, warnings: true });
     return [saveStep(deps, await readLab(deps, lab), name)];
   };
   return {

@@ -74,13 +74,13 @@ export async function frozenFor({ workbench }: Subject, lab: string, act: () => 
   return Math.max(...times) - Math.min(...times);
 }
 
-/** Milliseconds from the call until both databases take a write. */
+/** Milliseconds from the call until both databases take a write, and every chassis has applied it. */
 async function untilWritable({ workbench: { engine } }: Subject, act: () => Promise<void>): Promise<number> {
   const begun = performance.now();
   await act();
   const id = (await engine.list(lab)).nodes[0]?.id ?? '';
   const writes =
-    'until ovn-nbctl --timeout=5 --may-exist ls-add bench && ovn-sbctl --timeout=5 set SB_Global . external_ids:bench=1; do sleep 0.02; done';
+    'until ovn-nbctl --timeout=5 --wait=hv --may-exist ls-add bench -- set NB_Global . external_ids:bench=$$ && ovn-sbctl --timeout=5 set SB_Global . external_ids:bench=1; do sleep 0.02; done';
   const { exitCode, stderr } = await engine.exec(id, ['sh', '-c', writes], { timeout: writableWithin });
   if (exitCode !== 0) throw new Error(`No writes within ${writableWithin} ms: ${stderr}`);
   return performance.now() - begun;

@@ -116,5 +116,6 @@ async function viewOf(engine: FakeEngine, lab: string): Promise<LabView> {
     nodes: nodes.map(({ node }) => ({ name: node, services: [], answers })),
     databases,
     members: [],
+    logical: { chassis: [] },
   } as unknown as LabView;
 }

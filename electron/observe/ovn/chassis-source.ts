@@ -21,8 +21,10 @@ export interface ChassisOptions {
   readonly onChange: () => void;
 }
 
-/** Milliseconds between two checks, without and with a fault. `answer`: the time limit of ovn-controller. */
-const pace = { calm: 5000, fault: 1000, answer: 3000 };
+/** Milliseconds between two checks: without a fault, with one, and while a node is starting. `answer`: the time limit of ovn-controller. */
+const pace = { calm: 5000, fault: 1000, starting: 200, answer: 3000 };
+/** A node counts as starting for this many checks. */
+const startingChecks = 25;
 
 /** The daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and ovn-controller is connected to the Southbound. */
 export class ChassisSource extends PolledSource {
@@ -34,6 +36,7 @@ export class ChassisSource extends PolledSource {
   #wanted = false;
   #checked = false;
   #seenCalls = 0;
+  #checks = 0;
 
   constructor(private readonly options: ChassisOptions) {
     super(options.now);
@@ -46,6 +49,11 @@ export class ChassisSource extends PolledSource {
     const { state } = this.bridge;
     // It is ovn-controller that creates the bridge.
     return this.#controllerFault ?? (state === 'absent' || state === 'silent' ? `bridge-${state}` : null);
+  }
+
+  /** It was checked, and has no fault. */
+  get works(): boolean {
+    return this.#checked && this.fault === null;
   }
 
   /** It is wanted, and its first check has not ended. */
@@ -77,12 +85,14 @@ export class ChassisSource extends PolledSource {
   }
 
   protected pause(): number {
-    return this.fault === null ? pace.calm : pace.fault;
+    if (this.fault === null) return pace.calm;
+    return this.#checks < startingChecks ? pace.starting : pace.fault;
   }
 
   protected asked(): void {
     const isFirst = !this.#checked;
     this.#checked = true;
+    this.#checks += 1;
     if (!isFirst && this.fault === this.#reported) return;
     this.#reported = this.fault;
     this.options.onChange();

@@ -67,6 +67,11 @@ export class ChassisWatch {
     return this.#probe.deciding || this.#warnings.waiting || this.#chassis.all.some(({ asking }) => asking);
   }
 
+  /** See `ChassisView.connected`. */
+  isConnected(node: string): boolean {
+    return this.#chassis.of(node)?.works === true;
+  }
+
   /** See `GatewayChassis.bfd`. */
   bfdOf(node: string): 'up' | 'down' | null {
     const { nodes } = this.options;

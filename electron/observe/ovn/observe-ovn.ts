@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../shared/database.ts';
-import type { Observed } from '../../../shared/lab.ts';
+import type { ChassisView, Observed } from '../../../shared/lab.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { LabSockets } from '../lab-sockets.ts';
@@ -294,7 +294,7 @@ class OvnObserver implements Observer {
             (chassis.has(node) || !logical.sb.answers || this.#nodes.stateOf(node) !== 'running'),
         ),
       tunnels,
-      logical,
+      logical: { ...logical, chassis: logical.chassis.map((view) => this.#withConnection(view)) },
       network,
       entities: null,
       services: new Map(this.#nodes.all.map(({ node }) => [node, this.#services(node, databases, members, chassis)])),
@@ -306,6 +306,10 @@ class OvnObserver implements Observer {
         ...warnings,
       ],
     };
+  }
+
+  #withConnection(view: ChassisView): ChassisView {
+    return this.#chassis?.isConnected(this.#nodes.ofChassis(view) ?? '') === true ? { ...view, connected: true } : view;
   }
 
   /** The services on the card of a node: those in the product's list if there is one, otherwise those that respond. */

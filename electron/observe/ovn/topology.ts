@@ -40,7 +40,9 @@ function portsOf(
     const addresses = isSwitchPort ? strings(row['addresses']) : [text(row['mac']), ...strings(row['networks'])];
     const type = isSwitchPort ? text(row['type']) : '';
     const peer = type === 'router' ? stringMap(row['options']).get('router-port') : undefined;
-    return { name, parent: text(parent['name']), type, addresses, ...(peer === undefined ? {} : { peer }), node, up };
+    const dynamic = text(row['dynamic_addresses']);
+    const optional = { ...(dynamic === '' ? {} : { dynamic }), ...(peer === undefined ? {} : { peer }) };
+    return { name, parent: text(parent['name']), type, addresses, ...optional, node, up };
   });
 }
 
