@@ -1,6 +1,12 @@
 import type { TunnelView } from '../../shared/lab.ts';
 import { portsByName, type OwnedPort } from '../../shared/network/graph.ts';
-import { titleOf, type ChassisPlace, type LogicalNetwork, type SwitchPort } from '../../shared/network/network.ts';
+import {
+  titleOf,
+  type ChassisPlace,
+  type LogicalNetwork,
+  type RouterPort,
+  type SwitchPort,
+} from '../../shared/network/network.ts';
 import type { Hop } from '../../shared/network/trace.ts';
 import { answersPing, explainPassage } from './explain-passage.ts';
 import { isIpv6 } from './ip.ts';
@@ -108,7 +114,7 @@ function crossing(network: LogicalNetwork, at: OwnedPort, passage: Passage, leav
   };
   if (at.kind === 'switch') return hop;
   const gateway = at.owner.ports.find(({ name }) => name === passage.gateway);
-  const place: ChassisPlace | null = at.owner.pinnedTo ?? gateway?.activeOn ?? null;
+  const place: ChassisPlace | null = at.owner.pinnedTo ?? (gateway === undefined ? null : carrierOf(gateway));
   const located = { ...hop, node: place?.node ?? null };
   if (place === null && gateway !== undefined)
     return { ...located, text: `No chassis has claimed the gateway ${gateway.name}`, stops: true };
@@ -119,6 +125,13 @@ function crossing(network: LogicalNetwork, at: OwnedPort, passage: Passage, leav
       stops: true,
     };
   return answersPing(passage) ? { ...located, text: 'Answers the ping', stops: false } : located;
+}
+
+/** The nodes choose a gateway by BFD. The Southbound only records that, up to an election later if the failed node was its leader. */
+function carrierOf({ activeOn, gateways }: RouterPort): ChassisPlace | null {
+  const hasFailed =
+    activeOn?.runs === false || gateways.some(({ chassis, bfd }) => chassis === activeOn?.chassis && bfd === 'down');
+  return (hasFailed ? gateways.find(({ runs, bfd }) => runs && bfd === 'up') : undefined) ?? activeOn;
 }
 
 /** Stops the packet where it would change nodes through a tunnel that is down. A switch with a localnet port uses no tunnels. */

@@ -22,6 +22,7 @@ const logical: LogicalView = {
     port('web-1', 'web', '02:00:00:00:00:02 10.1.0.2', { node: 'node-1' }),
     port('spare', 'web', '02:00:00:00:00:09 10.1.0.9'),
     port('auto', 'web', 'dynamic'),
+    port('chosen', 'web', 'dynamic', { dynamic: '0a:00:00:00:00:03 10.1.0.3' }),
     port('vm1', 'flat', '02:00:00:00:00:01 10.0.0.1'),
   ],
   chassis: [],
@@ -32,9 +33,10 @@ const choose = (wish: Partial<Wish>) =>
   chooseWorkload(logical, { node: 'node-2', onSwitch: 'web', name: '', address: '', ...wish }, false);
 
 it.each([
-  [{}, { name: 'web-2', address: '10.1.0.3/22', gateway: '10.1.0.1', mac: '02:42:0a:01:00:03', exists: false }],
+  [{}, { name: 'web-2', address: '10.1.0.4/22', gateway: '10.1.0.1', mac: '02:42:0a:01:00:04', exists: false }],
   [{ address: '10.1.3.7' }, { address: '10.1.3.7/22', gateway: '10.1.0.1' }],
-  [{ address: '10.9.0.7' }, { address: '10.9.0.7/24', gateway: null }],
+  [{ address: '10.1.9.7/16' }, { address: '10.1.9.7/16', gateway: null }],
+  [{ name: 'chosen' }, { address: '10.1.0.3/22', mac: '0a:00:00:00:00:03', exists: true }],
   [{ name: 'spare' }, { address: '10.1.0.9/22', mac: '02:00:00:00:00:09', exists: true }],
   [{ onSwitch: 'flat' }, { name: 'flat-1', address: '10.0.0.2/24', gateway: null }],
 ])('completes %j', (wish, chosen) => expect(choose(wish)).toMatchObject(chosen));
@@ -46,9 +48,10 @@ it.each([
   [{ name: 'web-1' }, 'web-1 is already on node-1.'],
   [{ name: 'vm1' }, 'vm1 is a port of flat.'],
   [{ name: 'web-edge' }, 'web-edge is a port of the type router.'],
-  [{ name: 'auto' }, 'auto has no fixed MAC and IPv4 address.'],
+  [{ name: 'auto' }, 'auto has no MAC and IPv4 address.'],
   [{ name: 'spare', address: '10.1.0.8' }, 'spare already has the address 10.1.0.9.'],
   [{ address: '10.1.0.1' }, '10.1.0.1 is in use on web.'],
+  [{ address: '10.1.9.7' }, '10.1.9.7 is not in 10.1.0.0/22, so no router could reach it.'],
   [{ address: '10.1.7' }, '"10.1.7" is no IPv4 address.'],
 ])('refuses %j', (wish, message) => expect(() => choose(wish)).toThrow(message));
 

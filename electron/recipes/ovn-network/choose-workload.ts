@@ -35,12 +35,14 @@ export function chooseWorkload(
   if (own !== '' && wish.address !== '' && withoutLength(wish.address) !== withoutLength(own))
     throw invalid('address', `${name} already has the address ${own}.`, 'Leave the address empty.');
   const address = addressOf(wish.address || own, routers, taken, onSwitch);
-  const gateway = routers.map(withoutLength).find((router) => contains(address, router)) ?? null;
-  const mac = known?.addresses.flatMap((one) => /^([\da-f]{2}:){5}[\da-f]{2}/i.exec(one)?.[0] ?? [])[0];
+  const gateway =
+    routers.map((router) => (contains(router, withoutLength(address)) ? withoutLength(router) : null)).find(Boolean) ??
+    null;
+  const mac = known && wordsOf(known).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
   if (known !== undefined && (mac === undefined || own === ''))
     throw invalid(
       'name',
-      `${name} has no fixed MAC and IPv4 address.`,
+      `${name} has no MAC and IPv4 address.`,
       'Set them with `ovn-nbctl lsp-set-addresses`, or choose another name.',
     );
   return { name, node, mac: mac ?? macOf(withoutLength(address)), address, gateway, exists: known !== undefined };
@@ -48,7 +50,8 @@ export function chooseWorkload(
 
 const withoutLength = (address: string) => address.replace(/\/\d+$/, '');
 const isIpv4 = (address: string) => isAddress(withoutLength(address)) && !isIpv6(address);
-const ipv4Of = ({ addresses }: LogicalPortView) => addresses.flatMap((one) => one.split(/\s+/)).filter(isIpv4);
+const wordsOf = ({ addresses, dynamic = '' }: LogicalPortView) => [...addresses, dynamic].join(' ').split(/\s+/);
+const ipv4Of = (port: LogicalPortView) => wordsOf(port).filter(isIpv4);
 
 function checkSwitch({ switches }: LogicalView, name: string): void {
   const count = switches.filter((one) => one.name === name).length;
@@ -94,6 +97,15 @@ function addressOf(wanted: string, routers: readonly string[], taken: readonly s
   const address = wanted.includes('/') ? wanted : `${wanted}/${length}`;
   if (!isIpv4(address) || subnetOf(address) === null)
     throw invalid('address', `"${wanted}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
+  if (!wanted.includes('/') && routers.length > 0 && !routers.some((router) => contains(router, wanted)))
+    throw invalid(
+      'address',
+      `${wanted} is not in ${listed(
+        routers.flatMap((router) => subnetOf(router) ?? []),
+        'or',
+      )}, so no router could reach it.`,
+      'If you want that, add a prefix length.',
+    );
   if (taken.includes(withoutLength(address)))
     throw new LabError('input/taken', `${withoutLength(address)} is in use on ${onSwitch}.`, {
       field: 'settings.address',
