@@ -23,7 +23,8 @@
 
   const fix = $derived(step?.error?.fix ?? run.error?.fix);
   /** The node of the step. Undefined for a step on the engine or on all nodes. */
-  const node = $derived(shell.stores.lab(run.lab)?.nodes.find(({ name }) => name === step?.on));
+  const failedOn = $derived(step?.commands.find(({ state }) => state === 'failed')?.on ?? step?.on);
+  const node = $derived(shell.stores.lab(run.lab)?.nodes.find(({ name }) => name === failedOn));
   const isDown = $derived(node?.state === 'stopped' || node?.state === 'created');
 
   /** @param start a stopped node that the step needs */
