@@ -70,7 +70,12 @@ export function createHandlers(parts: HandlerParts): Handlers {
           () => runs.check(input),
           () => validated(input),
         ),
-      'lab.deploy': async (input) => runs.deploy(validated(input)),
+      'lab.deploy': async (input) => {
+        const started = await runs.deploy(validated(input));
+        // The deploy is running by now, so a file of progress that cannot be written must not hide it. A walkthrough reports that itself.
+        await walkthroughs.deployed(started.lab).catch(() => undefined);
+        return started;
+      },
       'file.check': async ({ content, fileName }) =>
         checkFile(readText(Buffer.from(content, 'base64'), fileName), fileName, recipes),
       'lab.inspect': ({ lab }) => labs.inspect(lab, { timeout: inspectTimeout, warnings: true }),

@@ -183,6 +183,20 @@ describe('a walkthrough', () => {
     expect(await toy.client.call('walkthrough.start', { name: 'toys' })).toEqual({ lab, runId: null });
   });
 
+  it('does not continue in a new lab that has the name of its old one', async () => {
+    await start();
+    await cards(([card]) => card?.progress?.at === 0);
+    const { request } = await toy.client.call('lab.inspect', { lab });
+    await toy.restart();
+    const done = ({ runId }: { runId: string }) =>
+      new Promise<void>((resolve) =>
+        toy.client.subscribe('run', { runId }, ({ state }) => state === 'done' && resolve()),
+      );
+    await done(await toy.client.call('lab.destroy', { lab }));
+    await done(await toy.client.call('lab.deploy', request));
+    await expect(toy.client.call('walkthrough.show', { lab, step: 1 })).rejects.toThrow('has no walkthrough');
+  });
+
   it('shows a changed file at once, and its mistakes', async () => {
     await start();
     // While the file is written, it can also be seen empty.

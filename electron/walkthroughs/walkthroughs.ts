@@ -151,6 +151,14 @@ export class Walkthroughs {
     (await this.#find(lab)).answer(question, choice);
   }
 
+  /** A new lab has this name, so the progress in an earlier one does not apply to it. An open walkthrough has replaced its lab itself. */
+  async deployed(lab: string): Promise<void> {
+    if (this.#sessions.has(lab)) return;
+    const { progress } = this.deps;
+    for (const [name, kept] of Object.entries(await progress.all()))
+      if (kept.lab === lab) await progress.keep(name, { ...kept, lab: null });
+  }
+
   async leave(lab: string): Promise<void> {
     const session = await this.#find(lab);
     const { [session.name]: progress } = await this.deps.progress.all();
