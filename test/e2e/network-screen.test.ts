@@ -164,6 +164,20 @@ test('the view follows the recorder, finds a hidden port, and says what it canno
   await expect(side(page).getByRole('heading', { level: 2 })).toHaveText('p2-4-15');
   await page.keyboard.press('Escape');
 
+  const left = async () => Math.round((await drawn(page, 'Port p2-4-15').boundingBox())?.x ?? NaN);
+  const before = await left();
+  await drawn(page, 'Switch net2-4').hover();
+  await page.mouse.down();
+  await view.hover({ position: { x: 200, y: 200 }, force: true });
+  await page.mouse.up();
+  await expect.poll(left).toBeLessThan(before - 100);
+  await expect(side(page).getByRole('heading', { level: 2 })).toHaveText('p2-4-15');
+  await button(page, 'Show everything').click();
+  await expect(drawn(page, 'Switch net0-1')).toBeInViewport();
+  await button(page, 'Show as a list').click();
+  await expect(view.getByRole('listitem')).toHaveCount(16);
+  await button(page, 'Show as a list').click();
+
   door.network(networkOf({}));
   await expect(view).toContainText('Try: microovn.ovn-nbctl ls-add ls0');
 

@@ -52,7 +52,7 @@
   // Shows everything until the user pans or zooms.
   $effect(() => {
     const whole = canvas.fit();
-    if (!touched) untrack(() => (viewport = whole));
+    if (!touched) untrack(() => show(whole));
   });
 
   $effect(() => {
@@ -76,6 +76,12 @@
     observer.observe(element);
     return () => observer.disconnect();
   });
+
+  /** @xyflow/svelte 1.7.0 draws a bound viewport, but begins the next drag from the last one that it was told. */
+  function show(next: Viewport): void {
+    viewport = next;
+    void flow.setViewport(next);
+  }
 
   function fit(): void {
     touched = false;
@@ -108,7 +114,7 @@
 
   function panBy(x: number, y: number): void {
     touched = true;
-    viewport = { ...viewport, x: viewport.x + x, y: viewport.y + y };
+    show({ ...viewport, x: viewport.x + x, y: viewport.y + y });
   }
 
   // Closures, because the callbacks in the props may change.

@@ -20,8 +20,14 @@ export class Camera {
   isMoved = false;
   #before: Layout | null = null;
 
-  /** @param of `above` and `below`: CSS pixels that are covered in addition to the margins */
-  constructor(private readonly of: () => { readonly layout: Layout; readonly above: number; readonly below: number }) {}
+  /**
+   * @param of `above` and `below`: CSS pixels that are covered in addition to the margins
+   * @param tellFlow @xyflow/svelte 1.7.0 draws a bound viewport, but begins the next drag from the last one that it was told
+   */
+  constructor(
+    private readonly of: () => { readonly layout: Layout; readonly above: number; readonly below: number },
+    private readonly tellFlow: (viewport: Viewport) => void,
+  ) {}
 
   /** The screen and its surroundings in world units, as a text so that it only changes now and then. */
   readonly #near = $derived.by(() => {
@@ -59,15 +65,15 @@ export class Camera {
     const before = this.#before;
     this.#before = layout;
     untrack(() => {
-      if (!this.isMoved) this.viewport = centred(whole, free, Math.max(leastZoom.names, fittingZoom(whole, free)));
-      else if (before !== null && before !== layout) this.viewport = anchored(this.viewport, free, before, layout);
+      if (!this.isMoved) this.#show(centred(whole, free, Math.max(leastZoom.names, fittingZoom(whole, free))));
+      else if (before !== null && before !== layout) this.#show(anchored(this.viewport, free, before, layout));
     });
   };
 
   fit(): void {
     const zoom = fittingZoom(this.#whole, this.#free);
     this.isMoved = zoom < leastZoom.names;
-    this.viewport = centred(this.#whole, this.#free, zoom);
+    this.#show(centred(this.#whole, this.#free, zoom));
   }
 
   zoomBy(factor: number): void {
@@ -96,6 +102,11 @@ export class Camera {
 
   #move(viewport: Viewport): void {
     this.isMoved = true;
+    this.#show(viewport);
+  }
+
+  #show(viewport: Viewport): void {
     this.viewport = viewport;
+    this.tellFlow(viewport);
   }
 }

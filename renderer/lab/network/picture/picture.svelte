@@ -1,6 +1,6 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
-  import { SvelteFlow, ViewportPortal } from '@xyflow/svelte';
+  import { SvelteFlow, useSvelteFlow, ViewportPortal } from '@xyflow/svelte';
   import { tick, untrack, type Snippet } from 'svelte';
   import { keyOf } from '../../../lib/keys.ts';
   import { getShell } from '../../../lib/shell.svelte.ts';
@@ -37,7 +37,11 @@
   /** The events at the cursor of the recorder cover the lower edge. */
   const below = $derived(lab.past.cursor === null ? 0 : 40);
   const framing = $derived({ layout, above, below });
-  const camera = new Camera(() => framing);
+  const flow = useSvelteFlow();
+  const camera = new Camera(
+    () => framing,
+    (viewport) => void flow.setViewport(viewport),
+  );
   $effect(camera.follow);
 
   let element = $state<HTMLElement | null>(null);
