@@ -25,7 +25,7 @@ export interface Box {
   readonly kind: 'switch' | 'router';
   readonly name: string;
   readonly detail: Status;
-  /** It leads out of OVN, and belongs at the top. */
+  /** It leads out of OVN or is behind a gateway, and belongs at the top. */
   readonly isUplink: boolean;
   readonly rows: readonly Row[];
   readonly step: Step | null;
@@ -107,6 +107,8 @@ const summary = (icon: IconName, name: string, status: Status): Row => ({
   isFound: false,
 });
 
+const isGateway = (end: OwnedPort | undefined) => end?.kind === 'router' && end.port.gateways.length > 0;
+
 function switchBox(context: Context, owner: LogicalSwitch): Box {
   const { network, found } = context;
   const [subnet, ...others] = owner.subnets;
@@ -118,7 +120,7 @@ function switchBox(context: Context, owner: LogicalSwitch): Box {
     kind: 'switch',
     name: titleOf(owner),
     detail: { text: subnets ?? (isRouted ? '' : words.noRouter), tone: 'idle' },
-    isUplink: owner.ports.some(({ type }) => type === 'localnet'),
+    isUplink: owner.ports.some(({ id, type }) => type === 'localnet' || isGateway(network.peers.get(id))),
     rows: [...ruleRows(context, owner), ...portRows(context, ports)],
     step: hopAt(context, owner.id),
     isFound: found.has(owner.id),

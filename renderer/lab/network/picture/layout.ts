@@ -4,7 +4,7 @@ import type { Box, Diagram } from './diagram.ts';
 import type { Point, Rect } from './shapes.ts';
 import { boxSize, labelSize } from './sizes.ts';
 
-/** The largest network that is drawn. The time of ELK grows faster than the network. */
+/** The largest network that is drawn. */
 export const drawLimit = { boxes: 600, lines: 800 } as const;
 
 /** Where everything is, in world units from 0. */
@@ -33,7 +33,10 @@ export interface Plan {
 const mostInRow = 6;
 const gap = 24;
 
-/** The order of the boxes is forced, so that a new one does not make others change places. */
+/**
+ * The order of the boxes is given as their `position`, so that a new one does not make others change places. `considerModelOrder` has the same
+ * effect, but its sorting takes two thirds of the time with 150 boxes, and more with more.
+ */
 const options = {
   'elk.algorithm': 'layered',
   'elk.edgeRouting': 'ORTHOGONAL',
@@ -44,12 +47,12 @@ const options = {
   'elk.layered.spacing.nodeNodeBetweenLayers': '14',
   'elk.layered.spacing.edgeNodeBetweenLayers': '18',
   'elk.layered.spacing.edgeEdgeBetweenLayers': '8',
-  'elk.layered.considerModelOrder.strategy': 'NODES_AND_EDGES',
-  'elk.layered.crossingMinimization.forceNodeModelOrder': 'true',
+  'elk.layered.crossingMinimization.semiInteractive': 'true',
+  'elk.layered.thoroughness': '1',
   'elk.layered.nodePlacement.bk.fixedAlignment': 'BALANCED',
 };
 
-/** Lines lead away from the switches with a localnet port, or in a network without one, from its first router. */
+/** Lines lead away from the uplinks, or in a network without one, from its first router. */
 export function planOf(diagram: Diagram): Plan {
   const { order, depths } = walk(diagram);
   const places = new Map(order.map(({ id }, index) => [id, index]));
@@ -68,7 +71,7 @@ export function planOf(diagram: Diagram): Plan {
     graph: {
       id: 'network',
       layoutOptions: { ...options, 'elk.direction': Math.max(0, ...layers) > mostInRow ? 'RIGHT' : 'DOWN' },
-      children: order.map(sized),
+      children: order.map((box, at) => ({ ...sized(box), layoutOptions: { 'elk.position': `(${at},${at})` } })),
       // ELK ignores a label without a text.
       edges: edges.map(({ line, source, target }) => ({
         id: line.id,
