@@ -1,9 +1,10 @@
 import { chromiumPath } from '../chromium.ts';
-import { chromium, type Page } from '@playwright/test';
+import { chromium } from '@playwright/test';
 import { join } from 'node:path';
 import type { LabView } from '../../shared/lab.ts';
 import { record } from '../e2e/lab/record.ts';
 import { labView, type Shape } from '../e2e/lab/views.ts';
+import { frames, mean } from './frames.ts';
 import { compare, format, percentile, roundsOr, type Result } from './measure.ts';
 import { openPage } from './open-page.ts';
 import { openStagedDoor, type StagedDoor } from './staged-door.ts';
@@ -68,8 +69,6 @@ export async function benchCanvas(): Promise<Result[]> {
   }
 }
 
-const mean = (spans: readonly number[]) => spans.reduce((sum, span) => sum + span, 0) / spans.length;
-
 /** Sends views that differ only in one node, which is alternately paused and running. */
 function ticks(door: StagedDoor, view: LabView): NodeJS.Timeout {
   let round = 0;
@@ -84,36 +83,4 @@ function ticks(door: StagedDoor, view: LabView): NodeJS.Timeout {
       ),
     });
   }, tick);
-}
-
-/** Milliseconds between frames during two seconds. The element gets a wheel event in each frame, which zooms to twice the size and back at changing positions. */
-function frames(page: Page, selector: string): Promise<readonly number[]> {
-  return page.evaluate(
-    (target) =>
-      new Promise<number[]>((resolve) => {
-        const element = document.querySelector(target);
-        const spans: number[] = [];
-        let begun = 0;
-        let last = 0;
-        const frame = (at: number): void => {
-          if (last === 0) begun = at;
-          else spans.push(at - last);
-          last = at;
-          if (at - begun >= 2000) return resolve(spans);
-          const turn = (at - begun) / 1000;
-          element?.dispatchEvent(
-            new WheelEvent('wheel', {
-              deltaY: Math.cos(turn * 2 * Math.PI) * -20,
-              clientX: 500 + 200 * Math.sin(turn * Math.PI),
-              clientY: 350,
-              bubbles: true,
-              cancelable: true,
-            }),
-          );
-          requestAnimationFrame(frame);
-        };
-        requestAnimationFrame(frame);
-      }),
-    selector,
-  );
 }

@@ -6,6 +6,7 @@ import { benchCli } from './bench-cli.ts';
 import { benchHosts } from './bench-hosts.ts';
 import { benchLxd } from './bench-lxd.ts';
 import { benchMachines } from './bench-machines.ts';
+import { benchNetwork } from './bench-network.ts';
 import { benchPacemaker } from './bench-pacemaker.ts';
 import { benchParsers } from './bench-parsers.ts';
 import { benchLeader } from './bench-leader.ts';
@@ -29,6 +30,7 @@ export const allParts: readonly Parts[] = [
   { names: ['deploy-ovn-raft', 'deploy-microovn', 'destroy'], run: benchDeploy },
   { names: ['throughput', 'terminal'], run: benchTerminal },
   { names: ['canvas'], run: benchCanvas },
+  { names: ['network'], run: benchNetwork },
   { names: ['leader'], run: benchLeader },
   { names: ['page'], run: benchStart },
   { names: ['deploy-lxd', 'deploy-lxd-7'], run: benchLxd },
