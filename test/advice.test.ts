@@ -12,7 +12,7 @@ const notOnScreens = /^electron\/(?:cli|setup|walkthroughs)\/|\.test\.ts$|-for-t
 
 /** Commands without a button, each with the words of the same text that name another way, or say why there can be none. */
 const withAnotherWay: Readonly<Record<string, RegExp>> = {
-  'quorate doctor': /Check (?:the firewall|whether a member)|Podman is installed/,
+  'quorate doctor': /Home and |Podman is installed/,
   'quorate doctor --clean': /Free some space/,
   'quorate list': /Home lists the labs/,
   'quorate script x': /"Copy as script" in the app/,

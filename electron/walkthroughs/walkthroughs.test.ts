@@ -193,7 +193,7 @@ describe('a walkthrough', () => {
         toy.client.subscribe('run', { runId }, ({ state }) => state === 'done' && resolve()),
       );
     await done(await toy.client.call('lab.destroy', { lab }));
-    await done(await toy.client.call('lab.deploy', request));
+    await done(await toy.client.call('lab.deploy', { recipe: request.recipe, name: lab }));
     await expect(toy.client.call('walkthrough.show', { lab, step: 1 })).rejects.toThrow('has no walkthrough');
   });
 
