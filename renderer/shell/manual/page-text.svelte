@@ -1,6 +1,7 @@
 <script lang="ts">
   import { openLink } from '../../lib/open-link.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
   import { pageAt, type ManualPage } from './pages.ts';
   import { targetOf, type Piece } from './tree.ts';
 
@@ -28,7 +29,7 @@
 
 <!-- One line, because space between the pieces would be shown. -->
 <!-- prettier-ignore -->
-{#snippet show(all: readonly Piece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}{piece}{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
+{#snippet show(all: readonly Piece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
 
 <div class="text">{@render show(pieces)}</div>
 
