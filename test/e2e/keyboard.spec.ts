@@ -46,7 +46,7 @@ test('a lab can be deployed and used with the keyboard alone', async ({ page }) 
   expect(await region()).toBe('recorder');
 
   await page.keyboard.press('Shift+F6');
-  await page.keyboard.press('Tab');
+  await page.keyboard.press('ArrowRight');
   await page.keyboard.press('Home');
   await expect(lab.node('node-1')).toBeFocused();
   await page.keyboard.press('End');
