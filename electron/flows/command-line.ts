@@ -1,5 +1,5 @@
+import { shellLine } from '../../shared/shell-line.ts';
 import { hereDocument } from './here-document.ts';
-import { shellLine } from './shell-words.ts';
 import type { NodeCommand, Word } from './step.ts';
 
 /** The command as typed in the node, with its here-document. A captured word is `$NAME` until its value is known. */

@@ -1,3 +1,4 @@
+import { shellLine } from '../../shared/shell-line.ts';
 import { assertNever } from '../../shared/errors.ts';
 import { attachLine, poolWord } from '../../shared/incus-lines.ts';
 import type { NodeSpec } from '../engines/engine.ts';
@@ -5,7 +6,6 @@ import { aliasOf } from '../engines/incus/images.ts';
 import { machineMemoryMiB } from '../engines/incus/machines.ts';
 import { commandLine } from './command-line.ts';
 import type { LedgerCommand } from './ledger.ts';
-import { shellLine } from './shell-words.ts';
 import type { Step } from './step.ts';
 
 /** The commands that a step will run, see `ledger`, for a lab on an Incus cluster. Each object of a lab has a profile, see `engines/incus/records.ts`. */

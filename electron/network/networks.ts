@@ -1,9 +1,9 @@
+import { shellLine } from '../../shared/shell-line.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
 import type { LogicalFlows, LogicalNetwork } from '../../shared/network/network.ts';
 import type { Hop, SentPacket, Trace, TraceInput } from '../../shared/network/trace.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
-import { shellLine } from '../flows/shell-words.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { asksForMac } from './explain-passage.ts';

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
+import { shellLine } from '../../shared/shell-line.ts';
 import { machineProcess, usageOf } from '../../electron/engines/vm/owner/machine-process.ts';
-import { shellLine } from '../../electron/flows/shell-words.ts';
 import type { NodeCommand } from '../../electron/flows/step.ts';
 import { ovnRaft } from '../../electron/recipes/ovn-raft/ovn-raft.ts';
 import { Images } from '../../electron/images/images.ts';
