@@ -1,7 +1,13 @@
 import { randomInt } from 'node:crypto';
 import { LabError } from '../../shared/errors.ts';
 import { portsByName, type OwnedPort } from '../../shared/network/graph.ts';
-import { titleOf, type LogicalNetwork, type LogicalSwitch, type SwitchPort } from '../../shared/network/network.ts';
+import {
+  titleOf,
+  withoutLength,
+  type LogicalNetwork,
+  type LogicalSwitch,
+  type SwitchPort,
+} from '../../shared/network/network.ts';
 import type { TraceInput } from '../../shared/network/trace.ts';
 import { contains, endpointOf, isAddress, isIpv6 } from './ip.ts';
 
@@ -25,7 +31,7 @@ export type Packet = Pick<Probe, 'protocol' | 'sourceMac' | 'source' | 'sourcePo
 
 /** The addresses of a port, without prefix lengths. */
 export const ipsOf = (one: OwnedPort): readonly string[] =>
-  one.kind === 'switch' ? one.port.ips : one.port.networks.map((cidr) => cidr.replace(/\/.*/, ''));
+  one.kind === 'switch' ? one.port.ips : one.port.networks.map(withoutLength);
 
 /** @throws LabError 'input/*' if there is no such port, or the addresses or the port number do not fit */
 export function probeOf(network: LogicalNetwork, asked: TraceInput): Probe {

@@ -201,3 +201,6 @@ export interface LogicalFlows {
 /** What to call a row on a screen: its name, or the start of its UUID, which `ovn-nbctl` accepts too. */
 export const titleOf = ({ id, name }: { readonly id: string; readonly name: string }): string =>
   name === '' ? id.slice(0, 8) : name;
+
+/** `10.1.0.1` for `10.1.0.1/24`. */
+export const withoutLength = (address: string): string => address.replace(/\/\d+$/, '');

@@ -1,4 +1,11 @@
-import type { Acl, LogicalRouter, LogicalSwitch, PortState, SwitchPort } from '../../../shared/network/network.ts';
+import {
+  withoutLength,
+  type Acl,
+  type LogicalRouter,
+  type LogicalSwitch,
+  type PortState,
+  type SwitchPort,
+} from '../../../shared/network/network.ts';
 import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../shared/ovsdb/rows.ts';
 import { isAddress, subnetOf } from '../../network/ip.ts';
 import type { Binding, NetworkPlaces } from './network-places.ts';
@@ -59,7 +66,7 @@ function readPort([id, row]: readonly [string, Row], { places, southboundAnswers
     type,
     addresses,
     mac: words.find((word) => /^([\da-f]{1,2}:){5}[\da-f]{1,2}$/i.test(word)) ?? null,
-    ips: [...new Set(words.map((word) => word.replace(/\/\d+$/, '')).filter(isAddress))],
+    ips: [...new Set(words.map(withoutLength).filter(isAddress))],
     portSecurity: strings(row['port_security']),
     options: Object.fromEntries(options),
     peer: (type === 'router' ? options.get('router-port') : type === 'switch' ? text(row['peer']) : null) || null,

@@ -1,3 +1,4 @@
+import { withoutLength } from '../../../shared/network/network.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LogicalPortView, LogicalView } from '../../../shared/lab.ts';
 import { macOf } from '../../../shared/mac-address.ts';
@@ -48,7 +49,6 @@ export function chooseWorkload(
   return { name, node, mac: mac ?? macOf(withoutLength(address)), address, gateway, exists: known !== undefined };
 }
 
-const withoutLength = (address: string) => address.replace(/\/\d+$/, '');
 const isIpv4 = (address: string) => isAddress(withoutLength(address)) && !isIpv6(address);
 const wordsOf = ({ addresses, dynamic = '' }: LogicalPortView) => [...addresses, dynamic].join(' ').split(/\s+/);
 const ipv4Of = (port: LogicalPortView) => wordsOf(port).filter(isIpv4);

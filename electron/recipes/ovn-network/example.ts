@@ -1,3 +1,4 @@
+import { withoutLength } from '../../../shared/network/network.ts';
 import { macOf } from '../../../shared/mac-address.ts';
 import type { Parameter } from '../../../shared/request.ts';
 import type { Step } from '../../flows/step.ts';
@@ -71,7 +72,7 @@ export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: 
   );
   // A ping to a workload on the same node would not leave its kernel.
   const targets = all.filter(({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0));
-  const addresses = [`${subnets.web}.1`, ...targets.map(({ workload }) => workload.address.replace('/24', ''))];
+  const addresses = [`${subnets.web}.1`, ...targets.map(({ workload }) => withoutLength(workload.address))];
   const pings = addresses.map((address) =>
     on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
   );

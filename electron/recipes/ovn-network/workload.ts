@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { withoutLength } from '../../../shared/network/network.ts';
 import type { LabRequest } from '../../../shared/request.ts';
 import type { NodeCommand } from '../../flows/step.ts';
 import { subnetOf } from '../../network/ip.ts';
@@ -28,7 +29,7 @@ export const interfaceOf = (name: string): string =>
 
 /** The words for `ovn-nbctl` that create its logical port, if that does not exist. */
 export function logicalPort(onSwitch: string, { name, mac, address }: Workload): readonly string[] {
-  const addresses = `${mac} ${address.replace(/\/\d+$/, '')}`;
+  const addresses = `${mac} ${withoutLength(address)}`;
   return ['--', '--may-exist', 'lsp-add', onSwitch, name, '--', 'lsp-set-addresses', name, addresses];
 }
 

@@ -1,3 +1,4 @@
+import { withoutLength } from '../../../shared/network/network.ts';
 import { withIds, type Indexed, type NetworkObject } from './objects.ts';
 
 /**
@@ -17,8 +18,6 @@ export function search(network: Indexed, query: string): readonly string[] {
   }
   return [...exact, ...partly];
 }
-
-const withoutLength = (address: string) => address.replace(/\/\d+$/, '');
 
 function textsOf(network: Indexed, { kind, owner, port }: NetworkObject): readonly string[] {
   if (kind === 'switch' && port !== null) return [port.name, port.mac ?? '', ...port.ips];
