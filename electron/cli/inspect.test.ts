@@ -97,7 +97,11 @@ it('shows the status of members as the product reports it, and whether each one 
 
 it('says whether a node that does not respond is a member', async () => {
   const nodes = [1, 4].map((number) => ({
-    ...{ name: `node-${number}`, state: 'running', cut: false, services: [], answers: { answers: false } },
+    name: `node-${number}`,
+    state: 'running',
+    cut: false,
+    services: [],
+    answers: { answers: false },
     addresses: [{ address: `10.0.0.1${number}` }],
   }));
   const replicas = [1, 4].map((number) => replica(number, { kind: 'unknown', answers: false, observedAt: null }));
@@ -121,8 +125,12 @@ it('lists degraded links', async () => {
 
 it('prints the headline and what repairs the lab', async () => {
   const nodes = [1, 2, 3].map((number) => ({
-    ...{ name: `node-${number}`, state: number === 3 ? 'stopped' : 'running', cut: number === 2 },
-    ...{ addresses: [], services: [], answers: { answers: number === 1 } },
+    name: `node-${number}`,
+    state: number === 3 ? 'stopped' : 'running',
+    cut: number === 2,
+    addresses: [],
+    services: [],
+    answers: { answers: number === 1 },
   }));
   const databases = [cluster(['up', 'cut', 'silent'], false)];
   const lines = await printed([], { nodes, databases } as unknown as LabView);

@@ -55,13 +55,9 @@ export function hopsOf(
     if (wanted !== undefined && end?.kind === 'switch' && end.port.peer === null) break;
   }
   const destination = end?.kind === 'switch' && end.port.peer === null ? end : probe.to;
-  const isOpen = drafts.at(-1)?.stops === false && drafts.at(-1)?.outPort !== null && end !== destination;
-  if (isOpen)
-    drafts.push(
-      ...drafts
-        .splice(-1)
-        .map((last) => ({ ...last, text: `${last.outPort} is not connected to anything`, stops: true })),
-    );
+  const last = drafts.at(-1);
+  if (last?.stops === false && last.outPort !== null && end !== destination)
+    drafts[drafts.length - 1] = { ...last, text: `${last.outPort} is not connected to anything`, stops: true };
   if (destination?.kind === 'switch') drafts.push(receiver(destination.port));
   const hops = withTunnels(network, tunnels, drafts);
   const stop = hops.findIndex(({ stops }) => stops);
@@ -147,14 +143,9 @@ function withTunnels(
   return drafts.map((draft) => {
     const [from, to] = [here, draft.node];
     here = bridged.has(draft.id) ? null : (to ?? here);
-    if (from === null || to === null || draft.stops) return draft;
-    const isDown = tunnels.some(
-      (one) =>
-        one.state === 'down' &&
-        one.from !== one.to &&
-        from !== to &&
-        [from, to].every((node) => node === one.from || node === one.to),
-    );
+    if (from === null || to === null || from === to || draft.stops) return draft;
+    const ends = [from, to];
+    const isDown = tunnels.some((one) => one.state === 'down' && ends.includes(one.from) && ends.includes(one.to));
     return isDown ? { ...draft, text: `The tunnel between ${from} and ${to} is down`, stops: true } : draft;
   });
 }
