@@ -1,7 +1,7 @@
 import type { Millis } from '../../shared/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 
-/** Ports and rules kept per lab, in all its past networks together: about 20 MB. The oldest networks are dropped first. */
+/** Ports and rules kept per lab, in all its past networks together. The oldest networks are dropped first. */
 const rowLimit = 40_000;
 
 /** The history of one lab's logical network. It is kept apart from the views, because it is larger and changes less often. */
