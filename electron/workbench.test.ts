@@ -2,7 +2,7 @@ import { afterEach, expect, it } from 'vitest';
 import type { EngineHealth } from '../shared/engine.ts';
 import { RpcClient } from '../shared/rpc-client.ts';
 import type { LabSummary } from '../shared/lab.ts';
-import { FakeEngine } from '../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../test/fakes/engines/fake-engine.ts';
 import { deferred } from './deferred.ts';
 import type { Detected } from './engines/place.ts';
 import { EngineWatch } from './engines/engine-watch.ts';

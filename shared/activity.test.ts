@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { followingOf } from './activity.ts';
 import type { DatabaseView, Sync } from './database.ts';
-import { activeBackup, dqlite, type SyncCondition } from './fakes/replicas.ts';
+import { activeBackup, dqlite, type SyncCondition } from '../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 import { verdictOf } from './verdict.ts';
 

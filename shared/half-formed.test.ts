@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { cluster } from './fakes/replicas.ts';
+import { cluster } from '../test/fakes/shared/replicas.ts';
 import { isBroken } from './half-formed.ts';
 import { verdictOf, type Judged } from './verdict.ts';
 

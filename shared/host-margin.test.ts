@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { activeBackup, cluster, type VoterCondition } from './fakes/replicas.ts';
+import { activeBackup, cluster, type VoterCondition } from '../test/fakes/shared/replicas.ts';
 import { verdictOf, type Judged } from './verdict.ts';
 
 /** The headline of a lab whose nodes are on these hosts. */

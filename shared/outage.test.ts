@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseView, Impairment, Outage } from './database.ts';
-import { activeBackup, cluster, type VoterCondition } from './fakes/replicas.ts';
+import { activeBackup, cluster, type VoterCondition } from '../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 import { verdictOf } from './verdict.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { cluster, database, dqlite, replica, type DqliteCondition, type VoterCondition } from './fakes/replicas.ts';
+import { cluster, database, dqlite, replica, type DqliteCondition, type VoterCondition } from '../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 
 /** All combinations of states for `size` voters. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { DatabaseView, Replica } from './database.ts';
-import { activeBackup, cluster, dqlite } from './fakes/replicas.ts';
+import { activeBackup, cluster, dqlite } from '../test/fakes/shared/replicas.ts';
 import { commandOf } from './remedy.ts';
 import { repairsOf } from './repairs.ts';
 import type { Judged } from './verdict.ts';

@@ -6,7 +6,7 @@ import { DqliteSource, type DqliteStatus } from '../electron/observe/lxd/dqlite-
 import { lxdSources } from '../electron/observe/lxd/sources.ts';
 import type { NodeSockets } from '../electron/observe/node-sockets.ts';
 import { issueCertificate } from '../resources/images/microovn/src/daemon/x509.ts';
-import { recordedBytes } from './fakes/recorded-lxd.ts';
+import { recordedBytes } from './fakes/products/recorded-lxd.ts';
 
 /** A server that responds like dqlite behind LXD's `POST /internal/database`, with recorded responses. */
 const pair = issueCertificate({ subject: [['CN', 'node-1']], days: 1 });

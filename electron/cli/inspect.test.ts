@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { EntityView, LabView } from '../../shared/lab.ts';
-import { cluster, database, replica } from '../../shared/fakes/replicas.ts';
+import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import type { Cli } from './cli.ts';
 import { inspect } from './inspect.ts';
 

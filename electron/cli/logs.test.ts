@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LogBatch, LogLine } from '../../shared/logs.ts';
-import { commandLine } from './command-line-for-tests.ts';
+import { commandLine } from '../../test/fakes/cli/command-line.ts';
 import { readSince } from './logs.ts';
 
 const line = (age: number, text: string, more: Partial<LogLine> = {}): LogLine => ({

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LabSummary } from '../../shared/lab.ts';
-import { commandLine } from './command-line-for-tests.ts';
+import { commandLine } from '../../test/fakes/cli/command-line.ts';
 
 const unowned: LabSummary = {
   ...{ name: 'old', recipe: 'ovn-raft', recipeTitle: 'OVN on Raft', createdAt: null, runId: null },

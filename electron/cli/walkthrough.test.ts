@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { recipes } from '../recipes/index.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { toyRecipe } from '../runs/toy-recipe-for-tests.ts';
-import { ToyLab } from '../walkthroughs/toy-lab-for-tests.ts';
-import { commandLine } from './command-line-for-tests.ts';
+import { toyRecipe } from '../../test/fakes/runs/toy-recipe.ts';
+import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
+import { commandLine } from '../../test/fakes/cli/command-line.ts';
 
 const known = recipes as Map<string, Recipe>;
 beforeAll(() => void known.set('toy', toyRecipe));

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Canary } from './canary.ts';
 import { ovsdbProtocol } from './canary-protocol.ts';
-import { pass } from './drill-for-tests.ts';
-import { TestServers } from './servers-for-tests.ts';
+import { pass } from '../../test/fakes/drills/drill.ts';
+import { TestServers } from '../../test/fakes/drills/servers.ts';
 
 let servers: TestServers;
 let canary: Canary;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { lapOf } from '../../shared/drill.ts';
-import { cluster, database, replica } from '../../shared/fakes/replicas.ts';
-import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from './drill-for-tests.ts';
-import { TestServers } from './servers-for-tests.ts';
+import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
+import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../test/fakes/drills/drill.ts';
+import { TestServers } from '../../test/fakes/drills/servers.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());

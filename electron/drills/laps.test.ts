@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EntityView, LabView } from '../../shared/lab.ts';
-import { cluster, database, replica } from '../../shared/fakes/replicas.ts';
+import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import { Laps } from './laps.ts';
 import { instability } from './roles.ts';
 

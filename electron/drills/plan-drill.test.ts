@@ -1,14 +1,14 @@
 import { expect, test, vi } from 'vitest';
 import { drillLimit, type DrillAsked, type Fault } from '../../shared/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import { cluster, database, replica } from '../../shared/fakes/replicas.ts';
+import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/lab.ts';
 import type { LabRequest } from '../../shared/request.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { recipes } from '../recipes/index.ts';
 import type { Canary, Recipe } from '../recipes/recipe.ts';
 import { choosePingEndpoints } from './data-path.ts';
-import { finish } from './drill-for-tests.ts';
+import { finish } from '../../test/fakes/drills/drill.ts';
 import { planDrill, type DrillPlanDeps } from './plan-drill.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EngineHealth } from '../../shared/engine.ts';
-import { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { currentEngine } from './current-engine.ts';
 import type { Detected } from './place.ts';
 import { EngineWatch } from './engine-watch.ts';

@@ -1,10 +1,10 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import type { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../deferred.ts';
 import { EnginePlaces } from './engine-places.ts';
 import { EngineWatch } from './engine-watch.ts';
 import type { EngineEvent, JoinedEngine } from './engine.ts';
-import { addNode, found, runningEngine } from './engines-for-tests.ts';
+import { addNode, found, runningEngine } from '../../test/fakes/engines/several-engines.ts';
 import { joinEngines } from './joined-engine.ts';
 
 const { signal } = new AbortController();

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { addNode, found, runningEngine } from './engines-for-tests.ts';
+import { addNode, found, runningEngine } from '../../test/fakes/engines/several-engines.ts';
 import { EnginePlaces } from './engine-places.ts';
 import { EngineWatch } from './engine-watch.ts';
 import { joinEngines } from './joined-engine.ts';

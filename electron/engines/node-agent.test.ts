@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startLocally, type LocalProgram } from '../../test/fakes/local-program.ts';
+import { startLocally, type LocalProgram } from '../../test/fakes/engines/local-program.ts';
 import { Demux } from './docker-demux.ts';
 import { nodeProgram } from './node-program.ts';
 import { NodeAgent } from './node-agent.ts';

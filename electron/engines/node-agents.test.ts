@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
-import { startLocally } from '../../test/fakes/local-program.ts';
+import { startLocally } from '../../test/fakes/engines/local-program.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { FoundNode } from './engine.ts';
 import { NodeAgents } from './node-agents.ts';

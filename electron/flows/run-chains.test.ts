@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import type { ExecResult } from '../engines/engine.ts';
 import { FlowRecord } from './flow-record.ts';
 import { runFlow } from './run-flow.ts';

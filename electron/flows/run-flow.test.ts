@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../deferred.ts';
 import { FlowRecord } from './flow-record.ts';
 import { runFlow } from './run-flow.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred, type Deferred } from '../deferred.ts';
 import { recipes } from '../recipes/index.ts';
 import { Images } from './images.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { activeBackup } from '../../shared/fakes/replicas.ts';
+import { activeBackup } from '../../test/fakes/shared/replicas.ts';
 import { FirstWrites } from './first-writes.ts';
 
 const why = 'VirtualIP is on no node';

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../deferred.ts';
 import type { Found } from '../engines/engine.ts';
 import { Inventory } from './inventory.ts';

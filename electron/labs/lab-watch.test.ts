@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { WireError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
-import { cluster } from '../../shared/fakes/replicas.ts';
-import { ScriptedLab } from '../../test/fakes/scripted-lab.ts';
+import { cluster } from '../../test/fakes/shared/replicas.ts';
+import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
 
 let lab: ScriptedLab;
 beforeEach(async () => {

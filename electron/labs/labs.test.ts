@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/lab.ts';
-import { cluster } from '../../shared/fakes/replicas.ts';
-import { ScriptedLab } from '../../test/fakes/scripted-lab.ts';
+import { cluster } from '../../test/fakes/shared/replicas.ts';
+import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
 import { deferred } from '../deferred.ts';
 import type { Found } from '../engines/engine.ts';
 

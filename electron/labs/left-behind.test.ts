@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { cluster } from '../../shared/fakes/replicas.ts';
+import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/lab.ts';
 import { quorumOf } from '../../shared/quorum.ts';
 import type { Found } from '../engines/engine.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cluster, database, replica } from '../../shared/fakes/replicas.ts';
+import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import type { Observations } from '../observe/observer.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { activeBackup, cluster } from '../../shared/fakes/replicas.ts';
+import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView, MemberView } from '../../shared/lab.ts';
 import { ViewChanges } from './view-changes.ts';
 

@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { localNode, type LocalNode } from '../../test/fakes/local-node.ts';
+import { localNode, type LocalNode } from '../../test/fakes/engines/local-node.ts';
 import { NodeSockets, type NodeSocket } from './node-sockets.ts';
 
 let node: LocalNode;

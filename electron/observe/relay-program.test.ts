@@ -4,7 +4,7 @@ import { createServer, connect, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { localNode, type LocalNode } from '../../test/fakes/local-node.ts';
+import { localNode, type LocalNode } from '../../test/fakes/engines/local-node.ts';
 import { nodeProgram } from '../engines/node-program.ts';
 import { NodeSockets } from './node-sockets.ts';
 

@@ -4,7 +4,7 @@ import type { Step } from '../flows/step.ts';
 import { recipes } from './index.ts';
 import { joinedPacketStep } from './ovn-packet.ts';
 import { placeOf } from './lab-objects.ts';
-import { found, labOf, names, running, subnets, typed, viewOf } from './plans-for-tests.ts';
+import { found, labOf, names, running, subnets, typed, viewOf } from '../../test/fakes/products/plans.ts';
 import type { Lab } from './recipe.ts';
 
 const fresh = { found: found(), view: null };

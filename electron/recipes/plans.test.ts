@@ -5,7 +5,7 @@ import { ledger } from '../flows/ledger.ts';
 import { emptyLab } from '../runs/read-lab.ts';
 import { recipes } from './index.ts';
 import { requestedNodes } from './lab-objects.ts';
-import { found, labOf, names, node, requestFor, running, typed, viewOf } from './plans-for-tests.ts';
+import { found, labOf, names, node, requestFor, running, typed, viewOf } from '../../test/fakes/products/plans.ts';
 
 describe('requestedNodes', () => {
   it('contains all requested nodes until one has run, and only existing ones afterwards', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../shared/lab.ts';
 import type { StepOf } from '../flows/step.ts';
 import { recipes } from './index.ts';
-import { found, labOf, node, typed, viewOf } from './plans-for-tests.ts';
+import { found, labOf, node, typed, viewOf } from '../../test/fakes/products/plans.ts';
 import type { Recipe } from './recipe.ts';
 
 const four = ['node-1', 'node-2', 'node-3', 'node-4'];

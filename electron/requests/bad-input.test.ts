@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import type { EngineHealth } from '../../shared/engine.ts';
 import { RpcClient } from '../../shared/rpc-client.ts';
 import type { CallInput, CallName } from '../../shared/rpc.ts';

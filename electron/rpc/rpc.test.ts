@@ -11,7 +11,7 @@ import { RpcClient } from '../../shared/rpc-client.ts';
 import type { Transport } from '../../shared/transport.ts';
 import { deferred } from '../deferred.ts';
 import type { TerminalSink } from './door.ts';
-import { handlersWith, type Parts } from './handlers-for-tests.ts';
+import { handlersWith, type Parts } from '../../test/fakes/rpc/handlers.ts';
 import { memoryTransports } from './memory-transport.ts';
 import { portTransport } from './port-transport.ts';
 import { serveClient } from './rpc-server.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { RunView } from '../../shared/run.ts';
-import { answering, RunsOnFake, secret } from '../../test/fakes/runs-on-fake.ts';
+import { answering, RunsOnFake, secret } from '../../test/fakes/runs/runs-on-fake.ts';
 import { deferred } from '../deferred.ts';
 
 let fake: RunsOnFake;

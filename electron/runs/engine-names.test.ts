@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { EngineHealth } from '../../shared/engine.ts';
-import { FakeEngine } from '../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { currentEngine } from '../engines/current-engine.ts';
 import type { Detected } from '../engines/place.ts';
 import { EngineWatch } from '../engines/engine-watch.ts';

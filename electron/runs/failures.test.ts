@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import { RunsOnFake } from '../../test/fakes/runs-on-fake.ts';
+import { RunsOnFake } from '../../test/fakes/runs/runs-on-fake.ts';
 
 let fake: RunsOnFake;
 beforeEach(() => {

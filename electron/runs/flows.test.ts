@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { deferred } from '../deferred.ts';
 import type { Runs } from './runs.ts';
-import { stepStates, ToyRuns } from './toy-runs-for-tests.ts';
+import { stepStates, ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 let toy: ToyRuns;
 beforeEach(async () => {

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { RequestInput } from '../../shared/request.ts';
 import { label } from '../engines/labels.ts';
-import { stepStates, ToyRuns } from './toy-runs-for-tests.ts';
+import { stepStates, ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 const three = [{ do: 'set', with: { value: '1' } }, { do: 'set' }, { do: 'cut', on: 'node-2' }];
 

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { deferred } from '../deferred.ts';
-import { stepStates, ToyRuns } from './toy-runs-for-tests.ts';
+import { stepStates, ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 let toy: ToyRuns;
 beforeEach(async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Ability } from '../engines/lacks.ts';
-import { ToyRuns } from './toy-runs-for-tests.ts';
+import { ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 function toyWithout(...abilities: readonly Ability[]): ToyRuns {
   const toy = new ToyRuns();

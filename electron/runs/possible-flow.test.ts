@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import { activeBackup, cluster } from '../../shared/fakes/replicas.ts';
+import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/lab.ts';
 import type { Parameter, Setting } from '../../shared/request.ts';
 import type { FlowRequest, RecipeFlow } from '../recipes/recipe.ts';

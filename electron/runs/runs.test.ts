@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import { RunsOnFake, secret } from '../../test/fakes/runs-on-fake.ts';
+import { RunsOnFake, secret } from '../../test/fakes/runs/runs-on-fake.ts';
 import { deferred } from '../deferred.ts';
 import { recipes } from '../recipes/index.ts';
 

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { UpgradeLab } from './upgrade-lab-for-tests.ts';
+import { UpgradeLab } from '../../test/fakes/runs/upgrade-lab.ts';
 
 let lab: UpgradeLab;
 beforeEach(async () => {

@@ -8,7 +8,7 @@ import { pino } from 'pino';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
 import { RpcClient } from '../../shared/rpc-client.ts';
-import { handlersWith } from '../rpc/handlers-for-tests.ts';
+import { handlersWith } from '../../test/fakes/rpc/handlers.ts';
 import { websocketTransport } from '../rpc/websocket-transport.ts';
 import { contentSecurityPolicy } from '../security-policy.ts';
 import { openBrowserDoor } from './browser-door.ts';

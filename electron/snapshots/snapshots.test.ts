@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { RunsOnFake } from '../../test/fakes/runs-on-fake.ts';
+import { RunsOnFake } from '../../test/fakes/runs/runs-on-fake.ts';
 import { actOnNode } from '../actions.ts';
 import type { RunView } from '../../shared/run.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import type { FakeProgram } from '../../test/fakes/fake-process.ts';
-import { ToyLab } from '../walkthroughs/toy-lab-for-tests.ts';
+import type { FakeProgram } from '../../test/fakes/engines/fake-process.ts';
+import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
 import { waitForRun } from '../walkthroughs/wait-for-run.ts';
 import { Terminals } from './terminals.ts';
 

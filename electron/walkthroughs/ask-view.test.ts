@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cluster } from '../../shared/fakes/replicas.ts';
+import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView, MemberView, NodeView } from '../../shared/lab.ts';
 import { askCommand, askView } from './ask-view.ts';
 import { allFields, type Fields } from './check-fields.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readCondition } from './conditions.ts';
-import { readStep } from './read-for-tests.ts';
+import { readStep } from '../../test/fakes/walkthroughs/read.ts';
 
 /** What follows the command begins in line 14. */
 const after = (text: string, recipe = 'ovn-raft') => readStep(`'''bash node-1\nls\n'''\n\n${text}\n`, { recipe });

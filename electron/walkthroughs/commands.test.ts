@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readStep } from './read-for-tests.ts';
+import { readStep } from '../../test/fakes/walkthroughs/read.ts';
 
 const fence = (info: string, text: string) => `'''${info}\n${text}\n'''\n`;
 

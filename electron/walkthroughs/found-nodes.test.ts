@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { cluster } from '../../shared/fakes/replicas.ts';
+import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/lab.ts';
 import type { Client } from '../../shared/rpc.ts';
 import type { WalkthroughStep } from '../../shared/walkthrough.ts';

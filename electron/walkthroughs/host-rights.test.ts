@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { askedLabs } from '../../shared/walkthrough-rights.ts';
 import { recipes } from '../recipes/index.ts';
 import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';
-import { readStep } from './read-for-tests.ts';
+import { readStep } from '../../test/fakes/walkthroughs/read.ts';
 
 function file(front: string) {
   const walkthrough = readStep('A.', { recipe: 'lxd', front }).walkthrough ?? expect.unreachable();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { recipes } from '../recipes/index.ts';
 import { wordsOf } from './inline.ts';
-import { readStep } from './read-for-tests.ts';
+import { readStep } from '../../test/fakes/walkthroughs/read.ts';
 import { notesOn, readWalkthrough } from './read-walkthrough.ts';
 
 const head = '---\ntitle: T\nminutes: 3\nrecipe: ovn-raft\n---\n\n';

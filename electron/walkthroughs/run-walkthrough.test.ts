@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readWalkthrough } from './read-walkthrough.ts';
 import { runWalkthrough } from './run-walkthrough.ts';
-import { ToyLab } from './toy-lab-for-tests.ts';
+import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
 
 const step = (title: string, command: string, check: string) =>
   `\n## ${title}\n\n\`\`\`bash node-1\n${command}\n\`\`\`\n\n- [ ] It is done \`${check}\`\n`;

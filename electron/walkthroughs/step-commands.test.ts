@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
-import { ToyLab } from './toy-lab-for-tests.ts';
+import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
 
 const fence = (words: string, text: string) => `\n\`\`\`bash ${words}\n${text}\n\`\`\`\n`;
 const text = [

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
 import type { WalkthroughCard } from '../../shared/walkthrough.ts';
-import { ToyLab } from './toy-lab-for-tests.ts';
+import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
 
 const text = `---
 title: Toys

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { activeBackup, cluster, replica } from '../../shared/fakes/replicas.ts';
+import { activeBackup, cluster, replica } from '../../test/fakes/shared/replicas.ts';
 import type { LabSummary, NodeState } from '../../shared/lab.ts';
 import type { RunView } from '../../shared/run.ts';
 import { severityOf, verdictOf } from '../../shared/verdict.ts';

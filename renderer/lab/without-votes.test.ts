@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { DatabaseView } from '../../shared/database.ts';
-import { activeBackup, type SyncCondition } from '../../shared/fakes/replicas.ts';
+import { activeBackup, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/lab.ts';
 import { consequences, forecast, removal } from './breaking/expect.ts';
 import { cardsOf } from './canvas/card.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { DatabaseView, Replica } from '../../shared/database.ts';
-import { cluster } from '../../shared/fakes/replicas.ts';
+import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabEvent } from '../../shared/event.ts';
 import type { LabView, MemberView } from '../../shared/lab.ts';
 import type { RunView, StepState, StepView } from '../../shared/run.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { chromium, type Browser, type Page } from '@playwright/test';
-import { projectsOf, routerPort, special, switchOf } from '../../shared/fakes/networks.ts';
+import { projectsOf, routerPort, special, switchOf } from '../fakes/shared/networks.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { chromiumPath } from '../chromium.ts';
 import { labView } from '../e2e/lab/views.ts';

@@ -1,5 +1,5 @@
 import { pino } from 'pino';
-import { handlersWith } from '../../electron/rpc/handlers-for-tests.ts';
+import { handlersWith } from '../fakes/rpc/handlers.ts';
 import { openBrowserDoor } from '../../electron/serve/browser-door.ts';
 import type { EngineHealth } from '../../shared/engine.ts';
 import type { LabEvent } from '../../shared/event.ts';

@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import type { DatabaseView } from '../../shared/database.ts';
-import { activeBackup, type SyncCondition } from '../../shared/fakes/replicas.ts';
+import { activeBackup, type SyncCondition } from '../fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/lab.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';

@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import { activeBackup } from '../../shared/fakes/replicas.ts';
+import { activeBackup } from '../fakes/shared/replicas.ts';
 import type { EntityView, LabView, NodeView } from '../../shared/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';

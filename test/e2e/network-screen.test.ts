@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, type Page } from '@playwright/test';
 import { contentSecurityPolicy } from '../../electron/security-policy.ts';
-import { networkOf, projectsOf, switchOf } from '../../shared/fakes/networks.ts';
+import { networkOf, projectsOf, switchOf } from '../fakes/shared/networks.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { expectAccessible } from './axe.ts';
 import { drawn, openLabWith, openNetwork, tenant, traceOf } from './lab/network.ts';

@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import { primary, server, standby } from '../../electron/observe/postgres/servers-for-tests.ts';
+import { primary, server, standby } from '../fakes/products/postgres-servers.ts';
 import type { EntityView } from '../../shared/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { postgresView } from './lab/postgres-view.ts';

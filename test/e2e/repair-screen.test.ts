@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import type { ServerFacts } from '../../electron/observe/postgres/database-view.ts';
-import { primary, standby } from '../../electron/observe/postgres/servers-for-tests.ts';
+import { primary, standby } from '../fakes/products/postgres-servers.ts';
 import { PostgresWarnings } from '../../electron/observe/postgres/warnings.ts';
 import { postgres } from '../../electron/recipes/postgres/postgres.ts';
 import type { LabView } from '../../shared/lab.ts';

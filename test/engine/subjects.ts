@@ -7,7 +7,7 @@ import { thisHost } from '../../electron/engines/host.ts';
 import { packTar } from '../../electron/engines/tar.ts';
 import { vmPlace } from '../../electron/engines/vm/vm-place.ts';
 import { ensureBaseImage, findBaseImage } from '../../electron/images/base-image.ts';
-import { FakeEngine } from '../fakes/fake-engine.ts';
+import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 import { buildCli } from './quorate.ts';
 
 /** An engine to test, with an image that only sleeps. */

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { Images } from '../../electron/images/images.ts';
 import { nodeImages } from '../../electron/images/node-images.ts';
 import { recipes } from '../../electron/recipes/index.ts';
-import { FakeEngine } from '../fakes/fake-engine.ts';
+import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 
 /** Tags of all node images that a Quorate in this folder would build. They contain a hash of all files of the image. */
 export function imageTags(folder: string): Promise<readonly string[]> {

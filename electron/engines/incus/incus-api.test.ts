@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { ScriptedIncus } from '../../../test/fakes/scripted-incus.ts';
+import { ScriptedIncus } from '../../../test/fakes/engines/scripted-incus.ts';
 import { IncusApi } from './incus-api.ts';
 
 let incus: ScriptedIncus;

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { ScriptedIncus, type IncusReply } from '../../../test/fakes/scripted-incus.ts';
+import { ScriptedIncus, type IncusReply } from '../../../test/fakes/engines/scripted-incus.ts';
 import { Remotes } from './remotes.ts';
 import { addRemote, removeRemote } from './trust.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../node-sockets.ts';
-import { recorded } from '../pacemaker/opinions-for-tests.ts';
+import { recorded } from '../../../test/fakes/products/pacemaker-opinions.ts';
 import { BalancerSource } from './balancer-source.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { FakeEngine } from '../../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { NodeSockets } from '../node-sockets.ts';
 import { askDaemon, type Question } from './ask-daemon.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { recordedAnswer } from '../../../test/fakes/recorded-lxd.ts';
+import { recordedAnswer } from '../../../test/fakes/products/recorded-lxd.ts';
 import { memberView, readClusterMembers } from './cluster-members.ts';
 import { roleName } from './raft-node.ts';
 

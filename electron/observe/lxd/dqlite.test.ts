@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { recordedAnswer, recordedBytes } from '../../../test/fakes/recorded-lxd.ts';
+import { recordedAnswer, recordedBytes } from '../../../test/fakes/products/recorded-lxd.ts';
 import { DqliteReader } from './dqlite-wire.ts';
 import { readRaftMetadata } from './raft-metadata.ts';
 import { readRaftLines, readRaftNodes } from './raft-node.ts';

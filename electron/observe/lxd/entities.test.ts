@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { recorded, recordedAnswer } from '../../../test/fakes/recorded-lxd.ts';
+import { recorded, recordedAnswer } from '../../../test/fakes/products/recorded-lxd.ts';
 import { globalRows, onNodes, readEntities, readStatuses } from './entities.ts';
 import { readAction } from './lifecycle-events.ts';
 import { readResults } from './sql-results.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dqlite } from '../../../shared/fakes/replicas.ts';
+import { dqlite } from '../../../test/fakes/shared/replicas.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { domainWarning } from './failure-domains.ts';
 

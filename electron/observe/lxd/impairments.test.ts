@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { recorded, recordedAnswer } from '../../../test/fakes/recorded-lxd.ts';
-import { dqlite } from '../../../shared/fakes/replicas.ts';
+import { recorded, recordedAnswer } from '../../../test/fakes/products/recorded-lxd.ts';
+import { dqlite } from '../../../test/fakes/shared/replicas.ts';
 import { quorumOf } from '../../../shared/quorum.ts';
 import { verdictOf } from '../../../shared/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { dqlite } from '../../../shared/fakes/replicas.ts';
+import { dqlite } from '../../../test/fakes/shared/replicas.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { lxdSources } from './sources.ts';
 import { LxdWarnings, type WarningFacts } from './warnings.ts';

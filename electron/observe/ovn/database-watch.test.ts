@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { quorumOf } from '../../../shared/quorum.ts';
-import { FakeRaft } from '../../../test/fakes/fake-raft.ts';
+import { FakeRaft } from '../../../test/fakes/products/fake-raft.ts';
 import { northbound } from '../../recipes/ovn-info.ts';
 import type { WatchedNode } from '../node-sources.ts';
 import { DatabaseWatch } from './database-watch.ts';

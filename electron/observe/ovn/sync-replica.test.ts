@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { followingOf } from '../../../shared/activity.ts';
-import { database } from '../../../shared/fakes/replicas.ts';
+import { database } from '../../../test/fakes/shared/replicas.ts';
 import type { NodeState } from '../../../shared/lab.ts';
 import { syncReplica, type SyncFacts } from './sync-replica.ts';
 import { readSyncStatus } from './sync-status.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { DatabaseView, ReplicaKind } from '../../../shared/database.ts';
-import { cluster, database, replica, type VoterCondition } from '../../../shared/fakes/replicas.ts';
+import { cluster, database, replica, type VoterCondition } from '../../../test/fakes/shared/replicas.ts';
 import { leftoverWords } from '../../../shared/leftovers.ts';
 import { verdictOf } from '../../../shared/verdict.ts';
 import { northbound } from '../../recipes/ovn-info.ts';

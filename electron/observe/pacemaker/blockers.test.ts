@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { activeBackup } from '../../../shared/fakes/replicas.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 import { verdictOf } from '../../../shared/verdict.ts';
 import { readCrmMon } from './crm-mon.ts';
 import { blockerOf, withBlockers, type Blocker } from './blockers.ts';
 import { membershipView } from './membership.ts';
-import { opinionOf, recorded } from './opinions-for-tests.ts';
+import { opinionOf, recorded } from '../../../test/fakes/products/pacemaker-opinions.ts';
 import type { Scores } from './scores.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3'];

@@ -5,7 +5,7 @@ import { readEntities } from './entities.ts';
 import { readMembers } from './members.ts';
 import { bestReport, reportedRoles } from './node-reports.ts';
 import { readOpinion } from './opinion.ts';
-import { healthy, isolated, opinionOf, reasons, recorded, reportsOf } from './opinions-for-tests.ts';
+import { healthy, isolated, opinionOf, reasons, recorded, reportsOf } from '../../../test/fakes/products/pacemaker-opinions.ts';
 
 describe('while Pacemaker responds on no node', () => {
   const stored = readOpinion(`=== cib-stored\n${recorded('cib.xml')}=== end 0\n`);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../shared/quorum.ts';
 import { membershipView, type MembershipFacts } from './membership.ts';
-import { healthy, isolated, opinionOf } from './opinions-for-tests.ts';
+import { healthy, isolated, opinionOf } from '../../../test/fakes/products/pacemaker-opinions.ts';
 
 const facts = (node: string, change: Partial<MembershipFacts> = {}): MembershipFacts => ({
   ...{ node, state: 'running', cut: false, answers: true, asking: false, lastAnswerAt: 1 },

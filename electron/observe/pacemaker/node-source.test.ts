@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../node-sockets.ts';
 import { NodeSource } from './node-source.ts';
-import { recorded } from './opinions-for-tests.ts';
+import { recorded } from '../../../test/fakes/products/pacemaker-opinions.ts';
 
 /** `cluster-state` of a node, with fake timers. Each answer arrives `answerIn` ms after its question. */
 class FakeNode {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { activeBackup } from '../../../shared/fakes/replicas.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 import type { EntityView } from '../../../shared/lab.ts';
 import { addressOutage } from './outages.ts';
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { readCib } from './cib.ts';
 import { readCrmMon, type CrmMon } from './crm-mon.ts';
 import { readEntities } from './entities.ts';
-import { healthy, opinionOf, reasons, recorded, reportsOf } from './opinions-for-tests.ts';
+import { healthy, opinionOf, reasons, recorded, reportsOf } from '../../../test/fakes/products/pacemaker-opinions.ts';
 import { unmanagedIn } from './unmanaged.ts';
-import { factsOf, warningsAtOnce } from './warning-facts-for-tests.ts';
+import { factsOf, warningsAtOnce } from '../../../test/fakes/products/pacemaker-warning-facts.ts';
 
 /** Reports of a cluster in which p1 is the only node that responds. */
 const reportsWith = (mon: CrmMon) =>

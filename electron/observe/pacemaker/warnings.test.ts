@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { activeBackup } from '../../../shared/fakes/replicas.ts';
-import { healthy, isolated, opinionOf, reportsOf } from './opinions-for-tests.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
+import { healthy, isolated, opinionOf, reportsOf } from '../../../test/fakes/products/pacemaker-opinions.ts';
 import type { OwnRole } from './own-roles.ts';
-import { factsOf, warningsAtOnce, warningsLater } from './warning-facts-for-tests.ts';
+import { factsOf, warningsAtOnce, warningsLater } from '../../../test/fakes/products/pacemaker-warning-facts.ts';
 import { PacemakerWarnings } from './warnings.ts';
 
 const codesOf = (warnings: readonly { readonly code: string }[]) => warnings.map(({ code }) => code);

@@ -5,7 +5,7 @@ import { verdictOf } from '../../../shared/verdict.ts';
 import { failoverAdvice } from './advice.ts';
 import { readCommits, readReplicas, type ServerFacts } from './database-view.ts';
 import { commitsWaitFor } from './report.ts';
-import { place, primary, server, standby } from './servers-for-tests.ts';
+import { place, primary, server, standby } from '../../../test/fakes/products/postgres-servers.ts';
 
 const view = (...all: readonly ServerFacts[]): DatabaseView => ({
   ...{ id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', protocol: 'postgres-stream', electionTimer: null },

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Lasting } from '../lasting.ts';
 import { readCommits, readReplicas } from './database-view.ts';
-import { place, server, standby } from './servers-for-tests.ts';
+import { place, server, standby } from '../../../test/fakes/products/postgres-servers.ts';
 import { withStalls } from './stalls.ts';
 
 /** A primary with one synchronous standby, after it has reported these positions of the standby two seconds apart. */

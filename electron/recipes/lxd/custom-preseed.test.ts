@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { lxd } from './lxd.ts';
-import { deploy, ids, requestFor, preseedOf } from './plans-for-tests.ts';
+import { deploy, ids, requestFor, preseedOf } from '../../../test/fakes/products/lxd-plans.ts';
 import { joinTemplate } from './preseed.ts';
 
 const fixtures = join(import.meta.dirname, '..', '..', '..', 'test', 'fixtures', 'lxd');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lxd } from './lxd.ts';
-import { deploy, presentOf, requestFor, type Kind } from './plans-for-tests.ts';
+import { deploy, presentOf, requestFor, type Kind } from '../../../test/fakes/products/lxd-plans.ts';
 
 describe('the last step of a deploy', () => {
   function unmet(roles: Readonly<Record<string, Kind>>, silent: readonly string[] = [], isNew = true): string | null {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LabView, MemberView } from '../../../shared/lab.ts';
 import type { LabNow } from '../recipe.ts';
 import { lxd } from './lxd.ts';
-import { deploy, ids, presentOf, requestFor, subnets, three, typed } from './plans-for-tests.ts';
+import { deploy, ids, presentOf, requestFor, subnets, three, typed } from '../../../test/fakes/products/lxd-plans.ts';
 
 describe('adding and removing members', () => {
   it('waits for an Online member, without which LXD creates no token', () => {

@@ -4,7 +4,7 @@ import type { Step } from '../../flows/step.ts';
 import type { Recipe } from '../recipe.ts';
 import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
-import { deploy, presentOf, requestFor, subnets, three } from './plans-for-tests.ts';
+import { deploy, presentOf, requestFor, subnets, three } from '../../../test/fakes/products/lxd-plans.ts';
 
 describe('a command that hangs or fails temporarily', () => {
   const again = (recipe: Recipe, settings: Readonly<Record<string, Setting>>, id: string) => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/lab.ts';
 import { readReplicas, type ServerFacts } from '../../observe/postgres/database-view.ts';
-import { place, primary, server } from '../../observe/postgres/servers-for-tests.ts';
+import { place, primary, server } from '../../../test/fakes/products/postgres-servers.ts';
 import type { Step } from '../../flows/step.ts';
-import { found, labOf, node, typed } from '../plans-for-tests.ts';
+import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
 import { openattic } from './openattic.ts';
 
 const empty = (name: string) => server(name, {}, { answers: false, absence: 'none', report: null });

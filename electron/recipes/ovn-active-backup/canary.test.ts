@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { activeBackup } from '../../../shared/fakes/replicas.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 import { canary } from './canary.ts';
-import { ctl, lab, of, request, subnets, type Lab } from './lab-for-tests.ts';
+import { ctl, lab, of, request, subnets, type Lab } from '../../../test/fakes/products/active-backup-lab.ts';
 
 const drillOf = (present: Lab, target: string, fault: 'kill' | 'process') => {
   const nodes = ['node-1', 'node-2', 'node-3'];

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { activeBackup } from '../../../shared/fakes/replicas.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 import type { Setting } from '../../../shared/request.ts';
 import { ledger } from '../../flows/ledger.ts';
 import type { Step } from '../../flows/step.ts';
-import { ctl, lab, none, of, request, subnets, type Lab } from './lab-for-tests.ts';
+import { ctl, lab, none, of, request, subnets, type Lab } from '../../../test/fakes/products/active-backup-lab.ts';
 import { ovnActiveBackup } from './ovn-active-backup.ts';
 
 /** Lines as typed, without `docker exec` before them. */

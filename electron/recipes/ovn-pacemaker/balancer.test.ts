@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { database, replica } from '../../../shared/fakes/replicas.ts';
+import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/request.ts';
 import type { Found, FoundNode } from '../../engines/engine.ts';

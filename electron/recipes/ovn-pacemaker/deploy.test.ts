@@ -14,7 +14,7 @@ import {
   runsOn,
   starts,
   viewOf,
-} from './plans-for-tests.ts';
+} from '../../../test/fakes/products/pacemaker-plans.ts';
 
 describe('the deploy of a new lab', () => {
   it('uses the commands from the documentation of pcs and OVN, in the syntax of pcs 0.11', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { activeBackup } from '../../../shared/fakes/replicas.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 import { missingCopies } from './health.ts';
-import { names, viewOf } from './plans-for-tests.ts';
+import { names, viewOf } from '../../../test/fakes/products/pacemaker-plans.ts';
 
 describe('waiting for the copies', () => {
   const copies = (behind: number | null) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { database, replica } from '../../../shared/fakes/replicas.ts';
+import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import type { ReplicaKind } from '../../../shared/database.ts';
 import type { FoundNode } from '../../engines/engine.ts';

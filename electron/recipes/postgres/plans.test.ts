@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { readCommits, readReplicas, type ServerFacts } from '../../observe/postgres/database-view.ts';
-import { place, primary, server, standby } from '../../observe/postgres/servers-for-tests.ts';
+import { place, primary, server, standby } from '../../../test/fakes/products/postgres-servers.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import type { Setting } from '../../../shared/request.ts';
-import { found, labOf, node, typed } from '../plans-for-tests.ts';
+import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
 import { postgres } from './postgres.ts';
 
 /** A lab with these servers. */

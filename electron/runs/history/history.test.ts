@@ -9,7 +9,7 @@ import type { Step } from '../../flows/step.ts';
 import { damagedFiles } from '../../state/damaged-files.ts';
 import { LiveRun } from '../live-run.ts';
 import type { RunPlan } from '../run-plan.ts';
-import { ToyRuns } from '../toy-runs-for-tests.ts';
+import { ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
 import { entriesOf, withEntry } from './history-file.ts';
 import { History } from './history.ts';
 import { KeptActions } from './kept-actions.ts';

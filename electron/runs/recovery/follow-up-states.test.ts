@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { stepStates, ToyRuns } from '../toy-runs-for-tests.ts';
+import { stepStates, ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
 
 const three = [{ do: 'set', with: { value: '1' } }, { do: 'set' }, { do: 'cut', on: 'node-2' }];
 

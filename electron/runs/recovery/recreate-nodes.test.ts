@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { FakeEngine } from '../../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import type { Found, FoundNode } from '../../engines/engine.ts';
 import { lxd } from '../../recipes/lxd/lxd.ts';
 import { ovnRaft } from '../../recipes/ovn-raft/ovn-raft.ts';

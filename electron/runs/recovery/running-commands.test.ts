@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { FakeEngine } from '../../../test/fakes/fake-engine.ts';
+import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import { deferred } from '../../deferred.ts';

@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/request.ts';
 import { requestOf } from '../../labs/request-of.ts';
 import { nodeSpec, placeOf } from '../../recipes/lab-objects.ts';
-import { kindOf, UpgradeLab } from '../upgrade-lab-for-tests.ts';
+import { kindOf, UpgradeLab } from '../../../test/fakes/runs/upgrade-lab.ts';
 
 let lab: UpgradeLab;
 beforeEach(async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cluster } from '../../../shared/fakes/replicas.ts';
+import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import { recipes } from '../../recipes/index.ts';
 import { readWalkthrough } from '../read-walkthrough.ts';

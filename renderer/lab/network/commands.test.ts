@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { aclOf, networkOf, routerOf, switchOf, workload } from '../../../shared/fakes/networks.ts';
+import { aclOf, networkOf, routerOf, switchOf, workload } from '../../../test/fakes/shared/networks.ts';
 import { commandsOf } from './commands.ts';
 import { indexed } from './objects.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { projectsOf } from '../../../shared/fakes/networks.ts';
+import { projectsOf } from '../../../test/fakes/shared/networks.ts';
 import { indexed } from './objects.ts';
 import { search } from './search.ts';
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { LabView } from '../../../shared/lab.ts';
 import { lanesOf, subjectsOf } from './lanes.ts';
 import { eventSentence } from './marks.ts';
-import { event, nb, record, start } from './record-for-tests.ts';
+import { event, nb, record, start } from '../../../test/fakes/renderer/record.ts';
 
 const databases = [
   { id: 'nb', title: nb },

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LabEvent } from '../../../shared/event.ts';
 import { eventsAt, marksOf, stepEvent } from './marks.ts';
-import { event, record, start } from './record-for-tests.ts';
+import { event, record, start } from '../../../test/fakes/renderer/record.ts';
 
 it('labels the end of a node once, although the engine reports several events', () => {
   expect(marksOf(record)).toEqual([{ at: start + 60_000, words: 'node-1 killed', danger: true }]);

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../shared/database.ts';
-import { activeBackup } from '../../../shared/fakes/replicas.ts';
+import { activeBackup } from '../../fakes/shared/replicas.ts';
 import type { LabEvent } from '../../../shared/event.ts';
 import type { EntityView, LabView } from '../../../shared/lab.ts';
 import { labView } from './views.ts';

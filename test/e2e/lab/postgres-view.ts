@@ -1,5 +1,5 @@
 import { readCommits, readReplicas, type ServerFacts } from '../../../electron/observe/postgres/database-view.ts';
-import { place } from '../../../electron/observe/postgres/servers-for-tests.ts';
+import { place } from '../../fakes/products/postgres-servers.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import { labView } from './views.ts';
 

@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 import { cardOf } from '../../../electron/handlers.ts';
-import { primary, standby } from '../../../electron/observe/postgres/servers-for-tests.ts';
+import { primary, standby } from '../../fakes/products/postgres-servers.ts';
 import { recipes } from '../../../electron/recipes/index.ts';
 import type { LabView } from '../../../shared/lab.ts';
 import type { Door } from '../lab/door.ts';

@@ -9,7 +9,7 @@ import type { LabSummary, LabView, NodeState } from '../../../shared/lab.ts';
 import type { RecipeCard, TopicName, TopicValue } from '../../../shared/rpc.ts';
 import type { RunView, StepState, StepView } from '../../../shared/run.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough.ts';
-import { cluster } from '../../../shared/fakes/replicas.ts';
+import { cluster } from '../../fakes/shared/replicas.ts';
 
 /** The data that the page gets from the real web server. */
 export interface Scene {

@@ -13,7 +13,7 @@ import {
   viewOf,
   waitOf,
   type NodeRole,
-} from './plans-for-tests.ts';
+} from '../../../../test/fakes/products/lxd-action-plans.ts';
 
 describe.each([lxdDialect, incusDialect])('every flow of $title', (dialect) => {
   const nodes = { 'recover-quorum': 'node-1', 'leave-raft-node': 'node-3' } as Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { StepOf } from '../../../flows/step.ts';
-import { plan, refusal, three, typed, viewOf, type NodeRole } from './plans-for-tests.ts';
+import { plan, refusal, three, typed, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
 
 describe('storage pools and networks', () => {
   it('are not changed while a member does not respond, because the change would be incomplete', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../../shared/lab.ts';
 import type { StepOf } from '../../../flows/step.ts';
 import { incusDialect } from '../dialect.ts';
-import { lines, plan, refusal, three, typed, viewOf } from './plans-for-tests.ts';
+import { lines, plan, refusal, three, typed, viewOf } from '../../../../test/fakes/products/lxd-action-plans.ts';
 
 describe('storage pools and networks', () => {
   it('are defined on each member, then created', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { incusDialect, lxdDialect } from '../dialect.ts';
-import { lines, plan, refusal, viewOf, type NodeRole } from './plans-for-tests.ts';
+import { lines, plan, refusal, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
 import { upgradeFlow } from './upgrade.ts';
 
 it('replaces the container by one of the next image and keeps the data', () => {

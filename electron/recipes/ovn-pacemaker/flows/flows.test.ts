@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Setting } from '../../../../shared/request.ts';
 import { ovnPacemaker } from '../ovn-pacemaker.ts';
-import { address, lines, names, requestFor, resource, running, runsOn, subnets, viewOf } from '../plans-for-tests.ts';
+import { address, lines, names, requestFor, resource, running, runsOn, subnets, viewOf } from '../../../../test/fakes/products/pacemaker-plans.ts';
 
 describe('the flows of Pacemaker', () => {
   const plan = (

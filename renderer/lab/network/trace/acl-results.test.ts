@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { aclOf, networkOf, switchOf } from '../../../../shared/fakes/networks.ts';
+import { aclOf, networkOf, switchOf } from '../../../../test/fakes/shared/networks.ts';
 import type { Hop } from '../../../../shared/network/trace.ts';
 import { decidingHop, resultOf } from './acl-results.ts';
 

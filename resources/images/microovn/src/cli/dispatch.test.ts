@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runProgram } from './testing/run-program.ts';
+import { runProgram } from '../../../../../test/fakes/microovn/run-program.ts';
 
 const failed = (message: string) => ({ code: 1, stdout: '', stderr: `Error: ${message}\n` });
 

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest';
 import type { ApiHandlers, CaResult } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
-import { startFakeDaemon, type FakeDaemon } from '../testing/fake-daemon.ts';
-import { runProgram } from '../testing/run-program.ts';
+import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
+import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
 import { caText, reissueText } from './certificate-text.ts';
 
 const expires = Date.UTC(2036, 5, 22, 13, 37, 19);

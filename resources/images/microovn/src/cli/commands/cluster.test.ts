@@ -2,8 +2,8 @@ import { afterEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ApiHandlers, ClusterMember } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
-import { startFakeDaemon, type FakeDaemon } from '../testing/fake-daemon.ts';
-import { runProgram } from '../testing/run-program.ts';
+import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
+import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBdjCCAR2gAwIBAgIUb+uJ+TkRv7kDGBAclgL5ZpmCOGwwCgYIKoZIzj0EAwIw

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import type { DatabaseState } from '../../api.ts';
-import { startFakeDaemon, type FakeDaemon } from '../testing/fake-daemon.ts';
-import { runProgram } from '../testing/run-program.ts';
+import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
+import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 const daemons: FakeDaemon[] = [];
 const init = async (stdin: string[], database: DatabaseState = 'uninitialised') => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DaemonError } from '../command-error.ts';
-import { startFakeDaemon, type FakeDaemon } from '../testing/fake-daemon.ts';
-import { runProgram } from '../testing/run-program.ts';
+import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
+import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 let centrals: number;
 let daemon: FakeDaemon;

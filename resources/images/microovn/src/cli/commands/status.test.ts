@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest';
 import type { ApiHandlers, Certificates, ServiceCertificate } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
-import { startFakeDaemon, type FakeDaemon } from '../testing/fake-daemon.ts';
-import { runProgram } from '../testing/run-program.ts';
+import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
+import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 const file = (path: string) => ({ path: `/pki/${path}`, present: true });
 const service = (name: string, expires: number): ServiceCertificate => ({

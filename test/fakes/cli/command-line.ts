@@ -1,0 +1,39 @@
+import { PassThrough } from 'node:stream';
+import type { Cli, EngineCli } from '../../../electron/cli/cli.ts';
+import { createProgram } from '../../../electron/cli/program.ts';
+import * as verbs from '../../../electron/cli/verbs.ts';
+
+/**
+ * Runs a command line on a backend of a test, in a terminal whose user answers every question with no.
+ * @returns the exit code that the verb returned, or the error that it threw, and both outputs
+ */
+export async function commandLine(
+  backend: { readonly client: object; readonly engine?: object },
+  ...words: readonly string[]
+) {
+  const result = { code: null as number | null, error: null as unknown, stdout: '', stderr: '' };
+  const terminal = () => Object.assign(new PassThrough(), { isTTY: true });
+  const [stdin, stderr] = [terminal(), terminal()];
+  stderr.setEncoding('utf8').on('data', (text: string) => {
+    result.stderr += text;
+    if (text.includes('[y/N]')) setImmediate(() => stdin.write('n\n'));
+  });
+  const write = (text: string) => void (result.stdout += text);
+  const given = { ...backend, stdin, stderr, write, signal: new AbortController().signal };
+  const program = createProgram(
+    {
+      withWorkbench: async (json, verb) => {
+        result.code = (await verb({ ...given, json } as unknown as Cli, verbs)) ?? 0;
+      },
+      withEngine: async (verb) => {
+        const look = () => (backend.client as Cli['client']).call('engine.look', {});
+        result.code = await verb({ ...given, look } as unknown as EngineCli);
+      },
+      print: write,
+      serve: () => Promise.resolve(),
+    },
+    '0.0.0',
+  );
+  await program.parseAsync(words, { from: 'user' }).catch((error: unknown) => (result.error = error));
+  return result;
+}

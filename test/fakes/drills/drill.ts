@@ -1,0 +1,139 @@
+import { expect, vi } from 'vitest';
+import type { Fault } from '../../../shared/drill.ts';
+import type { LabView } from '../../../shared/lab.ts';
+import { cluster, database, replica } from '../shared/replicas.ts';
+import type { Task } from '../../../electron/flows/step.ts';
+import { Canary } from '../../../electron/drills/canary.ts';
+import { ovsdbProtocol } from '../../../electron/drills/canary-protocol.ts';
+import { Drill } from '../../../electron/drills/drill.ts';
+import type { TestServers } from './servers.ts';
+
+/**
+ * Views as the observers create them: a cluster of three in which the first running node leads, or two copies
+ * of which one is active.
+ */
+export const clusterView = (...conditions: Parameters<typeof cluster>[0]) => viewOf([cluster(conditions)]);
+export const pairView = (active: number | null) =>
+  viewOf([
+    database(
+      [1, 2].map((n) =>
+        replica(n, {
+          votes: false,
+          leads: n === active,
+          answers: n === active,
+          role: n === active ? 'active' : 'backup',
+        }),
+      ),
+      { protocol: 'ovsdb-sync' },
+    ),
+  ]);
+export const viewOf = (databases: LabView['databases'], down: readonly string[] = []) =>
+  ({
+    databases,
+    entities: null,
+    nodes: ['node-1', 'node-2', 'node-3'].map((name) => ({
+      name,
+      state: down.includes(name) ? 'stopped' : 'running',
+      cut: false,
+    })),
+    logical: {},
+  }) as unknown as LabView;
+
+/**
+ * A drill with servers in memory. By default it kills the leader, node-1.
+ * @param holder returns the node with the moving address, if there is one
+ */
+export function openDrill(
+  servers: TestServers,
+  before: LabView,
+  asked: { fault?: Fault; target?: string; limit?: number } = {},
+  holder?: () => string,
+) {
+  const { fault = 'kill', target = 'node-1', limit = 60 } = asked;
+  let sendView: (view: LabView) => void = () => {};
+  let latest = before;
+  let end = () => {};
+  let arrive: (name: string, node: string, at: number | null) => void = () => {};
+  const breakNode = vi.fn(() => Promise.resolve(servers.of(target).die()));
+  const remedy = [{ on: 'engine', line: `docker start a-${target}` }];
+  const restore = vi.fn(() => Promise.resolve());
+  const release = vi.fn();
+  const drill = new Drill(
+    {
+      lab: 'a',
+      recipe: 'ovn-raft',
+      database: { id: 'nb', title: 'OVN Northbound' },
+      target,
+      led: true,
+      from: 'node-2',
+      fault: {
+        title: '',
+        done: `${target} killed`,
+        lines: [],
+        run: breakNode,
+        remedy: { by: 'start', lines: remedy },
+      },
+      rejoining: () => [],
+      asked: { fault, target: 'leader', restore: false, limit },
+    },
+    {
+      id: 'd1',
+      now: Date.now,
+      canary: (hooks) =>
+        new Canary({
+          ...hooks,
+          drill: 'd1',
+          remotes:
+            holder === undefined
+              ? servers.all.map(({ name }) => ({ address: name, node: name }))
+              : [{ address: 'tcp:10.0.0.100:6641', node: null }],
+          protocol: ovsdbProtocol('OVN_Northbound', ({ address }) => servers.of(holder?.() ?? address).connect()),
+          now: Date.now,
+        }),
+      watch: (onView, onGone) => {
+        end = onGone;
+        sendView = (view) => {
+          latest = view;
+          onView({ ...view, at: Date.now() });
+        };
+        sendView(latest);
+        return () => (sendView = () => {});
+      },
+      arrivals: (onArrival) => {
+        arrive = onArrival;
+        return () => (arrive = () => {});
+      },
+      path: null,
+      restore,
+      release,
+    },
+  );
+  const notes: string[] = [];
+  const abort = new AbortController();
+  const task: Task = { signal: abort.signal, note: (words) => notes.push(words), changed: () => {} };
+  return {
+    drill,
+    task,
+    notes,
+    remedy,
+    breakNode,
+    restore,
+    release,
+    abort,
+    see: (view: LabView) => sendView(view),
+    arrive: (name: string, node: string) => arrive(name, node, null),
+    destroy: () => end(),
+  };
+}
+
+/** Advances the time until the work has ended, with or without an error. */
+export async function finish<T>(work: Promise<T>, limit = 200_000): Promise<T> {
+  let over = false;
+  const ended = work.finally(() => (over = true));
+  ended.catch(() => undefined);
+  for (let ms = 0; !over && ms < limit; ms += 50) await vi.advanceTimersByTimeAsync(ms === 0 ? 0 : 50);
+  expect(over).toBe(true);
+  return ended;
+}
+export const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+export const rowsOf = (servers: TestServers, name: string) => servers.of(name).rows;

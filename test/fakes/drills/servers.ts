@@ -1,0 +1,149 @@
+import type { Json, TextStream } from '../../../shared/ovsdb/session.ts';
+
+export interface StoredRow {
+  readonly [id: string]: string;
+}
+
+interface Operation {
+  readonly op: string;
+  readonly where?: readonly (readonly [string, string, readonly ['map', readonly (readonly [string, string])[]]])[];
+  readonly row?: { readonly external_ids: readonly ['map', readonly (readonly [string, string])[]] };
+}
+
+/** Fake servers of one database. One leads, and its rows are copied to the others, except to those that are `alone`. */
+export class TestServers {
+  readonly #servers: ReadonlyMap<string, TestServer>;
+
+  constructor(names: readonly string[], leader: string | null, model = 'clustered') {
+    this.#servers = new Map(names.map((name) => [name, new TestServer(this, name, model)]));
+    for (const server of this.all) server.leads = model === 'standalone' || server.name === leader;
+  }
+
+  get all(): readonly TestServer[] {
+    return [...this.#servers.values()];
+  }
+
+  of(name: string): TestServer {
+    const server = this.#servers.get(name);
+    if (server === undefined) throw new Error(`no server ${name}`);
+    return server;
+  }
+
+  /** Changes the leader. Null: there is none. */
+  lead(name: string | null): void {
+    for (const server of this.all) server.become(server.name === name);
+  }
+}
+
+class TestServer {
+  rows: StoredRow[] = [];
+  leads = false;
+  /** Accepts requests but does not respond. */
+  silent = false;
+  #held: (() => void)[] | null = null;
+  /** Refuses connections. Open ones were closed. */
+  #gone = false;
+  /** Refuses writes, like a backup. */
+  readOnly = false;
+  /** Does not exchange rows with other servers. */
+  alone = false;
+  #clients = new Set<{ send(message: Json): void; end(reason: string): void }>();
+
+  constructor(
+    private readonly servers: TestServers,
+    readonly name: string,
+    private readonly model: string,
+  ) {}
+
+  die(): void {
+    this.#gone = true;
+    this.leads = false;
+    for (const client of [...this.#clients]) client.end('Connection reset by peer');
+  }
+
+  /**
+   * Does not respond to transactions until {@link release}, like a member of a cluster without a leader.
+   * Responds to everything else.
+   */
+  hold(): void {
+    this.#held = [];
+  }
+
+  release(): void {
+    const held = this.#held ?? [];
+    this.#held = null;
+    for (const answer of held) answer();
+  }
+
+  become(leads: boolean): void {
+    if (this.leads === leads || this.#gone) return;
+    this.leads = leads;
+    const updates = { Database: { row: { modify: { leader: leads } } } };
+    if (this.silent) return;
+    for (const client of this.#clients)
+      client.send({ method: 'update2', params: [['quorate', '_Server'], updates], id: null });
+  }
+
+  connect(): TextStream {
+    let onText: (text: string) => void = () => {};
+    const onClose: ((reason: string) => void)[] = [];
+    let ended = false;
+    const client = {
+      send: (message: Json) => queueMicrotask(() => ended || onText(JSON.stringify(message))),
+      end: (reason: string) => {
+        if (ended) return;
+        ended = true;
+        this.#clients.delete(client);
+        for (const listener of onClose) listener(reason);
+      },
+    };
+    if (this.#gone) queueMicrotask(() => client.end('Connection refused'));
+    else this.#clients.add(client);
+    return {
+      write: (text) => {
+        const { id, method, params } = JSON.parse(text) as { id: number; method: string; params: Json[] };
+        const answer = () => client.send({ id, result: this.#answer(method, params), error: null });
+        if (this.silent || this.#gone) return;
+        if (this.#held !== null && method === 'transact') this.#held.push(answer);
+        else answer();
+      },
+      onText: (listener) => (onText = listener),
+      onClose: (listener) => onClose.push(listener),
+      close: () => client.end('closed'),
+    };
+  }
+
+  #answer(method: string, params: readonly Json[]): Json {
+    if (method === 'monitor_cond')
+      return {
+        Database: {
+          row: { initial: { name: 'OVN_Northbound', model: this.model, leader: this.leads, connected: true } },
+        },
+      };
+    if (method !== 'transact') return {};
+    const before = this.rows;
+    const results: Json[] = [];
+    for (const operation of params.slice(1)) {
+      const result = this.#run(operation as unknown as Operation);
+      results.push(result);
+      if ((result as { error?: string }).error === undefined) continue;
+      this.rows = before;
+      return results;
+    }
+    if (!this.alone) for (const other of this.servers.all) if (!other.alone) other.rows = [...this.rows];
+    return results;
+  }
+
+  #run({ op, where = [], row }: Operation): Json {
+    const asked = where.flatMap(([, , [, entries]]) => entries);
+    const matches = (stored: StoredRow) => asked.every(([key, value]) => stored[key] === value);
+    if (op === 'wait') return this.rows.some(matches) ? {} : { error: 'timed out', details: 'until condition not met' };
+    if (op === 'select')
+      return { rows: this.rows.filter(matches).map((stored) => ({ external_ids: ['map', Object.entries(stored)] })) };
+    if (this.readOnly)
+      return { error: 'not allowed', details: `${op} operation not allowed when database server is in read only mode` };
+    if (op === 'insert') this.rows = [...this.rows, Object.fromEntries(row?.external_ids[1] ?? [])];
+    else this.rows = this.rows.filter((stored) => !matches(stored));
+    return { count: 1 };
+  }
+}

@@ -1,0 +1,331 @@
+import type {
+  Attached,
+  AttachOptions,
+  Engine,
+  EngineEvent,
+  EngineTraits,
+  ExecOptions,
+  ExecResult,
+  Found,
+  FoundImage,
+  FoundNetwork,
+  FoundNode,
+  FoundSnapshot,
+  ImageSource,
+  JoinedEngine,
+  NetworkSpec,
+  NodeSpec,
+  SnapshotId,
+  SnapshotWork,
+} from '../../../electron/engines/engine.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { EngineHealth } from '../../../shared/engine.ts';
+import { FakeCalls } from './fake-calls.ts';
+import { FakeEvents } from './fake-events.ts';
+import { playExec, type FakeExec } from './fake-exec.ts';
+import { FakeImages } from './fake-images.ts';
+import { FakeNetworks } from './fake-networks.ts';
+import { alive, notRunning, runs, type FakeNode } from './fake-node.ts';
+import { FakeNodes } from './fake-nodes.ts';
+import { FakeProcess, type FakeProgram } from './fake-process.ts';
+import { FakeSnapshots } from './fake-snapshots.ts';
+import { FakeVolumes } from './fake-volumes.ts';
+
+/**
+ * An engine in memory that behaves like a real one (test/engine/contract.test.ts tests both). Tests control its
+ * commands with `onExec` and `onAttach`, let calls fail with `fail`, and make it unreachable with `goAway`.
+ */
+export class FakeEngine implements JoinedEngine {
+  readonly traits: EngineTraits;
+  /** Returns the results of commands. The default is exit code 0 without output. */
+  onExec: (exec: FakeExec) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
+  /** Controls attached commands. */
+  onAttach: (program: FakeProgram) => void = () => undefined;
+  usage = { cpuPercent: 1.5, memoryMiB: 64 };
+
+  private readonly recorded = new FakeCalls();
+  private readonly sentEvents: FakeEvents;
+  private readonly nodes: FakeNodes;
+  private readonly networks: FakeNetworks;
+  private readonly store = new FakeImages(() => this.nodes.all);
+  private readonly storedVolumes = new FakeVolumes();
+  private readonly snapshots = new FakeSnapshots();
+  private count = 0;
+
+  /** @param idPrefix distinguishes the ids of several engines */
+  constructor(
+    traits: Partial<EngineTraits> = {},
+    now: () => number = Date.now,
+    private readonly idPrefix = '',
+  ) {
+    this.traits = { kind: 'fake', cli: 'docker', ...traits };
+    this.sentEvents = new FakeEvents(now);
+    this.nodes = new FakeNodes(this.sentEvents, now);
+    this.networks = new FakeNetworks(this.sentEvents, () => this.newId());
+  }
+
+  /** All calls in order, e.g. `createNode a-node-1`, `exec a-node-1 microovn status`. */
+  get calls(): string[] {
+    return this.recorded.lines;
+  }
+
+  /** Tags of the existing images. */
+  get images(): Set<string> {
+    return this.store.tags;
+  }
+
+  /** Lets the nth next call of a method fail, e.g. `fail('createNode', 2)`. */
+  fail(method: keyof Engine, nth = 1, error = new LabError('engine/refused', `The engine could not ${method}.`)): void {
+    this.recorded.fail(method, nth, error);
+  }
+
+  /** Makes the engine unreachable: all calls fail with `engine/unreachable`, and events end. */
+  goAway(): void {
+    this.recorded.away = true;
+    this.sentEvents.end();
+  }
+
+  comeBack(): void {
+    this.recorded.away = false;
+  }
+
+  /** Lets a node end by itself. */
+  die(id: string, exitCode: number): void {
+    this.nodes.end(this.nodes.need(id), exitCode);
+  }
+
+  /** Adds a network that does not belong to Quorate. */
+  addForeignNetwork(name: string, subnet: string): void {
+    this.networks.addForeign(name, subnet);
+  }
+
+  health(): Promise<EngineHealth> {
+    const common = { engine: 'fake', version: '1', apiVersion: '1', cores: 2, memoryMiB: 2048, tried: [] };
+    return Promise.resolve(
+      this.recorded.away
+        ? { ...common, state: 'stopped', message: 'The engine is away.', fix: 'fake start' }
+        : { ...common, state: 'ready', message: 'Fake 1 is ready.', fix: '' },
+    );
+  }
+
+  /** It is the only engine. */
+  at(): Promise<Engine> {
+    return Promise.resolve(this);
+  }
+
+  of(): Promise<Engine> {
+    return Promise.resolve(this);
+  }
+
+  hasImage(tag: string): Promise<boolean> {
+    return this.recorded.run('hasImage', [tag], () => this.images.has(tag));
+  }
+
+  pullImage(tag: string, _onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
+    return this.recorded.run('pullImage', [tag], () => this.store.pull(tag, signal));
+  }
+
+  importImage(source: ImageSource, signal: AbortSignal): Promise<void> {
+    return this.recorded.run('importImage', [source.tag], () => this.store.add(source, signal));
+  }
+
+  buildImage(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
+    return this.recorded.run('buildImage', [source.tag], async () => {
+      await this.store.add(source, signal);
+      onLine(`Successfully tagged ${source.tag}`);
+    });
+  }
+
+  removeImage(tag: string): Promise<void> {
+    return this.recorded.run('removeImage', [tag], () => this.store.remove(tag));
+  }
+
+  listImages(): Promise<readonly FoundImage[]> {
+    return this.recorded.run('listImages', [], () => this.store.list());
+  }
+
+  createNetwork(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
+    return this.recorded.run('createNetwork', [spec.name], () => {
+      alive(signal);
+      return this.networks.create(spec);
+    });
+  }
+
+  removeNetwork(name: string): Promise<void> {
+    return this.recorded.run('removeNetwork', [name], () => this.networks.remove(name, this.nodes.all));
+  }
+
+  subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
+    return this.recorded.run('subnets', [], () => this.networks.all.map(({ subnet, name }) => ({ subnet, name })));
+  }
+
+  createNode(spec: NodeSpec, signal: AbortSignal): Promise<string> {
+    return this.recorded.run('createNode', [spec.name], () => {
+      alive(signal);
+      this.nodes.refuseTaken(spec.name);
+      const disk = this.snapshots.filesFor(spec);
+      if (spec.snapshot === undefined && !this.images.has(spec.image))
+        throw new LabError('image/unavailable', `There is no image ${spec.image}.`);
+      for (const { name } of spec.networks) this.networks.need(name);
+      const { files, labels } = this.storedVolumes.make(spec);
+      disk.forEach((content, path) => files.set(path, content));
+      const id = this.newId();
+      this.nodes.create({ ...spec, labels: { ...spec.labels, ...labels } }, id, files);
+      return id;
+    });
+  }
+
+  start(id: string): Promise<void> {
+    return this.onNode('start', id, [], (node) => this.nodes.start(node));
+  }
+
+  stop(id: string, graceSeconds: number): Promise<void> {
+    return this.onNode('stop', id, [String(graceSeconds)], (node) => this.nodes.stop(node));
+  }
+
+  kill(id: string): Promise<void> {
+    return this.onNode('kill', id, [], (node) => this.nodes.kill(node));
+  }
+
+  pause(id: string): Promise<void> {
+    return this.onNode('pause', id, [], (node) => this.nodes.pause(node));
+  }
+
+  unpause(id: string): Promise<void> {
+    return this.onNode('unpause', id, [], (node) => this.nodes.unpause(node));
+  }
+
+  removeNode(id: string, { keepVolumes = false }: { readonly keepVolumes?: boolean } = {}): Promise<void> {
+    return this.recorded.run('removeNode', [this.nameOf(id)], () => {
+      const node = this.nodes.find(id);
+      if (node === undefined) return;
+      this.storedVolumes.leave(node, keepVolumes);
+      this.nodes.remove(node);
+    });
+  }
+
+  connect(id: string, network: string, address: string): Promise<void> {
+    return this.onNode('connect', id, [network, address], (node) => {
+      this.networks.need(network);
+      this.nodes.connect(node, network, address);
+    });
+  }
+
+  disconnect(id: string, network: string): Promise<void> {
+    return this.onNode('disconnect', id, [network], (node) => this.nodes.disconnect(node, network));
+  }
+
+  exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
+    return this.recorded.run('exec', [this.nameOf(id), ...command], () => {
+      const node = this.nodes.needRunning(id);
+      return playExec({ node: node.found, command, options }, node.life.signal, (exec) => this.onExec(exec));
+    });
+  }
+
+  attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached> {
+    return this.recorded.run('attach', [this.nameOf(id), ...command], () => {
+      const node = this.nodes.needRunning(id);
+      const process = new FakeProcess(node.found, command, options);
+      node.processes.add(process);
+      process.onEnd(() => node.processes.delete(process));
+      options.signal?.addEventListener('abort', () => void process.kill(), { once: true });
+      this.onAttach(process);
+      return process;
+    });
+  }
+
+  copyInto(
+    id: string,
+    files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
+  ): Promise<void> {
+    const paths = files.map(({ path }) => path);
+    return this.onNode('copyInto', id, paths, (node) => {
+      for (const { path, content } of files) node.files.set(path, Buffer.from(content));
+    });
+  }
+
+  copyFrom(id: string, path: string): Promise<Uint8Array | null> {
+    return this.onNode('copyFrom', id, [path], (node) => node.files.get(path) ?? null);
+  }
+
+  list(lab?: string): Promise<Found> {
+    if (this.recorded.away) return Promise.resolve({ nodes: [], networks: [], missing: ['fake: The engine is away.'] });
+    return this.recorded.run('list', lab === undefined ? [] : [lab], () => {
+      const ours = (item: { readonly lab: string }) => (lab === undefined ? item.lab !== '' : item.lab === lab);
+      const nodes = this.nodes.all.map(({ found }) => found).filter(ours);
+      nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+      return { nodes, networks: this.networks.all.filter(ours), missing: [] };
+    });
+  }
+
+  look(id: string): Promise<FoundNode | null> {
+    return this.recorded.run('look', [this.nameOf(id)], () => this.nodes.find(id)?.found ?? null);
+  }
+
+  events(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void> {
+    return this.recorded.run('events', [], () => this.sentEvents.follow(onEvent, onEnd, signal));
+  }
+
+  stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }> {
+    return this.onNode('stats', id, [], (node) => {
+      if (!runs(node)) throw notRunning(node);
+      return this.usage;
+    });
+  }
+
+  volumes(lab: string): Promise<readonly string[]> {
+    return this.recorded.run('volumes', [lab], () => this.storedVolumes.of(lab));
+  }
+
+  removeVolume(name: string): Promise<void> {
+    return this.recorded.run('removeVolume', [name], () => this.storedVolumes.remove(name, this.nodes.all));
+  }
+
+  beginSnapshot(snapshot: SnapshotId, record: string): Promise<void> {
+    return this.recorded.run('beginSnapshot', [snapshot.lab, snapshot.name], () =>
+      this.snapshots.begin(snapshot, record),
+    );
+  }
+
+  saveNode(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
+    return this.onNode('saveNode', id, [snapshot.name], (node) => {
+      alive(signal);
+      this.snapshots.save(node, snapshot);
+    });
+  }
+
+  listSnapshots(lab?: string): Promise<readonly FoundSnapshot[]> {
+    return this.recorded.run('listSnapshots', lab === undefined ? [] : [lab], () => this.snapshots.list(lab));
+  }
+
+  removeSnapshot(snapshot: SnapshotId): Promise<void> {
+    return this.recorded.run('removeSnapshot', [snapshot.lab, snapshot.name], () => this.snapshots.remove(snapshot));
+  }
+
+  noteSnapshot(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void> {
+    const words = [snapshot.lab, snapshot.name, work ?? 'ended'];
+    return this.recorded.run('noteSnapshot', words, () => this.snapshots.note(snapshot, work));
+  }
+
+  close(): void {
+    this.sentEvents.close();
+  }
+
+  private onNode<T>(
+    method: keyof Engine,
+    id: string,
+    words: readonly string[],
+    act: (node: FakeNode) => T,
+  ): Promise<T> {
+    return this.recorded.run(method, [this.nameOf(id), ...words], () => act(this.nodes.need(id)));
+  }
+
+  private nameOf(id: string): string {
+    return this.nodes.find(id)?.found.name ?? id;
+  }
+
+  private newId(): string {
+    this.count += 1;
+    return this.idPrefix + this.count.toString(16).padStart(64, '0');
+  }
+}

@@ -1,0 +1,41 @@
+import type { EngineEvent, FoundNode } from '../../../electron/engines/engine.ts';
+
+/** The events of a FakeEngine and their subscribers. */
+export class FakeEvents {
+  private readonly listeners = new Set<{ onEvent: (event: EngineEvent) => void; onEnd: () => void }>();
+
+  constructor(private readonly now: () => number) {}
+
+  follow(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): void {
+    const listener = { onEvent, onEnd };
+    this.listeners.add(listener);
+    signal.addEventListener('abort', () => this.listeners.delete(listener), { once: true });
+  }
+
+  /**
+   * Sends an event after the call that caused it has returned, because events of a real engine use another
+   * connection.
+   */
+  send(event: Omit<EngineEvent, 'at' | 'exitCode'>, exitCode: number | null = null): void {
+    const listeners = [...this.listeners];
+    const whole = { ...event, at: this.now(), exitCode };
+    queueMicrotask(() => {
+      for (const { onEvent } of listeners) onEvent(whole);
+    });
+  }
+
+  sendNode(found: FoundNode, action: string, exitCode: number | null = null): void {
+    this.send({ kind: 'node', action, lab: found.lab, name: found.node, id: found.id }, exitCode);
+  }
+
+  /** Ends all subscriptions, because the engine goes away. */
+  end(): void {
+    for (const listener of [...this.listeners]) listener.onEnd();
+    this.listeners.clear();
+  }
+
+  /** Removes all subscribers without notifying them. */
+  close(): void {
+    this.listeners.clear();
+  }
+}

@@ -1,0 +1,37 @@
+import type { FoundImage, ImageSource } from '../../../electron/engines/engine.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { alive, conflict, drain, type FakeNode } from './fake-node.ts';
+
+/** The images of a FakeEngine. */
+export class FakeImages {
+  readonly tags = new Set<string>();
+
+  constructor(private readonly nodes: () => readonly FakeNode[]) {}
+
+  pull(tag: string, signal: AbortSignal): void {
+    alive(signal);
+    throw new LabError('image/unavailable', `The image ${tag} could not be pulled.`);
+  }
+
+  async add(source: ImageSource, signal: AbortSignal): Promise<void> {
+    await drain(source.tar, signal);
+    this.tags.add(source.tag);
+  }
+
+  remove(tag: string): void {
+    if (this.usersOf(tag).length > 0) throw conflict(`The image ${tag} is in use.`);
+    this.tags.delete(tag);
+  }
+
+  list(): readonly FoundImage[] {
+    return [...this.tags]
+      .filter((tag) => tag.startsWith('quorate/'))
+      .toSorted((a, b) => a.localeCompare(b, 'en'))
+      .map((tag) => ({ tag, usedBy: this.usersOf(tag) }));
+  }
+
+  private usersOf(tag: string): readonly string[] {
+    const users = this.nodes().filter(({ spec }) => spec.image === tag);
+    return users.map(({ found }) => found.name).toSorted();
+  }
+}

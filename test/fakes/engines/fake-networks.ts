@@ -1,0 +1,57 @@
+import type { FoundNetwork, NetworkSpec } from '../../../electron/engines/engine.ts';
+import { label } from '../../../electron/engines/labels.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { FakeEvents } from './fake-events.ts';
+import { conflict, type FakeNode } from './fake-node.ts';
+import { overlaps } from './overlaps.ts';
+
+/** The networks of a FakeEngine, including those that do not belong to Quorate. */
+export class FakeNetworks {
+  private readonly networks = new Map<string, FoundNetwork>();
+
+  constructor(
+    private readonly events: FakeEvents,
+    private readonly newId: () => string,
+  ) {}
+
+  get all(): readonly FoundNetwork[] {
+    return [...this.networks.values()];
+  }
+
+  /** Adds a network that does not belong to Quorate. */
+  addForeign(name: string, subnet: string): void {
+    this.networks.set(name, { id: this.newId(), name, lab: '', subnet, labels: {} });
+  }
+
+  create(spec: NetworkSpec): FoundNetwork {
+    if (this.networks.has(spec.name)) throw conflict(`network ${spec.name} already exists`);
+    for (const other of this.networks.values()) {
+      if (overlaps(other.subnet, spec.subnet)) {
+        throw new LabError('engine/subnet-taken', `The network ${spec.subnet} is taken by another network.`);
+      }
+    }
+    const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
+    const found = { id: this.newId(), name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
+    this.networks.set(spec.name, found);
+    this.events.send({ kind: 'network', action: 'create', lab: spec.lab, name: spec.name, id: found.id });
+    return found;
+  }
+
+  remove(name: string, nodes: Iterable<FakeNode>): void {
+    const network = this.networks.get(name);
+    if (network === undefined) return;
+    const users = [...nodes].filter(
+      ({ found }) => found.state !== 'stopped' && found.attached.some((end) => end.network === name),
+    );
+    if (users.some(({ found }) => found.state !== 'created')) {
+      throw conflict(`Nodes are still attached to the network ${name}.`);
+    }
+    this.networks.delete(name);
+    this.events.send({ kind: 'network', action: 'destroy', lab: network.lab, name, id: network.id });
+  }
+
+  /** @throws LabError 'engine/not-found' */
+  need(name: string): void {
+    if (!this.networks.has(name)) throw new LabError('engine/not-found', `network ${name} not found`);
+  }
+}

@@ -1,0 +1,116 @@
+import type { FoundNode, NodeSpec } from '../../../electron/engines/engine.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { FakeEvents } from './fake-events.ts';
+import { conflict, newFound, notRunning, runs, type FakeNode } from './fake-node.ts';
+
+/** The nodes of a FakeEngine. Each change causes the same events as in a real engine. */
+export class FakeNodes {
+  private readonly nodes = new Map<string, FakeNode>();
+
+  constructor(
+    private readonly events: FakeEvents,
+    private readonly now: () => number,
+  ) {}
+
+  get all(): readonly FakeNode[] {
+    return [...this.nodes.values()];
+  }
+
+  /** Finds a node by its ID only. */
+  find(id: string): FakeNode | undefined {
+    return this.nodes.get(id);
+  }
+
+  /** Finds a node by its ID or name. @throws LabError 'engine/not-found' */
+  need(id: string): FakeNode {
+    const node = this.nodes.get(id) ?? this.all.find(({ found }) => found.name === id);
+    if (node === undefined) throw new LabError('engine/not-found', `No such container: ${id}`);
+    return node;
+  }
+
+  /** @throws LabError 'engine/not-found' | 'node/not-running' */
+  needRunning(id: string): FakeNode {
+    const node = this.need(id);
+    if (node.found.state !== 'running') throw notRunning(node);
+    return node;
+  }
+
+  /** @param files the files in the volumes it takes over */
+  create(spec: NodeSpec, id: string, files: Map<string, Uint8Array>): void {
+    const found = newFound(spec, id, this.now());
+    this.nodes.set(id, { found, spec, files, processes: new Set(), life: new AbortController() });
+    this.events.sendNode(found, 'create');
+  }
+
+  /** @throws LabError 'engine/conflict' */
+  refuseTaken(name: string): void {
+    if (this.all.some(({ found }) => found.name === name)) throw conflict(`The name ${name} is in use.`);
+  }
+
+  start(node: FakeNode): void {
+    if (runs(node)) return;
+    node.life = new AbortController();
+    this.become(node, { state: 'running', since: this.now(), exitCode: null });
+    node.found.attached.forEach(() => this.events.sendNode(node.found, 'connect'));
+    this.events.sendNode(node.found, 'start');
+  }
+
+  stop(node: FakeNode): void {
+    if (!runs(node)) return;
+    this.events.sendNode(node.found, 'kill');
+    this.end(node, 143);
+    this.events.sendNode(node.found, 'stop');
+  }
+
+  kill(node: FakeNode): void {
+    if (!runs(node)) return;
+    this.events.sendNode(node.found, 'kill');
+    this.end(node, 137);
+  }
+
+  pause(node: FakeNode): void {
+    if (node.found.state === 'paused') return;
+    if (!runs(node)) throw notRunning(node);
+    this.become(node, { state: 'paused', since: null });
+    this.events.sendNode(node.found, 'pause');
+  }
+
+  unpause(node: FakeNode): void {
+    if (node.found.state === 'running') return;
+    if (!runs(node)) throw notRunning(node);
+    this.become(node, { state: 'running', since: this.now() });
+    this.events.sendNode(node.found, 'unpause');
+  }
+
+  remove(node: FakeNode): void {
+    this.kill(node);
+    this.nodes.delete(node.found.id);
+    this.events.sendNode(node.found, 'destroy');
+  }
+
+  connect(node: FakeNode, network: string, address: string): void {
+    if (node.found.attached.some((end) => end.network === network)) return;
+    const attached = [...node.found.attached, { network, address }];
+    this.become(node, { attached: attached.sort((a, b) => a.network.localeCompare(b.network)) });
+    if (runs(node)) this.events.sendNode(node.found, 'connect');
+  }
+
+  disconnect(node: FakeNode, network: string): void {
+    if (!node.found.attached.some((end) => end.network === network)) return;
+    this.become(node, { attached: node.found.attached.filter((end) => end.network !== network) });
+    if (runs(node)) this.events.sendNode(node.found, 'disconnect');
+  }
+
+  /** Ends a node with all its commands. */
+  end(node: FakeNode, exitCode: number): void {
+    this.become(node, { state: 'stopped', since: this.now(), exitCode });
+    node.life.abort();
+    for (const process of node.processes) process.exit(null);
+    this.events.sendNode(node.found, 'die', exitCode);
+    node.found.attached.forEach(() => this.events.sendNode(node.found, 'disconnect'));
+  }
+
+  private become(node: FakeNode, change: Partial<FoundNode>): void {
+    node.found = { ...node.found, ...change };
+  }
+}

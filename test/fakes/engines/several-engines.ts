@@ -1,0 +1,35 @@
+import { FakeEngine } from './fake-engine.ts';
+import type { Detected } from '../../../electron/engines/place.ts';
+
+const { signal } = new AbortController();
+
+/** An engine with the image `i`. @param name for its ids and its command */
+export function runningEngine(name: string): FakeEngine {
+  const engine = new FakeEngine({ cli: name }, Date.now, name);
+  engine.images.add('i');
+  return engine;
+}
+
+/** A search that finds this engine if it responds. @param others what responds as well */
+export async function found(engine: FakeEngine, name: string, others: readonly Detected[] = []): Promise<Detected> {
+  const health = await engine.health();
+  const isReady = health.state === 'ready';
+  return {
+    health,
+    engine: isReady ? engine : null,
+    close: () => Promise.resolve(),
+    ...(isReady ? { place: { name, title: name }, identity: name, again: () => found(engine, name), others } : {}),
+  };
+}
+
+/** A lab with one running node. Returns its id. */
+export async function addNode(engine: FakeEngine, lab: string): Promise<string> {
+  const common = { lab, labels: {} };
+  const subnet = `10.9.${(await engine.subnets()).length}.0/24`;
+  await engine.createNetwork({ ...common, name: `${lab}-mgmt`, role: 'mgmt', subnet, internal: false }, signal);
+  const limits = { needs: [], memoryMiB: 128, pids: 64, environment: {} };
+  const node = { ...common, ...limits, name: `${lab}-node-1`, node: 'node-1', image: 'i', networks: [] };
+  const id = await engine.createNode(node, signal);
+  await engine.start(id);
+  return id;
+}

@@ -1,0 +1,109 @@
+import { database, replica } from '../shared/replicas.ts';
+import type { EntityView, LabView } from '../../../shared/lab.ts';
+import type { LabRequest, Setting } from '../../../shared/request.ts';
+import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
+import { ledger } from '../../../electron/flows/ledger.ts';
+import type { Step } from '../../../electron/flows/step.ts';
+import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
+import { ovnPacemaker } from '../../../electron/recipes/ovn-pacemaker/ovn-pacemaker.ts';
+
+/** The subnets of the lab, without their last number. */
+export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
+/** The nodes of the lab. */
+export const names = ['node-1', 'node-2', 'node-3'];
+const defaults = Object.fromEntries(ovnPacemaker.info.parameters.map(({ key, default: value }) => [key, value]));
+/** A request with these settings and the defaults for all others. */
+export const requestFor = (settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest => ({
+  ...{ name: 'a', recipe: 'ovn-pacemaker', nodes, memoryMiB: 512 },
+  settings: { ...defaults, ...settings },
+});
+
+/** A node as the engine lists it. */
+export const nodeOf = (node: string, state: FoundNode['state']): FoundNode => ({
+  ...{ id: node, name: `a-${node}`, lab: 'a', node, state, since: 1, exitCode: null, createdAt: 1 },
+  ...{ memoryMiB: 512, labels: {}, attached: [] },
+});
+/** A lab with these containers. */
+export const found = (...nodes: FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
+/** All three nodes are running. */
+export const running = found(...names.map((name) => nodeOf(name, 'running')));
+/** Before the first deploy. */
+export const nothing: LabNow = { found: found(), view: null };
+
+const fact = (label: string, value: string) => ({ label, value });
+/** The resource for the databases, promoted on node-1. */
+export const resource: EntityView = {
+  ...{ kind: 'resource', name: 'ovndb_servers', state: 'Promoted', pending: false },
+  on: [
+    { node: 'node-1', state: 'Promoted' },
+    { node: 'node-2', state: 'Unpromoted' },
+  ],
+  facts: [fact('Clone', 'ovndb_servers-master')],
+};
+const order = 'promote ovndb_servers-master then start VirtualIP';
+/** The virtual IP address on node-1, with both constraints. */
+export const address: EntityView = {
+  ...{
+    kind: 'address',
+    name: 'VirtualIP',
+    state: 'Started',
+    pending: false,
+    on: [{ node: 'node-1', state: 'Started' }],
+  },
+  facts: [fact('Constraints', `${order}; VirtualIP with Promoted ovndb_servers-master (score INFINITY)`)],
+};
+
+/** The view of a lab with these members. */
+export function viewOf(
+  configured: readonly string[],
+  entities: readonly EntityView[] = [resource, address],
+  statuses: Readonly<Record<string, string>> = {},
+): LabView {
+  const servers = configured.map((node, index) => ({ id: String(index + 1), address: node, node }));
+  const replicas = names.map((node, index) =>
+    configured.includes(node)
+      ? replica(index + 1, {
+          kind: index === 0 ? 'leader' : 'voter',
+          leads: index === 0,
+          serverId: String(index + 1),
+          servers,
+          leader: 'node-1',
+        })
+      : replica(index + 1, { kind: 'none', votes: false, leads: null, serverId: null, servers: [], leader: null }),
+  );
+  const answers = { source: 'test', observedAt: 1, answers: true };
+  return {
+    ...{ name: 'a', nodes: names.map((name) => ({ name, answers, services: ['pacemaker'] })), warnings: [] },
+    databases: [database(replicas, { id: 'corosync', protocol: 'corosync', short: 'Corosync' })],
+    members: configured.map((name) => ({
+      ...answers,
+      name,
+      address: '',
+      role: 'member',
+      status: statuses[name] ?? 'online',
+    })),
+    entities: { ...answers, entities },
+  } as unknown as LabView;
+}
+
+/** All commands of a plan, with their nodes, e.g. `node-1: pcs status`. */
+export const lines = (steps: readonly Step[]) =>
+  steps
+    .filter(({ kind }) => kind === 'commands')
+    .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+/** Everything that a plan is made from. */
+export const labOf = (now: LabNow, request = requestFor()): Lab => ({ request, subnets, image: 'tag', ...now });
+/** The plan of a deploy. */
+export const deploy = (request: LabRequest, present = nothing) => ovnPacemaker.deploy(labOf(present, request));
+/** Nodes on which a plan starts Corosync and Pacemaker. */
+export const starts = (steps: readonly Step[]) =>
+  lines(steps).flatMap((line) => /^(.*): systemctl start corosync pacemaker$/.exec(line)?.[1] ?? []);
+/** The same, but only those of pcs. */
+export const pcsOf = (steps: readonly Step[]) => lines(steps).filter((line) => line.includes(': pcs '));
+
+/** The view of a lab in which Pacemaker runs only on these nodes. All nodes respond. */
+export function runsOn(...able: readonly string[]): LabView {
+  const view = viewOf(names);
+  const nodes = view.nodes.map((node) => ({ ...node, services: able.includes(node.name) ? ['pacemaker'] : [] }));
+  return { ...view, nodes };
+}

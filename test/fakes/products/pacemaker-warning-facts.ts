@@ -1,0 +1,33 @@
+import type { Warning } from '../../../shared/lab.ts';
+import { readEntities } from '../../../electron/observe/pacemaker/entities.ts';
+import { membershipView } from '../../../electron/observe/pacemaker/membership.ts';
+import type { NodeReport } from '../../../electron/observe/pacemaker/node-reports.ts';
+import { reasons } from './pacemaker-opinions.ts';
+import { PacemakerWarnings, type WarningFacts } from '../../../electron/observe/pacemaker/warnings.ts';
+
+/** Everything that the warnings are made from, for a cluster with these reports. */
+export const factsOf = (reports: readonly NodeReport[], change: Partial<WarningFacts> = {}): WarningFacts => ({
+  corosync: membershipView(
+    reports.map((one) => ({ ...one, state: 'running', asking: false, lastAnswerAt: 1 })),
+    null,
+  ),
+  databases: [],
+  reports,
+  reasons: reasons(),
+  entities: readEntities(reports, reasons()),
+  roles: [],
+  resource: 'ovndb_servers',
+  running: reports.map(({ node }) => node),
+  now: 0,
+  ...change,
+});
+
+/** The warnings that are shown immediately. */
+export const warningsAtOnce = (facts: WarningFacts): readonly Warning[] => new PacemakerWarnings().of(facts);
+
+/** The warnings after everything has stayed the same for 7 s. */
+export function warningsLater(facts: WarningFacts): readonly Warning[] {
+  const warnings = new PacemakerWarnings();
+  warnings.of(facts);
+  return warnings.of({ ...facts, now: 7000 });
+}

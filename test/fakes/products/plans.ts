@@ -1,0 +1,77 @@
+import type { LabView } from '../../../shared/lab.ts';
+import type { LabRequest } from '../../../shared/request.ts';
+import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
+import { ledger } from '../../../electron/flows/ledger.ts';
+import type { Step } from '../../../electron/flows/step.ts';
+import { recipes } from '../../../electron/recipes/index.ts';
+import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
+
+export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
+
+/** The request for a lab `a`, with the defaults of its recipe. */
+export function requestFor(recipe: string, settings: LabRequest['settings'] = {}): LabRequest {
+  const defaults = recipes.get(recipe)?.info.parameters.map((one) => [one.key, one.default] as const) ?? [];
+  return { name: 'a', recipe, nodes: 3, memoryMiB: 256, settings: { ...Object.fromEntries(defaults), ...settings } };
+}
+
+/** The lab `a` in this state, as plans get it. */
+export const labOf = (recipe: string, now: LabNow, settings: LabRequest['settings'] = {}): Lab => ({
+  ...{ request: requestFor(recipe, settings), subnets, image: 'tag' },
+  ...now,
+});
+
+export function node(name: string, state: FoundNode['state']): FoundNode {
+  const fixed = { lab: 'a', since: 1, exitCode: null, createdAt: 1, memoryMiB: 256, labels: {}, attached: [] };
+  return { ...fixed, id: name, name: `a-${name}`, node: name, state };
+}
+
+const network = (role: string, subnet: string) => ({
+  id: role,
+  name: `a-${role}`,
+  lab: 'a',
+  subnet,
+  labels: { 'io.quorate.role': role },
+});
+
+export const found = (...nodes: FoundNode[]): Found => ({
+  nodes,
+  networks: [network('mgmt', '172.28.0.0/24'), network('underlay', '172.28.1.0/24')],
+  missing: [],
+});
+
+/** A lab that was set up with these nodes. The `silent` ones do not respond. */
+export function viewOf(names: readonly string[], silent: readonly string[] = []): LabView {
+  const servers = names.map((name) => ({ id: name, address: name, node: name }));
+  const replicas = names.map((name) => ({
+    node: name,
+    serverId: name,
+    kind: 'voter',
+    votes: true,
+    connected: true,
+    leads: name === names[0],
+    leader: names[0],
+    term: 1,
+    answers: !silent.includes(name),
+    servers,
+    connections: names
+      .filter((other) => other !== name)
+      .map((other) => (silent.includes(other) ? `(->${other})` : `->${other}`)),
+  }));
+  const databases = ['nb', 'sb', 'cluster', 'dqlite', 'corosync', 'postgres'].map((id) => {
+    const protocol = id === 'postgres' ? 'postgres-stream' : id === 'dqlite' || id === 'corosync' ? id : 'ovsdb-raft';
+    return { id, short: id, protocol, replicas };
+  });
+  const answers = (name: string) => ({ source: '', observedAt: 1, answers: !silent.includes(name) });
+  const nodes = names.map((name) => ({ name, services: ['central'], answers: answers(name) }));
+  const members = names.map((name) => ({ name, role: 'voter' }));
+  return { name: 'a', nodes, databases, members } as unknown as LabView;
+}
+
+/** The commands of a plan, e.g. `node-1: microovn cluster list`. */
+export const typed = (steps: readonly Step[]) =>
+  steps
+    .filter(({ kind }) => kind === 'commands')
+    .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+
+export const names = ['node-1', 'node-2', 'node-3'];
+export const running = found(...names.map((name) => node(name, 'running')));

@@ -1,0 +1,55 @@
+import type { WatchedNode } from '../../../electron/observe/node-sources.ts';
+import type { Place, ServerFacts } from '../../../electron/observe/postgres/database-view.ts';
+import type { ServerReport } from '../../../electron/observe/postgres/report.ts';
+
+export const place: Place = {
+  nodeAt: (host) => (/^172\.28\.0\.1\d$/.test(host) ? `node-${host.slice(-1)}` : null),
+  addressOf: (node) => `172.28.0.1${node.slice(-1)}`,
+};
+
+const watched = (name: string, facts: Partial<WatchedNode>): WatchedNode => ({
+  ...{ id: name, name, state: 'running', since: 1, detached: [] },
+  ...facts,
+});
+
+const report: ServerReport = {
+  ...{ recovery: false, system: '77', timeline: 1, position: '0/3000060', receiver: null, primary: null },
+  received: null,
+  paused: false,
+  limits: { max_connections: 100 },
+  error: null,
+  neededLimits: {},
+  ...{ synchronous: '', standbys: [], roles: [], databases: [] },
+};
+
+/** A server for tests, as its node reports it. */
+export function server(
+  name: string,
+  own: Partial<ServerReport>,
+  facts: Partial<ServerFacts> = {},
+  node: Partial<WatchedNode> = {},
+): ServerFacts {
+  return {
+    ...{ node: watched(name, node), answers: true, asking: false, absence: 'unknown', refusal: null, lastAnswerAt: 1 },
+    report: { ...report, ...own },
+    ...facts,
+  };
+}
+
+/** A primary that lists these standbys, by the last digit of their nodes. */
+export const primary = (name: string, standbys: readonly number[], own: Partial<ServerReport> = {}) =>
+  server(name, {
+    standbys: standbys.map((number) => ({
+      ...{ address: `172.28.0.1${number}`, name: `node-${number}`, state: 'streaming' },
+      ...{ sync: own.synchronous === undefined ? 'async' : 'quorum', bytes: 100 * number, seconds: 0.5 },
+    })),
+    ...own,
+  });
+
+/** A standby of the server on `node-<source>`. */
+export const standby = (
+  name: string,
+  source: number,
+  own: Partial<ServerReport> = {},
+  facts: Partial<ServerFacts> = {},
+) => server(name, { recovery: true, receiver: 'streaming', primary: `172.28.0.1${source}`, ...own }, facts);

@@ -1,0 +1,134 @@
+import { label, labLabels } from '../../../electron/engines/labels.ts';
+import { Labs } from '../../../electron/labs/labs.ts';
+import type { ObserveContext, Observations } from '../../../electron/observe/observer.ts';
+import { defineRecipe, type Recipe } from '../../../electron/recipes/recipe.ts';
+import type { WireError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/lab.ts';
+import { FakeEngine } from '../engines/fake-engine.ts';
+
+const request = { name: 'a', recipe: 'r', nodes: 2, memoryMiB: 256, settings: {} };
+const silent = { source: '', observedAt: null, answers: false };
+const never = new AbortController().signal;
+
+/** A recipe whose observations the test sets. */
+class ScriptedRecipe {
+  open = 0;
+  settled = true;
+  awaitsWarnings = false;
+  context: ObserveContext | null = null;
+  observations: Observations = {
+    databases: [],
+    members: [],
+    tunnels: [],
+    logical: { switches: [], routers: [], ports: [], chassis: [], nb: silent, sb: silent },
+    services: new Map(),
+    answers: new Map(),
+    entities: null,
+    warnings: [],
+  };
+
+  readonly recipe = defineRecipe({
+    info: {
+      kind: 'r',
+      title: 'A recipe',
+      summary: '',
+      defaultNodes: 2,
+      databases: [],
+      parameters: [],
+      console: [],
+      privileges: [],
+      canResize: false,
+    },
+    image: 'i',
+    networks: () => [],
+    flows: [],
+    deploy: () => [],
+    addMember: () => [],
+    removeMember: () => [],
+    observe: (context) => {
+      this.open++;
+      this.context = context;
+      return {
+        nodes: () => undefined,
+        current: () => this.observations,
+        settled: () => this.settled,
+        awaitsWarnings: () => this.awaitsWarnings,
+        close: () => this.open--,
+      };
+    },
+  });
+
+  update(facts: Partial<Observations>): void {
+    this.observations = { ...this.observations, ...facts };
+    this.context?.onChange();
+  }
+}
+
+/** A lab named `a` with two running nodes in a fake engine, and a backend whose observations the test sets. */
+export class ScriptedLab {
+  readonly engine = new FakeEngine();
+  readonly script = new ScriptedRecipe();
+  readonly recipes: ReadonlyMap<string, Recipe> = new Map([['r', this.script.recipe]]);
+  readonly labs = new Labs({ engine: this.engine, recipes: this.recipes });
+  readonly #ids = new Map<string, string>();
+
+  private constructor() {
+    this.engine.images.add('i');
+  }
+
+  static async open(): Promise<ScriptedLab> {
+    const lab = new ScriptedLab();
+    const labels = labLabels(request, { role: 'mgmt' });
+    const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.9.0.0/24', internal: false, labels };
+    await lab.engine.createNetwork(network, never);
+    for (const n of [1, 2]) await lab.engine.start(await lab.createNode(`node-${n}`, `10.9.0.1${n}`));
+    return lab;
+  }
+
+  close(): void {
+    this.labs.close();
+  }
+
+  /** Creates a node without starting it. @param of its lab. In other labs than `a`, it has no network */
+  async createNode(node: string, address: string | null, of = 'a'): Promise<string> {
+    const addresses = address === null ? {} : { [label.addresses]: JSON.stringify({ 'a-mgmt': address }) };
+    const id = await this.engine.createNode(
+      {
+        name: `${of}-${node}`,
+        lab: of,
+        node,
+        image: 'i',
+        networks: address === null ? [] : [{ name: 'a-mgmt', address }],
+        needs: [],
+        memoryMiB: 256,
+        pids: 64,
+        environment: {},
+        labels: { ...labLabels({ ...request, name: of }, { node, role: 'node' }), ...addresses },
+      },
+      never,
+    );
+    if (of === 'a') this.#ids.set(node, id);
+    return id;
+  }
+
+  idOf(node: string): string {
+    const id = this.#ids.get(node);
+    if (id === undefined) throw new Error(`no ${node}`);
+    return id;
+  }
+
+  get ids(): readonly string[] {
+    return [...this.#ids.values()];
+  }
+
+  /** Watches a lab. Returns lists of its views and ends, and a function that stops it. */
+  look(lab = 'a'): { readonly views: LabView[]; readonly ends: (WireError | null)[]; readonly undo: () => void } {
+    const [views, ends]: [LabView[], (WireError | null)[]] = [[], []];
+    const undo = this.labs.watch(
+      lab,
+      (view) => views.push(view),
+      (error) => ends.push(error),
+    );
+    return { views, ends, undo };
+  }
+}

@@ -1,0 +1,111 @@
+import { FakeEngine } from '../engines/fake-engine.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { LabEvent } from '../../../shared/event.ts';
+import type { LabView } from '../../../shared/lab.ts';
+import type { RequestInput } from '../../../shared/request.ts';
+import type { RunView } from '../../../shared/run.ts';
+import { deferred } from '../../../electron/deferred.ts';
+import type { ExecResult } from '../../../electron/engines/engine.ts';
+import type { RunsDeps } from '../../../electron/runs/deps.ts';
+import { Runs } from '../../../electron/runs/runs.ts';
+import { toyRecipe } from './toy-recipe.ts';
+
+/** The runs of a backend with a fake engine and `toyRecipe`. Its lab is `a`. */
+export class ToyRuns {
+  readonly engine = new FakeEngine();
+  /** The commands that were run on nodes. */
+  typed: string[] = [];
+  events: Omit<LabEvent, 'timestamp'>[] = [];
+  /** How often terminals were closed. */
+  closed = 0;
+  /** The result of each command. They succeed by default. */
+  answer: (words: string) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
+  onRun: NonNullable<RunsDeps['onRun']> = () => undefined;
+  runs: Runs;
+
+  constructor() {
+    this.engine.images.add('quorate/ovn:1');
+    this.engine.onExec = ({ command }) => {
+      this.typed.push(command.join(' '));
+      return this.answer(command.join(' '));
+    };
+    this.runs = this.#backend();
+  }
+
+  /** Deploys the lab with these actions after the deploy. */
+  async deploy(then?: RequestInput['then']): Promise<RunView> {
+    const { runId } = await this.runs.deploy({ recipe: 'toy', name: 'a', ...(then === undefined ? {} : { then }) });
+    return this.runs.done(runId);
+  }
+
+  async flow(asked: Parameters<Runs['flow']>[1]): Promise<RunView> {
+    return this.runs.done((await this.runs.flow('a', asked)).runId);
+  }
+
+  async finish(from?: number): Promise<RunView> {
+    return this.runs.done((await this.runs.finish('a', from)).runId);
+  }
+
+  async retry(runId: string): Promise<RunView> {
+    await this.runs.retry(runId);
+    return this.runs.done(runId);
+  }
+
+  async undo(runId: string): Promise<RunView> {
+    await this.runs.undo(runId);
+    return this.runs.done(runId);
+  }
+
+  /** The actions after the deploy with their states, e.g. `cut node-2 done`. */
+  async followUps(): Promise<readonly string[]> {
+    const flows = await this.runs.followUps('a');
+    return flows.map((one) => [one.do, ...(one.on === undefined ? [] : [one.on]), one.state].join(' '));
+  }
+
+  /**
+   * Deploys the lab, and kills the backend while it runs this command. The command never ends, and the next backend knows only what the
+   * engine has.
+   */
+  async killDuring(words: string, then: RequestInput['then']): Promise<void> {
+    const reached = deferred();
+    this.answer = (now) => {
+      if (now !== words) return {};
+      reached.resolve();
+      return new Promise<never>(() => undefined);
+    };
+    await this.runs.deploy({ recipe: 'toy', name: 'a', ...(then === undefined ? {} : { then }) });
+    await reached.promise;
+    this.runs = this.#backend();
+    this.answer = () => ({});
+    this.typed = [];
+  }
+
+  #backend(): Runs {
+    const view = (name: string) =>
+      ({ name, nodes: [], databases: [], members: [], state: 'complete' }) as unknown as LabView;
+    const labs: RunsDeps['labs'] = {
+      find: async (lab) => {
+        const found = await this.engine.list(lab);
+        if (found.nodes.length === 0) throw new LabError('input/unknown', `There is no lab ${lab}.`);
+        return found;
+      },
+      inspect: async (lab) => view(lab),
+      hold: () => () => undefined,
+      waitFor: async (lab, unmet) => void unmet(view(lab)),
+      setRun: () => undefined,
+      record: (_lab, event) => this.events.push(event),
+    };
+    const tag = async (name: string) => `quorate/${name}:1`;
+    return new Runs({
+      engine: this.engine,
+      labs,
+      images: { tag, ensure: tag },
+      recipes: new Map([['toy', toyRecipe]]),
+      closeTerminals: () => ++this.closed,
+      onRun: (run) => this.onRun(run),
+    });
+  }
+}
+
+/** The steps of a run with their states, e.g. `form done`. */
+export const stepStates = (run: RunView) => run.steps.map(({ id, state }) => `${id} ${state}`);

@@ -1,0 +1,153 @@
+import { FakeEngine } from '../engines/fake-engine.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/lab.ts';
+import type { FlowInfo } from '../../../shared/recipe.ts';
+import type { RunView } from '../../../shared/run.ts';
+import { commandsStep, on } from '../../../electron/recipes/commands.ts';
+import {
+  imageAndNetworkSteps,
+  nodeSpec,
+  nodesStep,
+  requestedNodes,
+  placeOf,
+  type NodeKind,
+} from '../../../electron/recipes/lab-objects.ts';
+import { defineRecipe, type RecipeFlow } from '../../../electron/recipes/recipe.ts';
+import { Runs } from '../../../electron/runs/runs.ts';
+
+const info: FlowInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '', on: 'node', parameters: [] };
+const file = '/data/kept';
+
+/** A node with its data in a volume. */
+export const kindOf = (image: string): NodeKind => ({
+  ...{ image, needs: [], pids: 10, data: '/data' },
+  networks: [{ role: 'mgmt', title: 'Management', internal: true }],
+});
+
+const upgrade: RecipeFlow = {
+  info,
+  plan: ({ request, subnets, image, nextImage = '', upgraded = [], again, node }) => {
+    const place = placeOf(node ?? '', subnets);
+    if (upgraded.includes(place.node)) {
+      if (again === true) return [];
+      throw new LabError('input/invalid', `${place.node} already has the next version.`);
+    }
+    return [
+      {
+        ...{ kind: 'remove-nodes', id: 'container', title: 'Remove', timeout: 1000, nodes: [place.node] },
+        keepVolumes: true,
+        again: [nodeSpec(request, place, kindOf(image))],
+      },
+      nodesStep(request, [place], { ...kindOf(nextImage), takesOver: true }),
+      commandsStep('begun', 'Begun', [[on(place.node, 'begun')]]),
+    ];
+  },
+};
+const note: RecipeFlow = {
+  info: { ...info, id: 'note', title: 'Note', on: 'lab' },
+  plan: () => [commandsStep('note', 'Note', [[on('node-1', 'note')]])],
+};
+const recipe = defineRecipe({
+  info: {
+    ...{ kind: 'toy', title: 'Toy', summary: '', defaultNodes: 2, databases: [], parameters: [], console: [] },
+    ...{ privileges: [], canResize: true },
+  },
+  ...{ image: 'toy', upgrade: { image: 'toy-next' } },
+  networks: () => kindOf('').networks,
+  deploy: ({ request, subnets, image, found }) => {
+    const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));
+    return [...imageAndNetworkSteps(request, subnets, 'toy', kindOf(image)), nodesStep(request, places, kindOf(image))];
+  },
+  addMember: ({ request, subnets, image, node }) => [nodesStep(request, [placeOf(node, subnets)], kindOf(image))],
+  removeMember: () => [],
+  flows: [upgrade, note],
+  observe: () => {
+    throw new Error('Not used.');
+  },
+});
+
+/** A lab `a` of two nodes that can be upgraded, each with a file in its data. The action `note` ran after its deploy. */
+export class UpgradeLab {
+  readonly engine = new FakeEngine();
+  /** The members that the product lists. If there are none, no node responds. */
+  members: readonly string[] = ['node-1', 'node-2'];
+  readonly runs: Runs;
+
+  constructor() {
+    for (const name of ['toy', 'toy-next']) this.engine.images.add(`quorate/${name}:1`);
+    const tag = (name: string) => Promise.resolve(`quorate/${name}:1`);
+    this.runs = new Runs({
+      engine: this.engine,
+      labs: {
+        find: (lab) => this.engine.list(lab),
+        inspect: (lab) => Promise.resolve(this.#view(lab)),
+        hold: () => () => undefined,
+        waitFor: async (lab, unmet) => {
+          const words = unmet(this.#view(lab));
+          if (words !== null) throw new LabError('step/timeout', words);
+        },
+        setRun: () => undefined,
+        record: () => undefined,
+      },
+      images: { tag, ensure: tag },
+      recipes: new Map([['toy', recipe]]),
+      closeTerminals: () => 0,
+    });
+  }
+
+  static async deploy(): Promise<UpgradeLab> {
+    const lab = new UpgradeLab();
+    await lab.done(lab.runs.deploy({ recipe: 'toy', name: 'a', then: [{ do: 'note' }] }));
+    for (const { id } of (await lab.engine.list('a')).nodes)
+      await lab.engine.copyInto(id, [{ path: file, content: Buffer.from('yes'), mode: 0o600 }]);
+    return lab;
+  }
+
+  /** Waits until a run has ended. */
+  async done(started: Promise<{ readonly runId: string }>): Promise<RunView> {
+    return this.runs.done((await started).runId);
+  }
+
+  upgrade(node: string): Promise<RunView> {
+    return this.done(this.runs.flow('a', { flow: 'upgrade', node }));
+  }
+
+  async undo({ id }: RunView): Promise<RunView> {
+    await this.runs.undo(id);
+    return this.runs.done(id);
+  }
+
+  /** Nodes with their images and states, e.g. `node-2 toy-next running`. */
+  async nodes(): Promise<readonly string[]> {
+    const images = await this.engine.listImages();
+    const imageOf = (name: string) =>
+      images.find(({ usedBy }) => usedBy.includes(name))?.tag.replace(/quorate\/|:1/g, '');
+    return (await this.engine.list('a')).nodes.map(({ name, node, state }) => `${node} ${imageOf(name)} ${state}`);
+  }
+
+  /** The content of the file in the data of a node. */
+  async data(node: string): Promise<string | undefined> {
+    const content = await this.engine.copyFrom(await this.#id(node), file);
+    return content === null ? undefined : Buffer.from(content).toString();
+  }
+
+  /** Removes a container, but not its data. */
+  async removeContainer(node: string): Promise<void> {
+    await this.engine.removeNode(await this.#id(node), { keepVolumes: true });
+  }
+
+  /** The states of the actions after the deploy. */
+  async followUps(lab = 'a'): Promise<readonly string[]> {
+    return (await this.runs.followUps(lab)).map(({ state }) => state);
+  }
+
+  async #id(node: string): Promise<string> {
+    return (await this.engine.list('a')).nodes.find((one) => one.node === node)?.id ?? '';
+  }
+
+  #view(name: string): LabView {
+    const members = this.members.map((node) => ({ name: node, answers: true }));
+    const nodes = [{ name: 'node-1', state: 'running', answers: { answers: members.length > 0, observedAt: 1 } }];
+    return { name, nodes, databases: [], members, state: 'complete' } as unknown as LabView;
+  }
+}

@@ -1,0 +1,196 @@
+import { join } from 'node:path';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { onTestFinished } from 'vitest';
+import { FakeEngine } from '../engines/fake-engine.ts';
+import { answering } from '../runs/runs-on-fake.ts';
+import type { MemberView } from '../../../shared/lab.ts';
+import type { Client } from '../../../shared/rpc.ts';
+import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
+import type { FoundNode } from '../../../electron/engines/engine.ts';
+import { createHandlers, type HandlerParts } from '../../../electron/handlers.ts';
+import { labelledRequest } from '../../../electron/labs/lab-view.ts';
+import { Labs } from '../../../electron/labs/labs.ts';
+import type { Observations, ObserveContext, Observer } from '../../../electron/observe/observer.ts';
+import type { Recipe } from '../../../electron/recipes/recipe.ts';
+import { directClient } from '../../../electron/rpc/direct-client.ts';
+import { Runs } from '../../../electron/runs/runs.ts';
+import { toyRecipe } from '../runs/toy-recipe.ts';
+import type { OnTyped } from '../../../electron/terminals/lab-shells.ts';
+import type { CommandEnd } from '../../../electron/terminals/shell-commands.ts';
+import { KeptFiles } from '../../../electron/walkthroughs/kept-files.ts';
+import { KeptProgress } from '../../../electron/walkthroughs/kept-progress.ts';
+import { WalkthroughFiles } from '../../../electron/walkthroughs/walkthrough-files.ts';
+import { Walkthroughs } from '../../../electron/walkthroughs/walkthroughs.ts';
+
+const memberFile = '/member';
+const silent = { source: '', observedAt: null, answers: false };
+
+/**
+ * A whole backend with a fake engine and a toy product: `join` makes a node a member, `leave` ends that, `token` prints a secret, and `no`
+ * fails. Membership is a file in the node, so that snapshots save it.
+ */
+export class ToyLab {
+  readonly engine = new FakeEngine();
+  /** Commands of walkthroughs that ran, e.g. `node-1: join`. */
+  readonly typed: string[] = [];
+  /** What the shells of all terminals have. */
+  variables: ReadonlyMap<string, string> = new Map();
+  readonly client: Pick<Client, 'call' | 'subscribe'>;
+  walkthroughs: Walkthroughs;
+  /** Ends the walkthroughs and opens them again from what is stored, as a restart of Quorate does. */
+  readonly restart: () => Promise<void>;
+  readonly progress: KeptProgress;
+  readonly recipes: ReadonlyMap<string, Recipe>;
+  #onTyped: OnTyped = () => null;
+
+  private constructor(readonly folder: string) {
+    const { engine } = this;
+    engine.images.add('quorate/ovn:1');
+    engine.onExec = (exec) => {
+      const line = exec.command[0] === 'bash' ? (exec.command.at(-1) ?? '') : null;
+      if (line === null) return answering(() => ({}))(exec);
+      this.typed.push(`${exec.node.node}: ${line}`);
+      return this.#answer(line, exec.node);
+    };
+    this.recipes = new Map([['toy', { ...toyRecipe, observe: (context) => new ToyObserver(context, engine) }]]);
+    const { recipes } = this;
+    const labs = new Labs({ engine, recipes });
+    const images = { tag: async () => 'quorate/ovn:1', ensure: async () => 'quorate/ovn:1' };
+    const runs = new Runs({ engine, labs, images, recipes, closeTerminals: () => 0 });
+    this.client = directClient(() => handlers);
+    this.progress = new KeptProgress(join(folder, 'walkthroughs.json'));
+    const open = () =>
+      new Walkthroughs({
+        client: this.client,
+        engine,
+        recipes,
+        progress: this.progress,
+        files: new WalkthroughFiles(recipes, folder),
+        kept: new KeptFiles(join(folder, 'kept')),
+        terminals: {
+          watch: (_lab, onTyped) => {
+            this.#onTyped = onTyped;
+            return () => undefined;
+          },
+          share: async (_lab, values) => void (this.variables = values),
+          idleOn: async () => null,
+          busyOn: () => [],
+        },
+        requestOf: async (lab) => {
+          const found = await engine.list(lab);
+          return found.nodes.length === 0 ? null : labelledRequest(lab, found);
+        },
+      });
+    const serve = (walkthroughs: Walkthroughs) => {
+      // Terminals, images and drills are not used here.
+      const parts = { engine, recipes, labs, runs, walkthroughs } as unknown as HandlerParts;
+      return createHandlers({ ...parts, history: { keep: () => undefined, watch: () => () => undefined } });
+    };
+    let handlers = serve((this.walkthroughs = open()));
+    this.restart = async () => {
+      await this.walkthroughs.close();
+      handlers = serve((this.walkthroughs = open()));
+    };
+    onTestFinished(async () => {
+      await this.walkthroughs.close();
+      labs.close();
+      await rm(folder, { recursive: true });
+    });
+  }
+
+  static async open(): Promise<ToyLab> {
+    return new ToyLab(await mkdtemp(join(tmpdir(), 'quorate-walkthroughs-')));
+  }
+
+  /** Waits for a view of a lab's walkthrough. Fails with the last one after 5 s. */
+  seen(lab: string, wanted: (view: WalkthroughView) => boolean): Promise<WalkthroughView> {
+    return new Promise((resolve, reject) => {
+      let last: WalkthroughView | null = null;
+      const finish = (act: () => void) => {
+        clearTimeout(timer);
+        queueMicrotask(() => unwatch());
+        act();
+      };
+      const timer = setTimeout(() => finish(() => reject(new Error(`Last seen: ${JSON.stringify(last)}`))), 5000);
+      const unwatch = this.client.subscribe('walkthrough', { lab }, (view) => {
+        last = view;
+        if (view !== null && wanted(view)) finish(() => resolve(view));
+      });
+    });
+  }
+
+  /** Reports a command as typed in a terminal of a node, with how it ended. */
+  type(node: string, text: string, end: Partial<CommandEnd> = {}): void {
+    this.#onTyped({ terminalId: node, node, text })?.({ exitCode: 0, output: '', ...end });
+  }
+
+  async #answer(line: string, node: FoundNode) {
+    const [verb, name] = line.split(' ');
+    if (verb === 'no') return { exitCode: 1, stderr: 'no\n' };
+    if (verb === 'token') return { stdout: 'a-secret-token\n' };
+    if (verb !== 'join' && verb !== 'leave') return {};
+    if (name !== undefined && name !== 'a-secret-token') return { exitCode: 1, stderr: `wrong token ${name}\n` };
+    await this.engine.copyInto(node.id, [{ path: memberFile, content: verb, mode: 0o600 }]);
+    for (const observer of ToyObserver.all) observer.look();
+    return {};
+  }
+}
+
+class ToyObserver implements Observer {
+  static readonly all = new Set<ToyObserver>();
+  #nodes: readonly FoundNode[] = [];
+  #members: readonly MemberView[] = [];
+  #settled = false;
+
+  constructor(
+    private readonly context: ObserveContext,
+    private readonly engine: FakeEngine,
+  ) {
+    ToyObserver.all.add(this);
+  }
+
+  nodes(nodes: readonly FoundNode[]): void {
+    this.#nodes = nodes;
+    this.look();
+  }
+
+  /** Reads the files of the nodes again. */
+  look(): void {
+    const reading = this.#nodes.map(async ({ id, node }) => ({
+      node,
+      file: await this.engine.copyFrom(id, memberFile),
+    }));
+    void Promise.all(reading).then(
+      (read) => {
+        this.#members = read
+          .filter(({ file }) => file !== null && Buffer.from(file).toString() === 'join')
+          .map(({ node }) => ({ name: node, address: '', role: 'voter', status: 'ONLINE', ...this.#source }));
+        this.#settled = true;
+        this.context.onChange();
+      },
+      // A node was removed meanwhile. The engine's next event comes with the others.
+      () => undefined,
+    );
+  }
+
+  current(): Observations {
+    return {
+      ...{ databases: [], tunnels: [], entities: null, warnings: [], services: new Map(), members: this.#members },
+      logical: { switches: [], routers: [], ports: [], chassis: [], nb: silent, sb: silent },
+      answers: new Map(this.#nodes.filter(({ state }) => state === 'running').map(({ node }) => [node, this.#source])),
+    };
+  }
+
+  settled(): boolean {
+    return this.#settled;
+  }
+
+  close(): void {
+    ToyObserver.all.delete(this);
+  }
+
+  get #source() {
+    return { source: 'test', observedAt: 1, answers: this.#settled };
+  }
+}
