@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { NodeState } from '../shared/lab.ts';
-import type { NodeAction } from '../shared/rpc.ts';
+import type { NodeState } from '../shared/model/lab.ts';
+import type { NodeAction } from '../shared/rpc/rpc.ts';
 import { actOnLab, actOnNode, type ActionDeps } from './actions.ts';
 import type { FoundNode, FoundSnapshot } from './engines/engine.ts';
 import { label } from './engines/labels.ts';

@@ -1,7 +1,7 @@
 import { assertNever, LabError } from '../shared/errors.ts';
 import { graceSeconds } from '../shared/node-lines.ts';
-import { quoted } from '../shared/remedy.ts';
-import type { NodeAction } from '../shared/rpc.ts';
+import { quoted } from '../shared/verdict/remedy.ts';
+import type { NodeAction } from '../shared/rpc/rpc.ts';
 import type { Engine, Found, FoundNode } from './engines/engine.ts';
 import { label } from './engines/labels.ts';
 

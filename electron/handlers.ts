@@ -1,6 +1,6 @@
-import type { EngineHealth } from '../shared/engine.ts';
-import type { RequestInput } from '../shared/request.ts';
-import type { RecipeCard, TopicValue } from '../shared/rpc.ts';
+import type { EngineHealth } from '../shared/model/engine.ts';
+import type { RequestInput } from '../shared/model/request.ts';
+import type { RecipeCard, TopicValue } from '../shared/rpc/rpc.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/kept-drills.ts';
 import type { JoinedEngine } from './engines/engine.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../shared/errors.ts';
-import type { CallInput } from '../shared/rpc.ts';
+import type { CallInput } from '../shared/rpc/rpc.ts';
 import type { Engine, Found } from './engines/engine.ts';
 import { label } from './engines/labels.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
-import type { EngineHealth } from '../shared/engine.ts';
-import { RpcClient } from '../shared/rpc-client.ts';
-import type { LabSummary } from '../shared/lab.ts';
+import type { EngineHealth } from '../shared/model/engine.ts';
+import { RpcClient } from '../shared/rpc/rpc-client.ts';
+import type { LabSummary } from '../shared/model/lab.ts';
 import { FakeEngine } from '../test/fakes/engines/fake-engine.ts';
 import { deferred } from './deferred.ts';
 import type { Detected } from './engines/place.ts';

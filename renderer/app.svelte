@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { LabRequest } from '../shared/request.ts';
-  import type { RecipeCard } from '../shared/rpc.ts';
+  import type { LabRequest } from '../shared/model/request.ts';
+  import type { RecipeCard } from '../shared/rpc/rpc.ts';
   import DocumentsDialog from './home/documents-dialog.svelte';
   import Home from './home/home.svelte';
   import OptionsDialog from './home/options-dialog.svelte';

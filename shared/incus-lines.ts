@@ -1,7 +1,7 @@
 import { assertNever } from './errors.ts';
-import type { NodeAddress } from './lab.ts';
-import { macOf } from './mac-address.ts';
-import type { NodeAction } from './rpc.ts';
+import type { NodeAddress } from './model/lab.ts';
+import { macOf } from './network/mac-address.ts';
+import type { NodeAction } from './rpc/rpc.ts';
 
 /**
  * The commands that a user would type for an action on a node of an Incus cluster, see `nodeLines`. A network of a lab has a profile of the same name,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeLines } from './node-lines.ts';
-import type { NodeAction } from './rpc.ts';
+import type { NodeAction } from './rpc/rpc.ts';
 
 const lines = (action: NodeAction) =>
   nodeLines(action, 'podman', 'a-node-1', [

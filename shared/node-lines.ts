@@ -1,7 +1,7 @@
 import { assertNever } from './errors.ts';
 import { incusNodeLines } from './incus-lines.ts';
-import type { NodeAddress } from './lab.ts';
-import type { NodeAction } from './rpc.ts';
+import type { NodeAddress } from './model/lab.ts';
+import type { NodeAction } from './rpc/rpc.ts';
 
 /** Seconds that a node has to shut down its daemons. OVSDB servers need less than one, Pacemaker on a busy machine more than five. */
 export const graceSeconds = 10;

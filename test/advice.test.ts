@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { recipes } from '../electron/recipes/index.ts';
-import { readRemedy } from '../shared/remedy.ts';
+import { readRemedy } from '../shared/verdict/remedy.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -27,7 +27,7 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
 const lines = ['electron', 'renderer', 'shared']
   .flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((path) => `${folder}/${String(path)}`))
   .map((path) => path.replaceAll('\\', '/'))
-  .filter((path) => /\.(?:ts|svelte)$/.test(path) && !notOnScreens.test(path) && path !== 'shared/remedy.ts')
+  .filter((path) => /\.(?:ts|svelte)$/.test(path) && !notOnScreens.test(path) && path !== 'shared/verdict/remedy.ts')
   .flatMap((path) =>
     readFileSync(join(root, path), 'utf8')
       .split('\n')

@@ -1,6 +1,6 @@
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
 import type { Engine } from '../engines/engine.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './windows-console.ts';
 

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { RequestInput } from '../../shared/request.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
 import { errorOf, type Mistake } from '../files/mistakes.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { recipes } from '../recipes/index.ts';

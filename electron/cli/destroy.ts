@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
-import { foreignOwner } from '../../shared/foreign-owner.ts';
-import type { LabSummary } from '../../shared/lab.ts';
-import type { Receipt } from '../../shared/run.ts';
-import { plural } from '../../shared/sentences.ts';
+import { foreignOwner } from '../../shared/model/foreign-owner.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import type { Receipt } from '../../shared/model/run.ts';
+import { plural } from '../../shared/text/sentences.ts';
 import { requireConsent, print, type Cli } from './cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
-import { flowTitle } from '../../shared/flow-title.ts';
-import type { FlowInfo } from '../../shared/recipe.ts';
-import type { RunView } from '../../shared/run.ts';
+import { flowTitle } from '../../shared/text/action-title.ts';
+import type { FlowInfo } from '../../shared/model/recipe.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';
 import { requireConsent, needEngine, print, type Cli } from './cli.ts';
 import { readSet } from './deploy-input.ts';

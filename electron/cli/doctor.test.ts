@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { Cli } from './cli.ts';
 import { doctor } from './doctor.ts';
 

@@ -1,8 +1,8 @@
-import { diskSize, totalBytes } from '../../shared/disk-size.ts';
+import { diskSize, totalBytes } from '../../shared/text/disk-size.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { EngineHealth, PlaceInfo } from '../../shared/engine.ts';
-import type { OldImage } from '../../shared/recipe.ts';
-import type { Snapshot } from '../../shared/snapshot.ts';
+import type { EngineHealth, PlaceInfo } from '../../shared/model/engine.ts';
+import type { OldImage } from '../../shared/model/recipe.ts';
+import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { thisHost } from '../engines/host.ts';
 import { damagedFiles, damagedWords } from '../state/damaged-files.ts';
 import { stateFolder } from '../user-folders.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { DrillView } from '../../shared/drill.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { DrillView } from '../../shared/model/drill.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import type { Cli } from './cli.ts';
 import { drill as drillCommand, drillLines, offerRemedy } from './drill.ts';
 

@@ -1,7 +1,7 @@
-import { drillLimit, faults, returnsActive, type DrillView, type Fault } from '../../shared/drill.ts';
+import { drillLimit, faults, returnsActive, type DrillView, type Fault } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { NodeAction } from '../../shared/rpc.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { confirm, needEngine, note, print, type Cli } from './cli.ts';
 import { followRun } from './follow-run.ts';
 

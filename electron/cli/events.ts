@@ -1,5 +1,5 @@
 import { fromWireError, type WireError } from '../../shared/errors.ts';
-import type { LabEvent } from '../../shared/event.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
 import { needEngine, type Cli } from './cli.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
-import { drillLimit, faults } from '../../shared/drill.ts';
-import type { NodeAction } from '../../shared/rpc.ts';
+import { drillLimit, faults } from '../../shared/model/drill.ts';
+import type { NodeAction } from '../../shared/rpc/rpc.ts';
 import type { DrillOptions } from './drill.ts';
 import type { LinkOptions } from './link.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabDocument } from '../../shared/recipe.ts';
+import type { LabDocument } from '../../shared/model/recipe.ts';
 import type { Cli } from './cli.ts';
 import { files, type FilesOptions } from './files.ts';
 

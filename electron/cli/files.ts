@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabDocument } from '../../shared/recipe.ts';
+import type { LabDocument } from '../../shared/model/recipe.ts';
 import { needEngine, print, type Cli } from './cli.ts';
 
 export interface FilesOptions {

@@ -1,6 +1,6 @@
 import { LabError, fromWireError, type WireError } from '../../shared/errors.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { RunKind, RunView, StepView } from '../../shared/run.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { RunKind, RunView, StepView } from '../../shared/model/run.ts';
 import { note, type Cli } from './cli.ts';
 
 /** Whether the run has ended. A failed run has not: the user still chooses whether to undo it. */

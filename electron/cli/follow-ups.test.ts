@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FollowUp, FollowUpState } from '../../shared/request.ts';
+import type { FollowUp, FollowUpState } from '../../shared/model/request.ts';
 import { followUpLines } from './follow-ups.ts';
 
 const flows = (...states: readonly FollowUpState[]): readonly FollowUp[] =>

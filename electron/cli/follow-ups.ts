@@ -1,4 +1,4 @@
-import type { FollowUp, FollowUpState } from '../../shared/request.ts';
+import type { FollowUp, FollowUpState } from '../../shared/model/request.ts';
 import { shorten } from '../requests/read-settings.ts';
 import { table } from './cli.ts';
 

@@ -1,4 +1,4 @@
-import { printable } from '../../shared/printable.ts';
+import { printable } from '../../shared/text/printable.ts';
 
 /**
  * Makes a stream write out the control characters of every text, whoever prints it: texts can come from files and nodes, and a terminal would obey

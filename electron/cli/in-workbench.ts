@@ -1,4 +1,4 @@
-import { RpcClient } from '../../shared/rpc-client.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { memoryTransports } from '../rpc/memory-transport.ts';
 import { serveClient } from '../rpc/rpc-server.ts';
 import { createWorkbench } from '../workbench.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { EntityView, LabView } from '../../shared/lab.ts';
+import type { EntityView, LabView } from '../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import type { Cli } from './cli.ts';
 import { inspect } from './inspect.ts';

@@ -1,10 +1,10 @@
-import { behindWords } from '../../shared/copy-words.ts';
-import { hasVotes, type DatabaseView, type Replica, type ReplicaKind, type Sync } from '../../shared/database.ts';
-import type { EntityView, LabView, MemberView } from '../../shared/lab.ts';
-import { followingOf } from '../../shared/activity.ts';
-import { isOutside } from '../../shared/members.ts';
-import { linkWords } from '../../shared/link-words.ts';
-import { databaseWords } from '../../shared/strip-cell.ts';
+import { behindWords } from '../../shared/verdict/copy-words.ts';
+import { hasVotes, type DatabaseView, type Replica, type ReplicaKind, type Sync } from '../../shared/model/database.ts';
+import type { EntityView, LabView, MemberView } from '../../shared/model/lab.ts';
+import { followingOf } from '../../shared/verdict/activity.ts';
+import { isOutside } from '../../shared/model/members.ts';
+import { linkWords } from '../../shared/text/link-words.ts';
+import { databaseWords } from '../../shared/verdict/strip-cell.ts';
 import { needEngine, print, table, type Cli } from './cli.ts';
 import { followUpLines } from './follow-ups.ts';
 import { headlineLines, headlineOf, type Headline } from './headline.ts';

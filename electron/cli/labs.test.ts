@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { LabState, LabSummary, NodeState } from '../../shared/lab.ts';
+import type { LabState, LabSummary, NodeState } from '../../shared/model/lab.ts';
 import type { Cli } from './cli.ts';
 import { list } from './labs.ts';
 

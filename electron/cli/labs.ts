@@ -1,5 +1,5 @@
-import { foreignOwner } from '../../shared/foreign-owner.ts';
-import type { LabState, LabSummary } from '../../shared/lab.ts';
+import { foreignOwner } from '../../shared/model/foreign-owner.ts';
+import type { LabState, LabSummary } from '../../shared/model/lab.ts';
 import { needEngine, print, table, type Cli } from './cli.ts';
 import { firstValue } from './first-value.ts';
 

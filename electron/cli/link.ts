@@ -1,4 +1,4 @@
-import { linkWords } from '../../shared/link-words.ts';
+import { linkWords } from '../../shared/text/link-words.ts';
 import { needEngine, print, type Cli } from './cli.ts';
 
 export interface LinkOptions {

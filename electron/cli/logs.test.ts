@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LogBatch, LogLine } from '../../shared/logs.ts';
+import type { LogBatch, LogLine } from '../../shared/model/logs.ts';
 import { commandLine } from '../../test/fakes/cli/command-line.ts';
 import { readSince } from './logs.ts';
 

@@ -1,6 +1,6 @@
 import { fromWireError, LabError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/lab.ts';
-import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../shared/logs.ts';
+import type { Millis } from '../../shared/model/lab.ts';
+import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../shared/model/logs.ts';
 import { needEngine, note, type Cli } from './cli.ts';
 
 export interface LogsOptions {

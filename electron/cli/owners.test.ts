@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LabSummary } from '../../shared/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
 import { commandLine } from '../../test/fakes/cli/command-line.ts';
 
 const unowned: LabSummary = {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
 import { thisHost } from '../engines/host.ts';
 import { createIncusEngine } from '../engines/incus/incus.ts';

@@ -1,6 +1,6 @@
-import type { RecipeCard } from '../../shared/rpc.ts';
-import type { FlowInfo } from '../../shared/recipe.ts';
-import type { Parameter } from '../../shared/request.ts';
+import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { FlowInfo } from '../../shared/model/recipe.ts';
+import type { Parameter } from '../../shared/model/request.ts';
 import { recipes as known } from '../recipes/index.ts';
 import { findRecipe } from '../requests/request.ts';
 import { needEngine, print, type Cli } from './cli.ts';

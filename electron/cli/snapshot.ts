@@ -1,5 +1,5 @@
-import { diskSize } from '../../shared/disk-size.ts';
-import type { Snapshot } from '../../shared/snapshot.ts';
+import { diskSize } from '../../shared/text/disk-size.ts';
+import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { requireConsent, needEngine, note, print, table, type Cli } from './cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';

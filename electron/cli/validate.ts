@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { CheckedFile } from '../../shared/checked-file.ts';
-import { plural } from '../../shared/sentences.ts';
+import type { CheckedFile } from '../../shared/model/checked-file.ts';
+import { plural } from '../../shared/text/sentences.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { recipes } from '../recipes/index.ts';
 import { checkFile } from '../requests/check-file.ts';

@@ -1,5 +1,5 @@
-import { rightsOf, type ExistingLab } from '../../shared/walkthrough-rights.ts';
-import type { WalkthroughFile } from '../../shared/walkthrough.ts';
+import { rightsOf, type ExistingLab } from '../../shared/walkthrough/rights.ts';
+import type { WalkthroughFile } from '../../shared/walkthrough/walkthrough.ts';
 import { note, requireConsent, type Cli } from './cli.ts';
 
 /**

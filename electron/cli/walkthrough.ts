@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import { plural } from '../../shared/sentences.ts';
-import { askedLabs } from '../../shared/walkthrough-rights.ts';
+import { plural } from '../../shared/text/sentences.ts';
+import { askedLabs } from '../../shared/walkthrough/rights.ts';
 import { recipes } from '../recipes/index.ts';
 import { problemLines } from '../walkthroughs/problems.ts';
 import { notesOn, readWalkthrough } from '../walkthroughs/read-walkthrough.ts';

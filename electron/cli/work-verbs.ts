@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { logLevels } from '../../shared/logs.ts';
+import { logLevels } from '../../shared/model/logs.ts';
 import type { DoOptions } from './do.ts';
 import { exec } from './exec.ts';
 import type { LogsOptions } from './logs.ts';

@@ -1,5 +1,5 @@
 import { AddressMessages } from './netlink-addresses.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { NodeSockets } from '../observe/node-sockets.ts';
 
 /**

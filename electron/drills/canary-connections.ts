@@ -1,4 +1,4 @@
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { Remote } from './canary-link.ts';
 import type { CanaryProtocol, Connection } from './canary-protocol.ts';
 

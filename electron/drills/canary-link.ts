@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { Tables } from '../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../observe/node-timers.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
 import { CanaryLink, type Answer, type Remote } from './canary-link.ts';
 import * as ovsdbRows from './canary-rows.ts';

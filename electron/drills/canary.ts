@@ -1,8 +1,8 @@
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { ReadState } from '../../shared/drill.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { ReadState } from '../../shared/model/drill.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
-import { listed, plural } from '../../shared/sentences.ts';
+import { listed, plural } from '../../shared/text/sentences.ts';
 import { CanaryConnections, canaryPace } from './canary-connections.ts';
 import type { Answer, Remote } from './canary-link.ts';
 import type { CanaryProtocol, Connection } from './canary-protocol.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 
 /** Waits for conditions. Checks them at each change, and regularly in between. */
 export class Changes {

@@ -1,5 +1,5 @@
-import type { PathView, Tick } from '../../shared/drill.ts';
-import type { LabView, LogicalPortView, Millis } from '../../shared/lab.ts';
+import type { PathView, Tick } from '../../shared/model/drill.ts';
+import type { LabView, LogicalPortView, Millis } from '../../shared/model/lab.ts';
 import type { NodeSockets } from '../observe/node-sockets.ts';
 import { gatewaysOn } from './gateways.ts';
 

@@ -1,5 +1,5 @@
-import { lapOf, type DrillView, type Lap, type Outcome } from '../../shared/drill.ts';
-import type { Millis } from '../../shared/lab.ts';
+import { lapOf, type DrillView, type Lap, type Outcome } from '../../shared/model/drill.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import { longestGap, wasInterrupted, type Attempt } from './measure.ts';
 
 /** Adds the last and the first good write to the events, if writes were interrupted. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { lapOf } from '../../shared/drill.ts';
+import { lapOf } from '../../shared/model/drill.ts';
 import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../test/fakes/drills/drill.ts';
 import { TestServers } from '../../test/fakes/drills/servers.ts';

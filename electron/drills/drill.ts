@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import type { DrillView, Outcome } from '../../shared/drill.ts';
-import type { LabView, Millis } from '../../shared/lab.ts';
+import type { DrillView, Outcome } from '../../shared/model/drill.ts';
+import type { LabView, Millis } from '../../shared/model/lab.ts';
 import type { Task } from '../flows/step.ts';
 import { canaryPace } from './canary-connections.ts';
 import type { Canary } from './canary.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/drill.ts';
+import { maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/model/drill.ts';
 import { damagedFiles } from '../state/damaged-files.ts';
 import { drillsFile, DrillHistory } from './kept-drills.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { storedDrill, storedResult, maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/drill.ts';
+import { storedDrill, storedResult, maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/model/drill.ts';
 import { linesOf, parsed, StateFile } from '../state/state-file.ts';
 import { stateFolder } from '../user-folders.ts';
 

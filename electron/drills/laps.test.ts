@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EntityView, LabView } from '../../shared/lab.ts';
+import type { EntityView, LabView } from '../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import { Laps } from './laps.ts';
 import { instability } from './roles.ts';

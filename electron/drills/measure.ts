@@ -1,5 +1,5 @@
-import type { DrillView, LostWrite, Tick } from '../../shared/drill.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { DrillView, LostWrite, Tick } from '../../shared/model/drill.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import { canaryPace } from './canary-connections.ts';
 
 /** One write of the canary. */

@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { drillLimit, type DrillAsked, type Fault } from '../../shared/drill.ts';
+import { drillLimit, type DrillAsked, type Fault } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { recipes } from '../recipes/index.ts';
 import type { Canary, Recipe } from '../recipes/recipe.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { DrillAsked, DrillView } from '../../shared/drill.ts';
+import type { DrillAsked, DrillView } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import { actOnNode, type ActionDeps } from '../actions.ts';
 import type { Engine } from '../engines/engine.ts';

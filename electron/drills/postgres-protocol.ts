@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { LabError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
 import { PostgresClient, type PostgresLogin } from '../observe/postgres/postgres-client.ts';
 import type { Answer, Remote } from './canary-link.ts';

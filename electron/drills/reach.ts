@@ -1,7 +1,7 @@
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 import type { FlowDeps } from '../flows/flow.ts';
 import { NodeSockets } from '../observe/node-sockets.ts';

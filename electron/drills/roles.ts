@@ -1,6 +1,6 @@
-import { hasVotes, type DatabaseView } from '../../shared/database.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 
 /**
  * The node that leads a database or has its active copy. Null if there is none.

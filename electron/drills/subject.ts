@@ -1,5 +1,5 @@
-import type { DrillAsked } from '../../shared/drill.ts';
-import type { LabView, Millis } from '../../shared/lab.ts';
+import type { DrillAsked } from '../../shared/model/drill.ts';
+import type { LabView, Millis } from '../../shared/model/lab.ts';
 import type { PlannedFault } from './planned-fault.ts';
 import type { Canary, CanaryOptions } from './canary.ts';
 import type { DataPath } from './data-path.ts';

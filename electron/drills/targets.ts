@@ -1,7 +1,7 @@
-import type { DatabaseView } from '../../shared/database.ts';
-import { targetWords, type DrillAsked } from '../../shared/drill.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import { targetWords, type DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 
 /** Chooses the node to break. @throws LabError 'input/unknown' | 'input/invalid' */
 export function chooseTarget(asked: DrillAsked, view: LabView, database: DatabaseView, leader: string | null): string {

@@ -1,6 +1,6 @@
-import type { DrillView, LostWrite } from '../../shared/drill.ts';
+import type { DrillView, LostWrite } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { Task } from '../flows/step.ts';
 import type { Canary } from './canary.ts';
 import type { Changes } from './changes.ts';

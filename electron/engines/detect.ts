@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { createDockerEngine } from './docker.ts';
 import { dockerCommand, proxyArguments } from './docker-contexts.ts';
 import { explainFailure } from './explain-failure.ts';

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { compareNames } from '../../shared/name-order.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
 import type { Host } from './host.ts';
 
 /** A context of Docker's command line: a name for an engine. */

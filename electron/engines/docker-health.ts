@@ -1,4 +1,4 @@
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { DockerApi } from './docker-api.ts';
 import { lacksOf, tunProblem, type EngineSetUp } from './docker-lacks.ts';
 import { forwardingNotes } from './forwarding.ts';

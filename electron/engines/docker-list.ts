@@ -1,6 +1,6 @@
-import { compareNames } from '../../shared/name-order.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { NodeState } from '../../shared/lab.ts';
+import type { NodeState } from '../../shared/model/lab.ts';
 import type { Found, FoundNode } from './engine.ts';
 import type { DockerApi } from './docker-api.ts';
 import { EngineTimeout } from './docker-errors.ts';

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
-import type { LinkState } from '../../shared/lab.ts';
+import type { LinkState } from '../../shared/model/lab.ts';
 import type { FoundNetwork, NetworkSpec } from './engine.ts';
 import type { DockerApi } from './docker-api.ts';
 import { LabError } from '../../shared/errors.ts';
-import { compareNames } from '../../shared/name-order.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
 import { networkOptions } from './docker-network-options.ts';
 import { label } from './labels.ts';
 

@@ -1,4 +1,4 @@
-import { compareNames } from '../../shared/name-order.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
 import type { DockerApi } from './docker-api.ts';
 import { inspectNode } from './docker-list.ts';
 import type { NodeSpec } from './engine.ts';

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { EngineHealth, EngineNote, PlaceInfo } from '../../shared/engine.ts';
+import type { EngineHealth, EngineNote, PlaceInfo } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';
 import { notReady } from './detect.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { detectEngine, notReady } from './detect.ts';
 import type { Engine } from './engine.ts';
 import { looking } from './explain-failure.ts';

@@ -1,5 +1,5 @@
-import type { EngineHealth } from '../../shared/engine.ts';
-import type { LinkState, Millis, NodeState } from '../../shared/lab.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
+import type { LinkState, Millis, NodeState } from '../../shared/model/lab.ts';
 import type { Lack } from './lacks.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { hasProgram, type Host } from './host.ts';
 import type { Failure } from './probe.ts';
 

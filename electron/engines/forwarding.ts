@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
-import type { EngineNote } from '../../shared/engine.ts';
+import type { EngineNote } from '../../shared/model/engine.ts';
 
 /** Reads the packet filter of this machine. Tests pass their own. */
 export interface PacketFilter {

@@ -1,4 +1,4 @@
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 
 /** Labels of containers, networks, volumes and images. They are the only place where Quorate stores what a lab is. */
 export const label = {

@@ -1,4 +1,4 @@
-import type { EngineNote } from '../../shared/engine.ts';
+import type { EngineNote } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Engine, Need } from './engine.ts';
 

@@ -1,4 +1,4 @@
-import { nodeLimits } from '../../shared/request.ts';
+import { nodeLimits } from '../../shared/model/request.ts';
 import type { NodeSpec } from './engine.ts';
 
 /**

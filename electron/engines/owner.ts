@@ -1,5 +1,5 @@
 import { hostname, userInfo } from 'node:os';
-import type { LabSummary } from '../../shared/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Found } from './engine.ts';
 import { label } from './labels.ts';
 

@@ -1,4 +1,4 @@
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { Engine } from './engine.ts';
 import type { Host } from './host.ts';
 

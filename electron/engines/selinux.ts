@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { EngineNote } from '../../shared/engine.ts';
+import type { EngineNote } from '../../shared/model/engine.ts';
 
 const setting = 'container_use_devices';
 

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { LabError, type Place, type WireError } from '../../shared/errors.ts';
-import type { Problem } from '../../shared/walkthrough.ts';
+import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
 
 /** Most mistakes that are reported of one file. Nobody reads more, and they often have the same cause. */
 const most = 50;

@@ -1,5 +1,5 @@
 import { isMap, isSeq } from 'yaml';
-import { nodeLimits, type RequestInput } from '../../shared/request.ts';
+import { nodeLimits, type RequestInput } from '../../shared/model/request.ts';
 import { mistake, type Mistake } from './mistakes.ts';
 import type { YamlText } from './yaml-text.ts';
 

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { largestFile } from '../../shared/checked-file.ts';
+import { largestFile } from '../../shared/model/checked-file.ts';
 import { LabError } from '../../shared/errors.ts';
 import { decodeText, type PlainText } from './decode-text.ts';
 

@@ -1,4 +1,4 @@
-import { shellLine } from '../../shared/shell-line.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { hereDocument } from './here-document.ts';
 import type { NodeCommand, Word } from './step.ts';
 

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import type { Deferred } from '../deferred.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { FlowRecord } from './flow-record.ts';

@@ -1,4 +1,4 @@
-import { shellLine } from '../../shared/shell-line.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { assertNever } from '../../shared/errors.ts';
 import { attachLine, poolWord } from '../../shared/incus-lines.ts';
 import type { NodeSpec } from '../engines/engine.ts';

@@ -1,5 +1,5 @@
 import type { NetworkSpec, NodeSpec } from '../engines/engine.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 
 /**
  * One word of a command: literal text, or the trimmed output of an earlier command, by the name of its `capture`. A captured secret is

@@ -1,4 +1,4 @@
-import { shellLine } from '../../shared/shell-line.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { assertNever, LabError } from '../../shared/errors.ts';
 import type { Lack } from '../engines/lacks.ts';
 import { commandParts, variableName } from './command-line.ts';

@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { join } from 'node:path';
 import { fromWireError, LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import type { ImageState, RemovedImage } from '../../shared/recipe.ts';
+import type { ImageState, RemovedImage } from '../../shared/model/recipe.ts';
 import type { Engine, FoundImage } from '../engines/engine.ts';
 import { ensureBaseImage, findBaseImage, suiteOf, type BaseImageOptions, type Suite } from './base-image.ts';
 import { withBuildFix } from './build-fix.ts';

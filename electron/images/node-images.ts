@@ -1,5 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { ImageState } from '../../shared/recipe.ts';
+import type { ImageState } from '../../shared/model/recipe.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import type { Images } from './images.ts';
 

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabDocuments } from '../../shared/rpc.ts';
+import type { LabDocuments } from '../../shared/rpc/rpc.ts';
 import type { Labs } from './labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { recipeOf } from '../recipes/recipe-of.ts';

@@ -1,5 +1,5 @@
-import type { DatabaseView } from '../../shared/database.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 
 /**
  * Remembers to which databases clients could write. A deploy starts the address of the clients last, so until then their missing access is no

@@ -1,4 +1,4 @@
-import { compareNames } from '../../shared/name-order.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Engine, EngineEvent, Found, FoundNode } from '../engines/engine.ts';
 import { NewestAnswers } from './newest-answers.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { LabSummary } from '../../shared/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
 import { deferred } from '../deferred.ts';
 import { Labs } from './labs.ts';

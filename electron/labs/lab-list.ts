@@ -1,4 +1,4 @@
-import type { LabSummary } from '../../shared/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Endings } from './endings.ts';
 import type { Found } from '../engines/engine.ts';
 import { auxiliaryRole } from '../engines/labels.ts';

@@ -7,9 +7,9 @@ import type {
   NodeView,
   Observed,
   Warning,
-} from '../../shared/lab.ts';
-import type { LabRequest } from '../../shared/request.ts';
-import { listed, plural } from '../../shared/sentences.ts';
+} from '../../shared/model/lab.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
+import { listed, plural } from '../../shared/text/sentences.ts';
 import type { Endings } from './endings.ts';
 import type { Found, FoundNetwork, FoundNode, PlaceInUse } from '../engines/engine.ts';
 import { auxiliaryRole, label } from '../engines/labels.ts';

@@ -1,6 +1,6 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { DatabaseView } from '../../shared/database.ts';
-import type { LabState, LabView, Millis, Warning } from '../../shared/lab.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import type { LabState, LabView, Millis, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { Endings } from './endings.ts';
 import type { Engine, Found, FoundNode } from '../engines/engine.ts';

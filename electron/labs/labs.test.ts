@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
 import { deferred } from '../deferred.ts';

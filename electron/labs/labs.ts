@@ -1,7 +1,7 @@
-import { compareNames } from '../../shared/name-order.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
 import { fromWireError, LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabSummary, LabView, Millis, PastView } from '../../shared/lab.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabSummary, LabView, Millis, PastView } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { Endings } from './endings.ts';
 import type { Engine, Found } from '../engines/engine.ts';

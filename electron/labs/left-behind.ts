@@ -1,5 +1,5 @@
-import type { LabView, MemberView } from '../../shared/lab.ts';
-import { nodeLimits } from '../../shared/request.ts';
+import type { LabView, MemberView } from '../../shared/model/lab.ts';
+import { nodeLimits } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 import { hostOf, labelledAddresses } from '../observe/addresses.ts';
 import { placeOf } from '../recipes/lab-objects.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LabView, MemberView } from '../../shared/lab.ts';
+import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import type { Found } from '../engines/engine.ts';
 import { withLostContainers } from './lost-containers.ts';
 

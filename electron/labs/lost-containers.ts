@@ -1,4 +1,4 @@
-import type { LabView, Warning } from '../../shared/lab.ts';
+import type { LabView, Warning } from '../../shared/model/lab.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Subnets } from '../recipes/recipe.ts';
 import { hasContainer, withNodeNames } from './left-behind.ts';

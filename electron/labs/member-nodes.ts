@@ -1,5 +1,5 @@
-import type { Millis, Warning } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import type { Millis, Warning } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { auxiliaryRole } from '../engines/labels.ts';
 import { labelledAddresses } from '../observe/addresses.ts';

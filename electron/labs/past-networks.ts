@@ -1,4 +1,4 @@
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 
 /** Ports and rules kept per lab, in all its past networks together. The oldest networks are dropped first. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { PastViews } from './past-views.ts';
 
 const view = (at: number, leader: string, index = 1) =>

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import type { Found, FoundNode } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import { Recorder, recordLimit } from './recorder.ts';

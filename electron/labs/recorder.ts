@@ -1,5 +1,5 @@
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabView, Millis, PastView } from '../../shared/lab.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabView, Millis, PastView } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { EngineEvent, Found } from '../engines/engine.ts';
 import { isCut } from './lab-view.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 

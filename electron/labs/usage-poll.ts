@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Millis, NodeUsage } from '../../shared/lab.ts';
+import type { Millis, NodeUsage } from '../../shared/model/lab.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 
 const interval = 4000;

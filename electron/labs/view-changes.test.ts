@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import type { LabView, MemberView } from '../../shared/lab.ts';
+import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import { ViewChanges } from './view-changes.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };

@@ -1,7 +1,7 @@
-import type { LabEvent } from '../../shared/event.ts';
-import { holdersOf } from '../../shared/holders.ts';
-import type { EntityView, LabView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import { holdersOf } from '../../shared/model/holders.ts';
+import type { EntityView, LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 
 type Draft = Omit<LabEvent, 'timestamp'>;
 

@@ -1,5 +1,5 @@
-import type { Millis } from '../../shared/lab.ts';
-import type { LogLevel, LogLine } from '../../shared/logs.ts';
+import type { Millis } from '../../shared/model/lab.ts';
+import type { LogLevel, LogLine } from '../../shared/model/logs.ts';
 
 /** A log that the nodes of a recipe can have. */
 export interface LogFile {

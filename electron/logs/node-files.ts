@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 import type { LogFile } from './log-file.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { LabError, type WireError } from '../../shared/errors.ts';
-import type { LogBatch } from '../../shared/logs.ts';
+import type { LogBatch } from '../../shared/model/logs.ts';
 import type { Found } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import { recipes } from '../recipes/index.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import { byTime, laterOf, type LogBatch, type LogNote } from '../../shared/logs.ts';
-import { compareNames } from '../../shared/name-order.ts';
-import type { TopicInput } from '../../shared/rpc.ts';
+import { byTime, laterOf, type LogBatch, type LogNote } from '../../shared/model/logs.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
+import type { TopicInput } from '../../shared/rpc/rpc.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 import type { Labs } from '../labs/labs.ts';
 import { requestOf } from '../labs/request-of.ts';

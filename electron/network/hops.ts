@@ -1,4 +1,4 @@
-import type { TunnelView } from '../../shared/lab.ts';
+import type { TunnelView } from '../../shared/model/lab.ts';
 import { portsByName, type OwnedPort } from '../../shared/network/graph.ts';
 import {
   titleOf,

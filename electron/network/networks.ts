@@ -1,6 +1,6 @@
-import { shellLine } from '../../shared/shell-line.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import type { LogicalFlows, LogicalNetwork } from '../../shared/network/network.ts';
 import type { Hop, SentPacket, Trace, TraceInput } from '../../shared/network/trace.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';

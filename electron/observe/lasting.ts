@@ -1,4 +1,4 @@
-import type { Millis } from '../../shared/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import { nodeTimers } from './node-timers.ts';
 
 /**

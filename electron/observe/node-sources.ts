@@ -1,4 +1,4 @@
-import type { Millis, NodeState } from '../../shared/lab.ts';
+import type { Millis, NodeState } from '../../shared/model/lab.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { detachedAddresses } from './addresses.ts';
 

@@ -1,7 +1,7 @@
-import type { DatabaseView } from '../../shared/database.ts';
-import type { EntitiesView, LogicalView, MemberView, Millis, Observed, TunnelView, Warning } from '../../shared/lab.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import type { EntitiesView, LogicalView, MemberView, Millis, Observed, TunnelView, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 
 /** What an observer knows about a lab. Together with the engine's labels it makes a LabView. */

@@ -1,7 +1,7 @@
-import type { DatabaseView } from '../../shared/database.ts';
-import type { Warning } from '../../shared/lab.ts';
-import { quorumOf, type Quorum } from '../../shared/quorum.ts';
-import { quoted, type Advice } from '../../shared/remedy.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import type { Warning } from '../../shared/model/lab.ts';
+import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
+import { quoted, type Advice } from '../../shared/verdict/remedy.ts';
 import type { Lasting } from './lasting.ts';
 
 /** Milliseconds that a disagreement must last, since followers do not learn about a new leader at the same time. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { missingStatus } from './database-health.ts';
 
 const view = (answers: boolean, ...statuses: readonly (string | null)[]): LabView =>

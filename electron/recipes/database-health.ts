@@ -1,8 +1,8 @@
-import type { DatabaseView } from '../../shared/database.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { quorumOf, type Quorum } from '../../shared/quorum.ts';
-import { plural } from '../../shared/sentences.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
+import { plural } from '../../shared/text/sentences.ts';
 
 /** Null if exactly one responding server leads. */
 export function missingLeader(database: DatabaseView): string | null {

@@ -1,7 +1,7 @@
-import { compareNames } from '../../shared/name-order.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found, Need, NodeSpec } from '../engines/engine.ts';
 import { label, labLabels } from '../engines/labels.ts';
 import type { Step } from '../flows/step.ts';

@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { quoted } from '../../shared/remedy.ts';
-import type { Parameter } from '../../shared/request.ts';
-import { listed, plural } from '../../shared/sentences.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quoted } from '../../shared/verdict/remedy.ts';
+import type { Parameter } from '../../shared/model/request.ts';
+import { listed, plural } from '../../shared/text/sentences.ts';
 import type { Operator, Step } from '../flows/step.ts';
 import { procedureStep } from './commands.ts';
 import type { FlowRequest } from './recipe.ts';

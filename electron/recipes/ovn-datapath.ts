@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import { hasMachines, type LabRequest, type Parameter } from '../../shared/request.ts';
+import { hasMachines, type LabRequest, type Parameter } from '../../shared/model/request.ts';
 
 /** Where Open vSwitch forwards packets. */
 export const datapathParameter: Parameter = {

@@ -1,4 +1,4 @@
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { missingLeader, missingVoteRemoval } from './database-health.ts';
 
 /** Null if all these nodes have a connected server of the database, and one leads. Otherwise what is missing, e.g. `OVN NB on node-2: joining cluster`. */

@@ -1,5 +1,5 @@
-import type { Privilege } from '../../shared/recipe.ts';
-import type { Parameter } from '../../shared/request.ts';
+import type { Privilege } from '../../shared/model/recipe.ts';
+import type { Parameter } from '../../shared/model/request.ts';
 import type { OvnSources } from '../observe/ovn/observe-ovn.ts';
 import type { NodeKind, NodePlace } from './lab-objects.ts';
 import type { Lab, Subnets } from './recipe.ts';

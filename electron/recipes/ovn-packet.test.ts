@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { LabView, TunnelView } from '../../shared/lab.ts';
+import type { LabView, TunnelView } from '../../shared/model/lab.ts';
 import type { Step } from '../flows/step.ts';
 import { recipes } from './index.ts';
 import { joinedPacketStep } from './ovn-packet.ts';

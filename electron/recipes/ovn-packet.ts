@@ -1,4 +1,4 @@
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../flows/step.ts';
 import { commandsStep, on } from './commands.ts';
 import type { OvnLab, OvnPlace } from './ovn-info.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { hasVotes } from '../../shared/database.ts';
-import type { LabView } from '../../shared/lab.ts';
+import { hasVotes } from '../../shared/model/database.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { ledger } from '../flows/ledger.ts';
 import { emptyLab } from '../runs/read-lab.ts';
 import { recipes } from './index.ts';

@@ -1,7 +1,7 @@
-import type { LabView } from '../../shared/lab.ts';
-import type { FlowInfo, LabDocument, RecipeInfo } from '../../shared/recipe.ts';
-import type { Fault } from '../../shared/drill.ts';
-import type { LabRequest, Setting } from '../../shared/request.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { FlowInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
+import type { Fault } from '../../shared/model/drill.ts';
+import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Remote } from '../drills/canary-link.ts';
 import type { Found } from '../engines/engine.ts';
 import type { NodeCommand, Step } from '../flows/step.ts';

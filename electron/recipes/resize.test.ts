@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import type { StepOf } from '../flows/step.ts';
 import { recipes } from './index.ts';
 import { found, labOf, node, typed, viewOf } from '../../test/fakes/products/plans.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import type { EngineHealth } from '../../shared/engine.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
-import type { CallInput, CallName } from '../../shared/rpc.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
+import type { CallInput, CallName } from '../../shared/rpc/rpc.ts';
 import { labLabels } from '../engines/labels.ts';
 import { EngineWatch } from '../engines/engine-watch.ts';
 import { recipes } from '../recipes/index.ts';

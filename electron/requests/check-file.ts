@@ -1,5 +1,5 @@
-import type { CheckedFile } from '../../shared/checked-file.ts';
-import type { RequestInput } from '../../shared/request.ts';
+import type { CheckedFile } from '../../shared/model/checked-file.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
 import type { PlainText } from '../files/decode-text.ts';
 import { problemsOf } from '../files/mistakes.ts';
 import { notesOn, readWalkthrough } from '../walkthroughs/read-walkthrough.ts';

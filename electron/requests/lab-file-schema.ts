@@ -1,6 +1,6 @@
-import { flowsToFollow } from '../../shared/member-flows.ts';
-import type { FlowInfo, RecipeInfo } from '../../shared/recipe.ts';
-import { memoryLimits, nextLimit, nodeLimits, nodeLimitsOf, type Parameter } from '../../shared/request.ts';
+import { flowsToFollow } from '../../shared/model/member-actions.ts';
+import type { FlowInfo, RecipeInfo } from '../../shared/model/recipe.ts';
+import { memoryLimits, nextLimit, nodeLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
 
 /** Path of the schema in this project. Lab files refer to it in `# yaml-language-server: $schema=…`. */
 export const labFileSchemaPath = 'resources/quorate.schema.json';

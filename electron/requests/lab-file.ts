@@ -1,6 +1,6 @@
 import { isCollection, isMap, isScalar, isSeq } from 'yaml';
 import type { WireError } from '../../shared/errors.ts';
-import type { RequestInput } from '../../shared/request.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
 import { mistake, type Mistake } from '../files/mistakes.ts';
 import { otherFile } from '../files/other-files.ts';
 import { YamlText } from '../files/yaml-text.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import type { FlowInfo, RecipeInfo } from '../../shared/recipe.ts';
-import type { RequestInput } from '../../shared/request.ts';
+import type { FlowInfo, RecipeInfo } from '../../shared/model/recipe.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
 import { readRequest } from './request.ts';
 
 const text = { type: 'text', title: '', help: '', max: 5, default: '3' } as const;

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import { flowsToFollow, memberFlows } from '../../shared/member-flows.ts';
-import type { FlowInfo, RecipeInfo } from '../../shared/recipe.ts';
+import { flowsToFollow, memberFlows } from '../../shared/model/member-actions.ts';
+import type { FlowInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import {
   nodeLimits,
   nodeLimitsOf,
@@ -8,7 +8,7 @@ import {
   type NextFlow,
   type RequestInput,
   type Setting,
-} from '../../shared/request.ts';
+} from '../../shared/model/request.ts';
 import { AllErrors } from './all-errors.ts';
 import { didYouMean } from './did-you-mean.ts';
 import { readSettings, shorten } from './read-settings.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Parameter, Setting } from '../../shared/request.ts';
+import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { plainLines } from '../files/decode-text.ts';
 import { AllErrors } from './all-errors.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import type { RequestInput } from '../../shared/request.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
 import { microovn } from '../recipes/microovn/microovn.ts';
 import { ovnRaft } from '../recipes/ovn-raft/ovn-raft.ts';
 import { freeName } from './names.ts';

@@ -7,7 +7,7 @@ import {
   requestInput,
   type LabRequest,
   type RequestInput,
-} from '../../shared/request.ts';
+} from '../../shared/model/request.ts';
 import { freeName, nextFree, suggestName, invalidNameReason } from './names.ts';
 import { AllErrors, joinErrors } from './all-errors.ts';
 import { didYouMean } from './did-you-mean.ts';

@@ -1,5 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { CallInput, CallName, CallOutput, TopicInput, TopicName, TopicValue } from '../../shared/rpc.ts';
+import type { CallInput, CallName, CallOutput, TopicInput, TopicName, TopicValue } from '../../shared/rpc/rpc.ts';
 
 /** Receives the output of a terminal, for one attached client. */
 export interface TerminalSink {

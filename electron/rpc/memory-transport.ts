@@ -1,4 +1,4 @@
-import type { Frame, Transport } from '../../shared/transport.ts';
+import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 
 /**
  * Both ends of a transport within this process, so that the command line uses the backend in the same way as a page. Frames

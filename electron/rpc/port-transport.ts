@@ -1,4 +1,4 @@
-import type { Frame, Transport } from '../../shared/transport.ts';
+import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 
 /**
  * The common part of `MessagePort` of worker_threads and Electron's `MessagePortMain`. Listeners of the former get the data itself, those

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../shared/errors.ts';
-import { maxFrameBytes, type ClientFrame } from '../../shared/frames.ts';
+import { maxFrameBytes, type ClientFrame } from '../../shared/rpc/frames.ts';
 
 const id = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(0xffff_ffff));
 const name = v.string();

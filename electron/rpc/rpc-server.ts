@@ -1,6 +1,6 @@
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import { binaryHeaderBytes, type ClientFrame, type ServerFrame } from '../../shared/frames.ts';
-import { joinLogs } from '../../shared/logs.ts';
+import { binaryHeaderBytes, type ClientFrame, type ServerFrame } from '../../shared/rpc/frames.ts';
+import { joinLogs } from '../../shared/model/logs.ts';
 import {
   callSchemas,
   topicSchemas,
@@ -9,9 +9,9 @@ import {
   type TopicInput,
   type TopicName,
   type TopicValue,
-} from '../../shared/rpc.ts';
-import { streamId, withStreamId } from '../../shared/rpc-client.ts';
-import type { Frame, Transport } from '../../shared/transport.ts';
+} from '../../shared/rpc/rpc.ts';
+import { streamId, withStreamId } from '../../shared/rpc/rpc-client.ts';
+import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 import { coalesce } from './coalesce.ts';
 import type { Handlers, TerminalSource } from './door.ts';
 import { readFrame } from './read-frame.ts';

@@ -1,5 +1,5 @@
 import { WebSocket } from 'ws';
-import type { Transport } from '../../shared/transport.ts';
+import type { Transport } from '../../shared/rpc/transport.ts';
 
 /**
  * A transport over an open WebSocket of `ws`. An error of the socket is the reason of its close, e.g. `Max payload size exceeded`.

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { answering, RunsOnFake, secret } from '../../test/fakes/runs/runs-on-fake.ts';
 import { deferred } from '../deferred.ts';
 

@@ -1,4 +1,4 @@
-import type { DrillView } from '../../shared/drill.ts';
+import type { DrillView } from '../../shared/model/drill.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { Images } from '../images/images.ts';
 import type { Labs } from '../labs/labs.ts';

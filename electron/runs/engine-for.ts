@@ -1,4 +1,4 @@
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { Engine, JoinedEngine } from '../engines/engine.ts';
 
 /** The engine of a new lab. @throws LabError 'input/*' | 'engine/*' if it cannot run this lab */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { currentEngine } from '../engines/current-engine.ts';
 import type { Detected } from '../engines/place.ts';

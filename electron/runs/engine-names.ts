@@ -1,4 +1,4 @@
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Engine } from '../engines/engine.ts';
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { RequestInput } from '../../shared/request.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
 import { label } from '../engines/labels.ts';
 import { stepStates, ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 

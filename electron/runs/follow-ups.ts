@@ -1,4 +1,4 @@
-import type { FollowUpState } from '../../shared/request.ts';
+import type { FollowUpState } from '../../shared/model/request.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { Step } from '../flows/step.ts';
 import { writeStates, type FollowUpList } from './recovery/follow-up-states.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import { nodeLimits } from '../../shared/request.ts';
+import { nodeLimits } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Receipt } from '../../shared/run.ts';
+import type { Receipt } from '../../shared/model/run.ts';
 import type { Engine, Found } from '../engines/engine.ts';
 import type { FlowRecord } from '../flows/flow-record.ts';
 

@@ -1,4 +1,4 @@
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Step } from '../flows/step.ts';
 import { toScript } from '../flows/to-script.ts';

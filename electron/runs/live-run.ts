@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { Receipt, RunKind, RunState, RunView } from '../../shared/run.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { Receipt, RunKind, RunState, RunView } from '../../shared/model/run.ts';
 import { deferred } from '../deferred.ts';
 import { FlowRecord } from '../flows/flow-record.ts';
 import { undoFlow } from '../flows/run-flow.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import { listed, plural } from '../../shared/sentences.ts';
+import { listed, plural } from '../../shared/text/sentences.ts';
 import type { Engine, Found, FoundImage, FoundNode } from '../engines/engine.ts';
 import type { Step } from '../flows/step.ts';
 import type { Images } from '../images/images.ts';

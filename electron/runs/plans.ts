@@ -1,9 +1,9 @@
-import type { DrillAsked } from '../../shared/drill.ts';
+import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import { flowTitle } from '../../shared/flow-title.ts';
-import { memberFlows } from '../../shared/member-flows.ts';
-import type { FollowUp, LabRequest, NextFlow } from '../../shared/request.ts';
-import { finishRestoreTitle } from '../../shared/snapshot.ts';
+import { flowTitle } from '../../shared/text/action-title.ts';
+import { memberFlows } from '../../shared/model/member-actions.ts';
+import type { FollowUp, LabRequest, NextFlow } from '../../shared/model/request.ts';
+import { finishRestoreTitle } from '../../shared/model/snapshot.ts';
 import { planDrill } from '../drills/plan-drill.ts';
 import { refuseLacking } from '../engines/lacks.ts';
 import type { Step } from '../flows/step.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { Parameter, Setting } from '../../shared/request.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Parameter, Setting } from '../../shared/model/request.ts';
 import type { FlowRequest, RecipeFlow } from '../recipes/recipe.ts';
 import { isPossible } from './possible-flow.ts';
 

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
-import { quorumOf } from '../../shared/quorum.ts';
-import type { Parameter, Setting } from '../../shared/request.ts';
-import { hasNoCopies, stopsWrites } from '../../shared/strip-cell.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import type { Parameter, Setting } from '../../shared/model/request.ts';
+import { hasNoCopies, stopsWrites } from '../../shared/verdict/strip-cell.ts';
 import type { FlowRequest, RecipeFlow } from '../recipes/recipe.ts';
 
 type Settings = Readonly<Record<string, Setting>>;

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Setting } from '../../shared/request.ts';
+import type { Setting } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Recipe, RecipeFlow } from '../recipes/recipe.ts';
 import { readAskedFlow, type FlowInput } from '../requests/read-next.ts';

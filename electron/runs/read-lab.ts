@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Images } from '../images/images.ts';
 import { labelledRequest } from '../labs/lab-view.ts';

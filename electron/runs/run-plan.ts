@@ -1,6 +1,6 @@
-import type { DrillView } from '../../shared/drill.ts';
+import type { DrillView } from '../../shared/model/drill.ts';
 import type { LabError } from '../../shared/errors.ts';
-import type { RunKind } from '../../shared/run.ts';
+import type { RunKind } from '../../shared/model/run.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Step } from '../flows/step.ts';
 import type { FollowUps } from './follow-ups.ts';

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import type { DrillAsked } from '../../shared/drill.ts';
+import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { FollowUp, LabRequest, RequestInput } from '../../shared/request.ts';
-import type { RunKind, RunView } from '../../shared/run.ts';
-import { takeTitle, type Snapshot } from '../../shared/snapshot.ts';
+import type { FollowUp, LabRequest, RequestInput } from '../../shared/model/request.ts';
+import type { RunKind, RunView } from '../../shared/model/run.ts';
+import { takeTitle, type Snapshot } from '../../shared/model/snapshot.ts';
 import type { Engine, JoinedEngine } from '../engines/engine.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';

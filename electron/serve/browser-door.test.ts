@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { pino } from 'pino';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
-import { RpcClient } from '../../shared/rpc-client.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { handlersWith } from '../../test/fakes/rpc/handlers.ts';
 import { websocketTransport } from '../rpc/websocket-transport.ts';
 import { contentSecurityPolicy } from '../security-policy.ts';

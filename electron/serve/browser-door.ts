@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Logger } from 'pino';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { maxFrameBytes } from '../../shared/frames.ts';
+import { maxFrameBytes } from '../../shared/rpc/frames.ts';
 import type { Handlers } from '../rpc/door.ts';
 import { serveClient } from '../rpc/rpc-server.ts';
 import { websocketTransport } from '../rpc/websocket-transport.ts';

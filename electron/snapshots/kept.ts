@@ -1,7 +1,7 @@
-import { compareNames } from '../../shared/name-order.ts';
-import { totalBytes } from '../../shared/disk-size.ts';
+import { compareNames } from '../../shared/text/name-order.ts';
+import { totalBytes } from '../../shared/text/disk-size.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { Snapshot } from '../../shared/snapshot.ts';
+import type { Snapshot } from '../../shared/model/snapshot.ts';
 import type { Engine, FoundSnapshot } from '../engines/engine.ts';
 import { allOf } from '../flows/flow.ts';
 import type { Recipe } from '../recipes/recipe.ts';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../shared/errors.ts';
-import type { LabRequest } from '../../shared/request.ts';
-import type { SnapshotNode } from '../../shared/snapshot.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
+import type { SnapshotNode } from '../../shared/model/snapshot.ts';
 import type { NetworkSpec, NodeSpec } from '../engines/engine.ts';
 import type { Settled } from './settled.ts';
 

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
-import { restoreTitle } from '../../shared/snapshot.ts';
+import { restoreTitle } from '../../shared/model/snapshot.ts';
 import type { Engine, NetworkSpec, SnapshotId } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import { snapshotNote } from '../engines/snapshot-names.ts';

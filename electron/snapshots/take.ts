@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
-import { takeTitle } from '../../shared/snapshot.ts';
+import { takeTitle } from '../../shared/model/snapshot.ts';
 import type { FoundNode, NetworkSpec, NodeSpec } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import { refuseLacking } from '../engines/lacks.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { watch, type FSWatcher } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { DamagedFile } from '../../shared/damaged-file.ts';
+import type { DamagedFile } from '../../shared/model/damaged-file.ts';
 import { LabError } from '../../shared/errors.ts';
 
 const damagedName = /\.damaged-\d{8}T\d{6}-\w+$/;

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { DamagedFile } from '../../shared/damaged-file.ts';
+import type { DamagedFile } from '../../shared/model/damaged-file.ts';
 import { readJson, removeUnfinished, writeJson } from '../engines/vm/owner/json-file.ts';
 import { packageRoot } from '../package-root.ts';
 import { DamagedFiles, damagedFiles } from './damaged-files.ts';

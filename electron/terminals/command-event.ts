@@ -1,4 +1,4 @@
-import type { LabEvent } from '../../shared/event.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
 import { tokenPattern } from '../secrets/is-secret.ts';
 import { maskPasswords } from '../secrets/mask-passwords.ts';
 

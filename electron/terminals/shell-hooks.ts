@@ -1,4 +1,4 @@
-import { shellLine } from '../../shared/shell-line.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { historyEnvironment } from '../walkthroughs/record/history.ts';
 
 /** Marks are `ESC ] 7770 ; KIND ; STATUS ; PIPESTATUS ; TEXT BEL`. Terminals ignore an OSC with a number that they do not know. */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { TerminalInfo } from '../../shared/rpc.ts';
+import type { TerminalInfo } from '../../shared/rpc/rpc.ts';
 import type { Attached, Engine, EngineEvent, FoundNode } from '../engines/engine.ts';
 import type { TerminalSink, TerminalSource } from '../rpc/door.ts';
 import { foregroundCommand, terminalVariable } from './busy.ts';

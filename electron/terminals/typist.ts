@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import { keysFor } from '../../shared/terminal-keys.ts';
+import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import { ShellCommands, type CommandEnd, type OnCommand } from './shell-commands.ts';
 
 export interface TypeOptions {

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import { questionsOf } from './tasks.ts';
 
 /** Indexes of the chosen answers, by the id of the question. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
-import type { LabView, MemberView, NodeView } from '../../shared/lab.ts';
+import type { LabView, MemberView, NodeView } from '../../shared/model/lab.ts';
 import { askCommand, askView } from './ask-view.ts';
 import { allFields, type Fields } from './check-fields.ts';
 import { readCondition } from './conditions.ts';

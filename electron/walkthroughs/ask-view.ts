@@ -1,6 +1,6 @@
-import type { LabView, Observed } from '../../shared/lab.ts';
-import { plural } from '../../shared/sentences.ts';
-import type { CheckState } from '../../shared/walkthrough-view.ts';
+import type { LabView, Observed } from '../../shared/model/lab.ts';
+import { plural } from '../../shared/text/sentences.ts';
+import type { CheckState } from '../../shared/walkthrough/view.ts';
 import { missingSentence, silentSentence } from './check-words/missing-words.ts';
 import { sentence } from './check-words/subjects.ts';
 import { valueWords } from './check-words/value-words.ts';

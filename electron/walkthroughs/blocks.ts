@@ -1,5 +1,5 @@
 import type { List, Paragraph, PhrasingContent, RootContent, Table } from 'mdast';
-import type { Block } from '../../shared/walkthrough.ts';
+import type { Block } from '../../shared/walkthrough/walkthrough.ts';
 import { hasBoxes, readBoxes, warnOfMissingBox } from './boxes.ts';
 import { readFence, readMarkedCommand } from './fence.ts';
 import { withFolds, type Content, type Fold } from './folds.ts';

@@ -1,5 +1,5 @@
 import type { List, ListItem, PhrasingContent } from 'mdast';
-import type { Block, Check, Choice, Inline } from '../../shared/walkthrough.ts';
+import type { Block, Check, Choice, Inline } from '../../shared/walkthrough/walkthrough.ts';
 import { checkCondition } from './check-condition.ts';
 import { looksLikeCondition } from './check-fields.ts';
 import { readInline, wordsOf } from './inline.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import { replacementsIn, type CommandBlock } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import { replacementsIn, type CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import { playTask } from './play-task.ts';
 import { replaceLab } from './replace-lab.ts';
 import type { Say } from './session-work.ts';

@@ -1,4 +1,4 @@
-import { warningCodes } from '../../shared/warning-codes.ts';
+import { warningCodes } from '../../shared/model/warning-codes.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';
 import { readCondition, type ViewCondition } from './conditions.ts';
 import { isAside } from './node-names.ts';

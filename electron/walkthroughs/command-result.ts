@@ -1,4 +1,4 @@
-import type { CommandBlock } from '../../shared/walkthrough.ts';
+import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import type { CommandEnd } from '../terminals/shell-commands.ts';
 
 /** What a command did. Secrets are masked. */

@@ -1,5 +1,5 @@
-import type { CommandState } from '../../shared/walkthrough-view.ts';
-import type { CommandBlock } from '../../shared/walkthrough.ts';
+import type { CommandState } from '../../shared/walkthrough/view.ts';
+import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import { isAsMeant, type CommandResult } from './command-result.ts';
 
 /** Lines at the end of an output that the pane shows. */

@@ -1,5 +1,5 @@
 import type { Place } from '../../shared/errors.ts';
-import type { Block, CommandBlock } from '../../shared/walkthrough.ts';
+import type { Block, CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import { checkCommand } from './check-command.ts';
 import { isSession, isShell, type FenceWords } from './fence-words.ts';
 import { refuseUnknownNode } from './node-names.ts';

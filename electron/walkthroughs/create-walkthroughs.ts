@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
 import { stateFolder } from '../user-folders.ts';
 import type { Engine } from '../engines/engine.ts';
 import { thisHost } from '../engines/host.ts';

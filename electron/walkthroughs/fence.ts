@@ -1,6 +1,6 @@
 import type { Code } from 'mdast';
 import type { Place } from '../../shared/errors.ts';
-import type { Block } from '../../shared/walkthrough.ts';
+import type { Block } from '../../shared/walkthrough/walkthrough.ts';
 import { readCommands, type Asked } from './commands.ts';
 import { isShell, readFenceWords } from './fence-words.ts';
 import { hasPrompt, looksLikeCommand } from './prompts.ts';

@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import { findNodes, namesFoundAt, nodesIn, whyNotFindable, withNodes } from './found-nodes.ts';
 
 const step = (text: string): WalkthroughStep => ({

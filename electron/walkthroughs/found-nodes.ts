@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
-import { followLab } from '../../shared/follow-lab.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
+import { followLab } from '../../shared/rpc/follow-lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Walkthrough, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import { askView } from './ask-view.ts';
 import { whyNoField } from './check-fields.ts';
 import { sentence } from './check-words/subjects.ts';

@@ -1,9 +1,9 @@
 import type { Yaml } from 'mdast';
 import * as v from 'valibot';
 import type { Place } from '../../shared/errors.ts';
-import type { RecipeInfo } from '../../shared/recipe.ts';
-import { nodeLimitsOf, requestInput, type RequestInput } from '../../shared/request.ts';
-import type { LabNeeds } from '../../shared/walkthrough.ts';
+import type { RecipeInfo } from '../../shared/model/recipe.ts';
+import { nodeLimitsOf, requestInput, type RequestInput } from '../../shared/model/request.ts';
+import type { LabNeeds } from '../../shared/walkthrough/walkthrough.ts';
 import { YamlText } from '../files/yaml-text.ts';
 import { AllErrors } from '../requests/all-errors.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askedLabs } from '../../shared/walkthrough-rights.ts';
+import { askedLabs } from '../../shared/walkthrough/rights.ts';
 import { recipes } from '../recipes/index.ts';
 import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';
 import { readStep } from '../../test/fakes/walkthroughs/read.ts';

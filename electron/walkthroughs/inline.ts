@@ -1,5 +1,5 @@
 import type { PhrasingContent } from 'mdast';
-import type { Inline } from '../../shared/walkthrough.ts';
+import type { Inline } from '../../shared/walkthrough/walkthrough.ts';
 import { readTag, type Tag } from './html.ts';
 import { readImage, readLink } from './links.ts';
 import type { Reading } from './reading.ts';

@@ -1,6 +1,6 @@
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { CommandBlock } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import type { Engine, ExecOptions, ExecResult, FoundNode } from '../engines/engine.ts';
 import { Secrets } from '../flows/secrets.ts';
 import type { IdleShell } from '../terminals/lab-shells.ts';

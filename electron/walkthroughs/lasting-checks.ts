@@ -1,4 +1,4 @@
-import type { Check, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { Check, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import { readCondition } from './conditions.ts';
 import { tasksOf } from './tasks.ts';
 

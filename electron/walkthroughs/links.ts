@@ -1,5 +1,5 @@
 import type { Place } from '../../shared/errors.ts';
-import type { Inline, Target } from '../../shared/walkthrough.ts';
+import type { Inline, Target } from '../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';
 import type { Reading } from './reading.ts';
 

@@ -1,9 +1,9 @@
 import { toWireError } from '../../shared/errors.ts';
-import { followLab } from '../../shared/follow-lab.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { CheckView } from '../../shared/walkthrough-view.ts';
-import type { Check } from '../../shared/walkthrough.ts';
+import { followLab } from '../../shared/rpc/follow-lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { CheckView } from '../../shared/walkthrough/view.ts';
+import type { Check } from '../../shared/walkthrough/walkthrough.ts';
 import { askCommand, askView, type Answer } from './ask-view.ts';
 import { readCondition, type Condition } from './conditions.ts';
 import type { LabShell } from './lab-shell.ts';

@@ -5,7 +5,7 @@ import { gfmFromMarkdown } from 'mdast-util-gfm';
 import { frontmatter } from 'micromark-extension-frontmatter';
 import { gfm } from 'micromark-extension-gfm';
 import { deepest, tidyMarkdown, tooDeep, withoutWrapping } from './tidy-markdown.ts';
-import type { Problem } from '../../shared/walkthrough.ts';
+import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
 
 /** A parsed file. */
 export interface Markdown {

@@ -1,7 +1,7 @@
-import { targetWords } from '../../shared/drill.ts';
+import { targetWords } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import { nodeLimits, type LabRequest, type RequestInput } from '../../shared/request.ts';
-import type { CommandBlock, LabAction } from '../../shared/walkthrough.ts';
+import { nodeLimits, type LabRequest, type RequestInput } from '../../shared/model/request.ts';
+import type { CommandBlock, LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { readAskedFlow } from '../requests/read-next.ts';
 import { readRequest } from '../requests/request.ts';
 import { isAside, nodeNames, refuseUnknownNode } from './node-names.ts';

@@ -1,6 +1,6 @@
 import { assertNever } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { LabAction } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { replaceLab } from './replace-lab.ts';
 import { waitForRun } from './wait-for-run.ts';
 

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { CheckView } from '../../shared/walkthrough-view.ts';
-import type { Check, CommandBlock } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { CheckView } from '../../shared/walkthrough/view.ts';
+import type { Check, CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import { isAsMeant, type CommandResult } from './command-result.ts';
 import type { LabShell } from './lab-shell.ts';
 import { LiveChecks } from './live-checks.ts';

@@ -1,5 +1,5 @@
 import type { Place } from '../../shared/errors.ts';
-import type { Problem } from '../../shared/walkthrough.ts';
+import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
 import { firstProblems } from '../files/mistakes.ts';
 
 /** Collects what is wrong with a file, so that its author sees all of it at once. */

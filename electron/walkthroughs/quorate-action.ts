@@ -1,9 +1,9 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 import * as v from 'valibot';
-import { drillInput, drillLimit, faults } from '../../shared/drill.ts';
-import type { RequestInput } from '../../shared/request.ts';
-import { nodeActions } from '../../shared/rpc.ts';
-import type { LabAction } from '../../shared/walkthrough.ts';
+import { drillInput, drillLimit, faults } from '../../shared/model/drill.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
+import { nodeActions } from '../../shared/rpc/rpc.ts';
+import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../requests/did-you-mean.ts';
 import { shellWords } from './shell-text.ts';
 

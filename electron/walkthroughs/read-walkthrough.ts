@@ -1,5 +1,5 @@
-import { largestFile } from '../../shared/checked-file.ts';
-import type { Block, Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
+import { largestFile } from '../../shared/model/checked-file.ts';
+import type { Block, Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import { plainLines } from '../files/decode-text.ts';
 import type { RequestContext } from '../requests/request.ts';
 import { readBlocks } from './blocks.ts';

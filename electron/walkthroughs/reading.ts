@@ -1,4 +1,4 @@
-import type { RecipeInfo } from '../../shared/recipe.ts';
+import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { RequestContext } from '../requests/request.ts';
 import type { Markdown } from './markdown.ts';
 import type { Problems } from './problems.ts';

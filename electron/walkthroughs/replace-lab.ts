@@ -1,5 +1,5 @@
-import type { Client } from '../../shared/rpc.ts';
-import type { LabNeeds } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { LabNeeds } from '../../shared/walkthrough/walkthrough.ts';
 import { waitForRun } from './wait-for-run.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { CommandBlock, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { CommandBlock, Walkthrough, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import type { Engine } from '../engines/engine.ts';
 import { LabShell } from './lab-shell.ts';
 import { playTask, type TaskResult } from './play-task.ts';

@@ -1,5 +1,5 @@
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import type { WalkthroughWork } from '../../shared/walkthrough-view.ts';
+import type { WalkthroughWork } from '../../shared/walkthrough/view.ts';
 
 /** Says what is being done. */
 export type Say = (message: string, runId?: string, terminal?: WalkthroughWork['terminal']) => void;

@@ -1,6 +1,6 @@
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { StepProgress, WalkthroughView, WalkthroughWork } from '../../shared/walkthrough-view.ts';
-import type { Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { StepProgress, WalkthroughView, WalkthroughWork } from '../../shared/walkthrough/view.ts';
+import type { Problem, Walkthrough, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import { Answers } from './answers.ts';
 import type { Progress } from './kept-progress.ts';
 import type { LabShell } from './lab-shell.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Walkthrough } from '../../shared/walkthrough.ts';
+import type { Walkthrough } from '../../shared/walkthrough/walkthrough.ts';
 import { recipes } from '../recipes/index.ts';
 import { readCondition } from './conditions.ts';
 import { readWalkthrough } from './read-walkthrough.ts';

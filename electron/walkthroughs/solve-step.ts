@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { CommandBlock } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import { wordsOf } from './inline.ts';
 import { answerTimeout, openChecks, playTask, type CheckFault, type TaskResult } from './play-task.ts';
 import type { Session } from './session.ts';

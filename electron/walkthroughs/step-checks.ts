@@ -1,6 +1,6 @@
-import type { Client } from '../../shared/rpc.ts';
-import type { CheckView } from '../../shared/walkthrough-view.ts';
-import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { CheckView } from '../../shared/walkthrough/view.ts';
+import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import { LiveChecks } from './live-checks.ts';
 import type { StepCommands } from './step-commands.ts';
 import { checksOf, tasksOf } from './tasks.ts';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
+import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
 
 const fence = (words: string, text: string) => `\n\`\`\`bash ${words}\n${text}\n\`\`\`\n`;

@@ -1,6 +1,6 @@
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { CommandView, SavedValue } from '../../shared/walkthrough-view.ts';
-import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { CommandView, SavedValue } from '../../shared/walkthrough/view.ts';
+import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import type { IdleShell, LabShells } from '../terminals/lab-shells.ts';
 import type { CommandResult } from './command-result.ts';
 import { CommandStates } from './command-states.ts';

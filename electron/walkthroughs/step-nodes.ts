@@ -1,5 +1,5 @@
-import type { Client } from '../../shared/rpc.ts';
-import type { Walkthrough } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Walkthrough } from '../../shared/walkthrough/walkthrough.ts';
 import { findNodes, namesFoundAt, namesUsedAt, withNodes, type FoundNodes } from './found-nodes.ts';
 
 /** A walkthrough in one lab, with the nodes that were found there in place of names such as `$leader`. */

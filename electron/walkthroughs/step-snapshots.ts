@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { LabError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { Walkthrough } from '../../shared/walkthrough.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Walkthrough } from '../../shared/walkthrough/walkthrough.ts';
 import type { LabShell } from './lab-shell.ts';
 import { lastingChecks } from './lasting-checks.ts';
 import { openChecks } from './play-task.ts';

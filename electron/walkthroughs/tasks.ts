@@ -1,5 +1,5 @@
-import { plural } from '../../shared/sentences.ts';
-import type { Block, Check, CommandBlock, QuestionBlock, Walkthrough } from '../../shared/walkthrough.ts';
+import { plural } from '../../shared/text/sentences.ts';
+import type { Block, Check, CommandBlock, QuestionBlock, Walkthrough } from '../../shared/walkthrough/walkthrough.ts';
 
 /**
  * A part of a step that is done as a whole: commands, and the checks that they fulfil. Commands come before the checks, or follow them in a

@@ -1,4 +1,4 @@
-import type { CommandBlock } from '../../shared/walkthrough.ts';
+import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import type { TypedCommand } from '../terminals/lab-shells.ts';
 import type { CommandEnd } from '../terminals/shell-commands.ts';
 import { joined } from '../terminals/typist.ts';

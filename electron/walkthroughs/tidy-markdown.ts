@@ -1,4 +1,4 @@
-import type { Problem } from '../../shared/walkthrough.ts';
+import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
 
 /** Deepest nesting of quotes, lists and `<details>`. */
 export const deepest = 16;

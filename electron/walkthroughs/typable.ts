@@ -1,4 +1,4 @@
-import { controlCharacter } from '../../shared/printable.ts';
+import { controlCharacter } from '../../shared/text/printable.ts';
 import type { Why } from './problems.ts';
 import { scanShell } from './shell-text.ts';
 

@@ -1,6 +1,6 @@
-import type { DatabaseView } from '../../shared/database.ts';
-import type { EntityView, LabView } from '../../shared/lab.ts';
-import { quorumOf, type Quorum } from '../../shared/quorum.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import type { EntityView, LabView } from '../../shared/model/lab.ts';
+import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
 
 /**
  * What conditions are about: the fields of `quorate inspect --json`, with two simplifications. Each database has its `quorum`, and `entities`

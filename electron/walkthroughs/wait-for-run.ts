@@ -1,6 +1,6 @@
 import { fromWireError, LabError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { RunView } from '../../shared/model/run.ts';
 
 /**
  * Waits until a run has ended. If it fails, what it made is kept, because the lab belongs to the walkthrough. If the signal fires, the run is

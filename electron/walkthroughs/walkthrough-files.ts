@@ -1,8 +1,8 @@
 import { watch } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { toWireError } from '../../shared/errors.ts';
-import { askedLabs } from '../../shared/walkthrough-rights.ts';
-import type { Walkthrough, WalkthroughFile } from '../../shared/walkthrough.ts';
+import { askedLabs } from '../../shared/walkthrough/rights.ts';
+import type { Walkthrough, WalkthroughFile } from '../../shared/walkthrough/walkthrough.ts';
 import type { RequestContext } from '../requests/request.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
 import { isFile, pathOf, shippedFolder, shippedNames, textOf } from './shipped.ts';

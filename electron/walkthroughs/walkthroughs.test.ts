@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
-import type { WalkthroughCard } from '../../shared/walkthrough.ts';
+import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
+import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
 
 const text = `---

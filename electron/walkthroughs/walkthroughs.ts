@@ -1,15 +1,15 @@
 import { LabError } from '../../shared/errors.ts';
-import type { RecipeInfo } from '../../shared/recipe.ts';
-import type { LabRequest } from '../../shared/request.ts';
-import type { CallInput, CallOutput } from '../../shared/rpc.ts';
-import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
+import type { RecipeInfo } from '../../shared/model/recipe.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
+import type { CallInput, CallOutput } from '../../shared/rpc/rpc.ts';
+import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 import {
   labsOf,
   whyUnfit,
   type Walkthrough,
   type WalkthroughCard,
   type WalkthroughFile,
-} from '../../shared/walkthrough.ts';
+} from '../../shared/walkthrough/walkthrough.ts';
 import { jumpTo } from './change-lab.ts';
 import type { Engine } from '../engines/engine.ts';
 import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';

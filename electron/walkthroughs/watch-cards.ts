@@ -1,5 +1,5 @@
-import type { LabSummary } from '../../shared/lab.ts';
-import type { Walkthrough, WalkthroughCard } from '../../shared/walkthrough.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import type { Walkthrough, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import type { AllProgress } from './kept-progress.ts';
 import { currentProgress } from './shipped-progress.ts';
 import { course, isFile } from './shipped.ts';

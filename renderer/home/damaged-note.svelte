@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { DamagedFile } from '../../shared/damaged-file.ts';
+  import type { DamagedFile } from '../../shared/model/damaged-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';

@@ -3,9 +3,9 @@
   import { Tabs } from 'bits-ui';
   import { untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import type { LabDocument } from '../../shared/recipe.ts';
-  import type { LabRequest } from '../../shared/request.ts';
-  import type { LabDocuments, RecipeCard } from '../../shared/rpc.ts';
+  import type { LabDocument } from '../../shared/model/recipe.ts';
+  import type { LabRequest } from '../../shared/model/request.ts';
+  import type { LabDocuments, RecipeCard } from '../../shared/rpc/rpc.ts';
   import { saveText } from '../lib/save-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -1,5 +1,5 @@
-import { hasVotes, type Protocol } from '../../shared/database.ts';
-import type { RecipeInfo } from '../../shared/recipe.ts';
+import { hasVotes, type Protocol } from '../../shared/model/database.ts';
+import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { GlyphKind } from '../parts/kinds.ts';
 
 /** The drawing of a recipe's default lab: nodes as boxes with glyphs, connected by a bus. */

@@ -1,6 +1,6 @@
 <script lang="ts">
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
-  import type { EngineHealth } from '../../shared/engine.ts';
+  import type { EngineHealth } from '../../shared/model/engine.ts';
   import { engineName, engineReason } from '../lib/engine-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

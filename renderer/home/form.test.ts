@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { WireError } from '../../shared/errors.ts';
-import type { Parameter } from '../../shared/request.ts';
+import type { Parameter } from '../../shared/model/request.ts';
 import { emptyForm, errorsOf, formOf, inputOf } from './form.ts';
 
 const timer: Parameter = {

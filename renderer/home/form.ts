@@ -1,5 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import { offersBothKinds, type LabRequest, type Parameter, type RequestInput } from '../../shared/request.ts';
+import { offersBothKinds, type LabRequest, type Parameter, type RequestInput } from '../../shared/model/request.ts';
 import { defaultsOf, fieldAmong, filledIn, inTitles, titlesOf, type Values } from '../lib/parameters.ts';
 import { words } from '../lib/words.ts';
 

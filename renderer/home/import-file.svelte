@@ -1,8 +1,8 @@
 <script lang="ts">
   import FileText from '@lucide/svelte/icons/file-text';
-  import { largestFile, type CheckedFile } from '../../shared/checked-file.ts';
-  import type { LabRequest } from '../../shared/request.ts';
-  import type { RecipeCard } from '../../shared/rpc.ts';
+  import { largestFile, type CheckedFile } from '../../shared/model/checked-file.ts';
+  import type { LabRequest } from '../../shared/model/request.ts';
+  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
   import { toBase64 } from '../lib/base64.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
-  import { foreignOwner } from '../../shared/foreign-owner.ts';
-  import type { LabSummary, LabView } from '../../shared/lab.ts';
+  import { foreignOwner } from '../../shared/model/foreign-owner.ts';
+  import type { LabSummary, LabView } from '../../shared/model/lab.ts';
   import { seconds } from '../lib/clock.svelte.ts';
   import { ago } from '../lib/format.ts';
   import { getShell } from '../lib/shell.svelte.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster, replica } from '../../test/fakes/shared/replicas.ts';
-import type { LabSummary, NodeState } from '../../shared/lab.ts';
-import type { RunView } from '../../shared/run.ts';
-import { severityOf, verdictOf } from '../../shared/verdict.ts';
+import type { LabSummary, NodeState } from '../../shared/model/lab.ts';
+import type { RunView } from '../../shared/model/run.ts';
+import { severityOf, verdictOf } from '../../shared/verdict/verdict.ts';
 import { progressOf } from '../lib/progress.ts';
 import { words } from '../lib/words.ts';
 import { countLabs, rowContent, type RowFacts } from './lab-row.ts';

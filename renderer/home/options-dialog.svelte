@@ -1,15 +1,15 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import { flowsToFollow } from '../../shared/member-flows.ts';
+  import { flowsToFollow } from '../../shared/model/member-actions.ts';
   import {
     memoryLimits,
     nodeLimitsOf,
     offersBothKinds,
     type LabRequest,
     type Parameter,
-  } from '../../shared/request.ts';
-  import type { RecipeCard } from '../../shared/rpc.ts';
+  } from '../../shared/model/request.ts';
+  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { PlaceInfo } from '../../shared/engine.ts';
-  import { offersBothKinds, type Parameter } from '../../shared/request.ts';
+  import type { PlaceInfo } from '../../shared/model/engine.ts';
+  import { offersBothKinds, type Parameter } from '../../shared/model/request.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import ParameterField from '../parts/parameter-field.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { RecipeCard } from '../../shared/rpc.ts';
+  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { RecipeInfo } from '../../shared/recipe.ts';
+  import type { RecipeInfo } from '../../shared/model/recipe.ts';
   import { drawLab, picture } from './drawing.ts';
 
   interface Props {

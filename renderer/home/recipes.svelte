@@ -1,6 +1,6 @@
 <script lang="ts">
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
-  import type { RecipeCard as Recipe } from '../../shared/rpc.ts';
+  import type { RecipeCard as Recipe } from '../../shared/rpc/rpc.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Parameter } from '../../shared/request.ts';
+import type { Parameter } from '../../shared/model/request.ts';
 import { requestLike } from './redeploy.ts';
 
 const text = (key: string): Parameter => ({

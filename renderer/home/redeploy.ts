@@ -1,5 +1,5 @@
-import type { LabRequest } from '../../shared/request.ts';
-import type { LabDocuments, RecipeCard } from '../../shared/rpc.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
+import type { LabDocuments, RecipeCard } from '../../shared/rpc/rpc.ts';
 
 /**
  * Fills in the form for another lab like this one: the same request without its name, with the files of this lab as texts. Leaves out settings

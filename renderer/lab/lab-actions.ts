@@ -1,4 +1,4 @@
-import { quorumOf } from '../../shared/quorum.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Action } from '../lib/actions.svelte.ts';
 import { keyLabel } from '../lib/keys.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';

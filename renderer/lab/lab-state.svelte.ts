@@ -1,9 +1,9 @@
 import { createContext } from 'svelte';
 import type { WireError } from '../../shared/errors.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import { followLab } from '../../shared/follow-lab.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { Client, RecipeCard } from '../../shared/rpc.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import { followLab } from '../../shared/rpc/follow-lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
 import { seconds, tenths } from '../lib/clock.svelte.ts';
 import { cardsOf, noCards, type Card } from './canvas/card.ts';
 import { Past } from './past.svelte.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
   import { innerWidth } from 'svelte/reactivity/window';
-  import type { Client, RecipeCard } from '../../shared/rpc.ts';
+  import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import FlowRun from '../run/flow-run.svelte';

@@ -1,6 +1,6 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
-import type { LabDocument } from '../../shared/recipe.ts';
-import type { FollowUp } from '../../shared/request.ts';
+import type { LabDocument } from '../../shared/model/recipe.ts';
+import type { FollowUp } from '../../shared/model/request.ts';
 import type { LabState } from './lab-state.svelte.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { DatabaseView } from '../../shared/database.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
 import { activeBackup, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { consequences, forecast, removal } from './breaking/expect.ts';
 import { cardsOf } from './canvas/card.ts';
 import { beliefs, explain } from './side/beliefs.ts';

@@ -9,9 +9,9 @@ import type {
   TopicInput,
   TopicName,
   TopicValue,
-} from '../../shared/rpc.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
-import type { Transport } from '../../shared/transport.ts';
+} from '../../shared/rpc/rpc.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
+import type { Transport } from '../../shared/rpc/transport.ts';
 
 /** `connecting`: no response yet since the page was opened. `away`: not reachable. `refused`: the backend does not accept this page. */
 export type ConnectionState = 'connecting' | 'open' | 'away' | 'refused';

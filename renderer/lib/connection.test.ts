@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import type { ClientFrame, ServerFrame } from '../../shared/frames.ts';
-import type { Frame, Transport } from '../../shared/transport.ts';
+import type { ClientFrame, ServerFrame } from '../../shared/rpc/frames.ts';
+import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 import { Connection } from './connection.svelte.ts';
 
 /** A connection that is controlled by the test. */

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Frame, Transport } from '../../shared/transport.ts';
+import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 import type { Dial } from './connection.svelte.ts';
 import { words } from './words.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { engineStatus, engineReason } from './engine-text.ts';
 
 const health: EngineHealth = {

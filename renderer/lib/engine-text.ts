@@ -1,4 +1,4 @@
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 import { memory } from './format.ts';
 import { words } from './words.ts';

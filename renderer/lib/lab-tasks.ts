@@ -1,8 +1,8 @@
-import { diskSize, totalBytes } from '../../shared/disk-size.ts';
-import { foreignOwner } from '../../shared/foreign-owner.ts';
-import type { LabSummary, LabView } from '../../shared/lab.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { RequestInput } from '../../shared/request.ts';
+import { diskSize, totalBytes } from '../../shared/text/disk-size.ts';
+import { foreignOwner } from '../../shared/model/foreign-owner.ts';
+import type { LabSummary, LabView } from '../../shared/model/lab.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
 import type { Question } from './questions.svelte.ts';
 import type { Shell } from './shell.svelte.ts';
 import { words } from './words.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LabView, MemberView } from '../../shared/lab.ts';
+import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import { domainsOf, isOnline, isUnformed, commonFacts, distinctFacts } from './members.ts';
 
 const member = (name: string, message: string, domain: string): MemberView => ({

@@ -1,4 +1,4 @@
-import type { LabView, MemberView } from '../../shared/lab.ts';
+import type { LabView, MemberView } from '../../shared/model/lab.ts';
 
 /** Whether the status of a member means that it is fine: MicroOVN prints `ONLINE`, LXD and Incus `Online`. */
 export function isOnline(status: string | null | undefined): boolean {

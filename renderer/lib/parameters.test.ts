@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Parameter } from '../../shared/request.ts';
+import type { Parameter } from '../../shared/model/request.ts';
 import { defaultsOf, fieldAmong, filledIn, inTitles, offeredValue, titlesOf } from './parameters.ts';
 
 const parameters: readonly Parameter[] = [

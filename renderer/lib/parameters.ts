@@ -1,5 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { Parameter, Setting } from '../../shared/request.ts';
+import type { Parameter, Setting } from '../../shared/model/request.ts';
 
 /** The values of a form, as text, so that an error can be shown beside what was typed. */
 export type Values = Record<string, Setting>;

@@ -1,4 +1,4 @@
-import type { RunView } from '../../shared/run.ts';
+import type { RunView } from '../../shared/model/run.ts';
 
 /** The current step of a run, counted from 1, and the number of steps. */
 export function progressOf(run: RunView): { readonly at: number; readonly all: number } {

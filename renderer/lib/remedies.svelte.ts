@@ -1,5 +1,5 @@
-import { quoted, type Remedy } from '../../shared/remedy.ts';
-import type { RunView } from '../../shared/run.ts';
+import { quoted, type Remedy } from '../../shared/verdict/remedy.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { LabTasks } from './lab-tasks.ts';
 import { asksFirst } from './remedy-title.ts';
 import type { Shell } from './shell.svelte.ts';

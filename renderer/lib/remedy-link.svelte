@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Remedy } from '../../shared/remedy.ts';
+  import type { Remedy } from '../../shared/verdict/remedy.ts';
   import { remedyTitle } from './remedy-title.ts';
   import { getShell } from './shell.svelte.ts';
 

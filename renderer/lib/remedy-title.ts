@@ -1,8 +1,8 @@
-import { flowTitle } from '../../shared/flow-title.ts';
-import { nodeVerbs } from '../../shared/node-verbs.ts';
-import type { FlowInfo } from '../../shared/recipe.ts';
-import type { Remedy } from '../../shared/remedy.ts';
-import { listed } from '../../shared/sentences.ts';
+import { flowTitle } from '../../shared/text/action-title.ts';
+import { nodeVerbs } from '../../shared/text/node-verbs.ts';
+import type { FlowInfo } from '../../shared/model/recipe.ts';
+import type { Remedy } from '../../shared/verdict/remedy.ts';
+import { listed } from '../../shared/text/sentences.ts';
 
 /** Whether the user is asked before a remedy is applied to nodes. */
 export const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>

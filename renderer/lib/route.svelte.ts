@@ -1,4 +1,4 @@
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 
 /** The current page. A run is usually shown on the page of its lab, and only has its own page if the lab does not exist. */
 export type Route =

@@ -1,7 +1,7 @@
 import { createContext, untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import { toWireError, type WireError } from '../../shared/errors.ts';
-import type { RunKind } from '../../shared/run.ts';
+import type { RunKind } from '../../shared/model/run.ts';
 import { Actions } from './actions.svelte.ts';
 import type { Connection } from './connection.svelte.ts';
 import type { Bridge } from './dial.ts';

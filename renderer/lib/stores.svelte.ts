@@ -1,11 +1,11 @@
-import type { DamagedFile } from '../../shared/damaged-file.ts';
-import type { EngineHealth } from '../../shared/engine.ts';
+import type { DamagedFile } from '../../shared/model/damaged-file.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
 import { toWireError, type WireError } from '../../shared/errors.ts';
-import type { LabSummary } from '../../shared/lab.ts';
-import type { ImageState } from '../../shared/recipe.ts';
-import type { Client, RecipeCard } from '../../shared/rpc.ts';
-import type { RunView } from '../../shared/run.ts';
-import type { WalkthroughCard } from '../../shared/walkthrough.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import type { ImageState } from '../../shared/model/recipe.ts';
+import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { RunView } from '../../shared/model/run.ts';
+import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 
 /** The newest values from the backend. Null until the first one arrives. */
 export class Stores {

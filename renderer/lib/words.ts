@@ -1,4 +1,4 @@
-import type { ReplicaKind } from '../../shared/database.ts';
+import type { ReplicaKind } from '../../shared/model/database.ts';
 import { documentWords } from './words/documents.ts';
 import { homeWords } from './words/home.ts';
 import { keyWords } from './words/keys.ts';

@@ -1,5 +1,5 @@
 import type { LucideIcon } from '@lucide/svelte';
-import type { ReplicaKind } from '../../shared/database.ts';
+import type { ReplicaKind } from '../../shared/model/database.ts';
 
 /** All role glyphs, one for each state of a replica. */
 export type GlyphKind = ReplicaKind;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Parameter, Setting } from '../../shared/request.ts';
+  import type { Parameter, Setting } from '../../shared/model/request.ts';
   import { words } from '../lib/words.ts';
   import Field from './field.svelte';
 

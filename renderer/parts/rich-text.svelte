@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { readRemedy } from '../../shared/remedy.ts';
+  import { readRemedy } from '../../shared/verdict/remedy.ts';
   import { pieces } from '../lib/pieces.ts';
   import RemedyLink from '../lib/remedy-link.svelte';
   import Unbroken from './unbroken.svelte';

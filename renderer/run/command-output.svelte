@@ -1,7 +1,7 @@
 <script lang="ts">
   import Eye from '@lucide/svelte/icons/eye';
   import EyeOff from '@lucide/svelte/icons/eye-off';
-  import type { CommandView } from '../../shared/run.ts';
+  import type { CommandView } from '../../shared/model/run.ts';
   import { took } from '../lib/format.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -1,4 +1,4 @@
-import type { RunView } from '../../shared/run.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { took } from '../lib/format.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';

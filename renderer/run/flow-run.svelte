@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { WireError } from '../../shared/errors.ts';
-  import type { RunView } from '../../shared/run.ts';
+  import type { RunView } from '../../shared/model/run.ts';
   import { resultOf } from '../lab/flows/result.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { RunView, StepView } from '../../shared/run.ts';
+  import type { RunView, StepView } from '../../shared/model/run.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import { clockTime, took } from '../lib/format.ts';
   import { words } from '../lib/words.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { DatabaseView, Replica } from '../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../shared/model/database.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabView, MemberView } from '../../shared/lab.ts';
-import type { RunView, StepState, StepView } from '../../shared/run.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabView, MemberView } from '../../shared/model/lab.ts';
+import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
 import { joiningNode, joinStages } from './join-stages.ts';
 
 const step = (id: string, state: StepState, startedAt: number, endedAt: number | null): StepView => ({

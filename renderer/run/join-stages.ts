@@ -1,8 +1,8 @@
-import type { DatabaseView, ReplicaKind } from '../../shared/database.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabView, Millis } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
-import type { RunView, StepView } from '../../shared/run.ts';
+import type { DatabaseView, ReplicaKind } from '../../shared/model/database.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabView, Millis } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import type { RunView, StepView } from '../../shared/model/run.ts';
 import { isOnline } from '../lib/members.ts';
 import { words } from '../lib/words.ts';
 

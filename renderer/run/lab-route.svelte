@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { RecipeCard } from '../../shared/rpc.ts';
-  import type { RunKind, RunView } from '../../shared/run.ts';
+  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RunKind, RunView } from '../../shared/model/run.ts';
   import { rememberDeploy } from '../lab/first/first-lab.ts';
   import Lab from '../lab/lab.svelte';
   import { getShell } from '../lib/shell.svelte.ts';

@@ -1,4 +1,4 @@
-import type { RunView } from '../../shared/run.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { progressOf } from '../lib/progress.ts';
 import type { Question } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';

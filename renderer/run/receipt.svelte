@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Receipt } from '../../shared/run.ts';
+  import type { Receipt } from '../../shared/model/run.ts';
   import { took } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';

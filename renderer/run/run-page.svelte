@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { WireError } from '../../shared/errors.ts';
-  import type { RunView } from '../../shared/run.ts';
+  import type { RunView } from '../../shared/model/run.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

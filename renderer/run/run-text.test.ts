@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CommandView, RunView, StepState, StepView } from '../../shared/run.ts';
+import type { CommandView, RunView, StepState, StepView } from '../../shared/model/run.ts';
 import { causeOf, footerText, progressWithin, runNote, runTitle, stepText } from './run-text.ts';
 
 const command = (line: string, state: StepState): CommandView => ({

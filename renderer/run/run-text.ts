@@ -1,4 +1,4 @@
-import type { RunView, StepState, StepView } from '../../shared/run.ts';
+import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
 import { took } from '../lib/format.ts';
 import { words } from '../lib/words.ts';
 import { progressOf } from '../lib/progress.ts';

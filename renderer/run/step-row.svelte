@@ -2,7 +2,7 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Snippet } from 'svelte';
-  import type { RunView, StepView } from '../../shared/run.ts';
+  import type { RunView, StepView } from '../../shared/model/run.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import { tenths } from '../lib/clock.svelte.ts';
   import { took } from '../lib/format.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import ScrollText from '@lucide/svelte/icons/scroll-text';
   import X from '@lucide/svelte/icons/x';
-  import type { RunView } from '../../shared/run.ts';
+  import type { RunView } from '../../shared/model/run.ts';
   import { progressOf } from '../lib/progress.ts';
   import { tenths } from '../lib/clock.svelte.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';

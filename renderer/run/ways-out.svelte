@@ -1,7 +1,7 @@
 <script lang="ts">
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
-  import type { RunView, StepView } from '../../shared/run.ts';
+  import type { RunView, StepView } from '../../shared/model/run.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';

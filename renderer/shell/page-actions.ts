@@ -5,8 +5,8 @@ import type { Shell } from '../lib/shell.svelte.ts';
 import { themeChoices } from '../lib/theme.svelte.ts';
 import { words } from '../lib/words.ts';
 import { snapshotActions } from '../snapshots/items.ts';
-import type { LabSummary } from '../../shared/lab.ts';
-import type { RecipeCard } from '../../shared/rpc.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import type { RecipeCard } from '../../shared/rpc/rpc.ts';
 import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
 import { manualPages } from './manual/pages.ts';
 

@@ -5,7 +5,7 @@
   import Moon from '@lucide/svelte/icons/moon';
   import Search from '@lucide/svelte/icons/search';
   import Sun from '@lucide/svelte/icons/sun';
-  import type { EngineHealth } from '../../shared/engine.ts';
+  import type { EngineHealth } from '../../shared/model/engine.ts';
   import { engineStatus, engineUnknown } from '../lib/engine-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { themeChoices } from '../lib/theme.svelte.ts';

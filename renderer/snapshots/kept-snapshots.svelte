@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { Snapshot } from '../../shared/snapshot.ts';
-  import { diskSize } from '../../shared/disk-size.ts';
+  import type { Snapshot } from '../../shared/model/snapshot.ts';
+  import { diskSize } from '../../shared/text/disk-size.ts';
   import { seconds } from '../lib/clock.svelte.ts';
   import { ago } from '../lib/format.ts';
   import { getShell } from '../lib/shell.svelte.ts';

@@ -2,8 +2,8 @@
   import Camera from '@lucide/svelte/icons/camera';
   import Trash2 from '@lucide/svelte/icons/trash-2';
   import { tick, untrack } from 'svelte';
-  import { diskSize } from '../../shared/disk-size.ts';
-  import type { Snapshot } from '../../shared/snapshot.ts';
+  import { diskSize } from '../../shared/text/disk-size.ts';
+  import type { Snapshot } from '../../shared/model/snapshot.ts';
   import { seconds } from '../lib/clock.svelte.ts';
   import { ago, moment } from '../lib/format.ts';
   import { getShell } from '../lib/shell.svelte.ts';

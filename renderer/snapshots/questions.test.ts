@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LabSummary, NodeState } from '../../shared/lab.ts';
-import type { Snapshot } from '../../shared/snapshot.ts';
+import type { LabSummary, NodeState } from '../../shared/model/lab.ts';
+import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { removeQuestion, restoreQuestion } from './questions.ts';
 
 const takenAt = new Date(2026, 0, 5, 12, 18, 7).getTime();

@@ -1,6 +1,6 @@
-import type { LabSummary } from '../../shared/lab.ts';
-import { diskSize } from '../../shared/disk-size.ts';
-import type { Snapshot } from '../../shared/snapshot.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import { diskSize } from '../../shared/text/disk-size.ts';
+import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { moment } from '../lib/format.ts';
 import type { Question } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { snapshotOfRun } from '../../shared/snapshot.ts';
+  import { snapshotOfRun } from '../../shared/model/snapshot.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';

@@ -1,5 +1,5 @@
-import type { RunView } from '../../shared/run.ts';
-import type { Snapshot } from '../../shared/snapshot.ts';
+import type { RunView } from '../../shared/model/run.ts';
+import type { Snapshot } from '../../shared/model/snapshot.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { removeQuestion, restoreQuestion } from './questions.ts';

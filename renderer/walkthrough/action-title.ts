@@ -1,7 +1,7 @@
 import { assertNever } from '../../shared/errors.ts';
-import { flowTitle } from '../../shared/flow-title.ts';
-import { nodeVerbs } from '../../shared/node-verbs.ts';
-import type { LabAction } from '../../shared/walkthrough.ts';
+import { flowTitle } from '../../shared/text/action-title.ts';
+import { nodeVerbs } from '../../shared/text/node-verbs.ts';
+import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
 
 const text = words.walkthrough.action;

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Zap from '@lucide/svelte/icons/zap';
-  import type { CommandBlock, LabAction } from '../../shared/walkthrough.ts';
+  import type { CommandBlock, LabAction } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';

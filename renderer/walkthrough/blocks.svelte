@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Block } from '../../shared/walkthrough.ts';
+  import type { Block } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Checks from './checks.svelte';
   import Command from './command.svelte';

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
-  import type { WalkthroughCard } from '../../shared/walkthrough.ts';
+  import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';

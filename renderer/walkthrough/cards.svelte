@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { WalkthroughCard } from '../../shared/walkthrough.ts';
+  import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Card from './card.svelte';

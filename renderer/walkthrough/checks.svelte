@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Check } from '../../shared/walkthrough.ts';
+  import type { Check } from '../../shared/walkthrough/walkthrough.ts';
   import { clockTime } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { CommandView } from '../../shared/walkthrough-view.ts';
+  import type { CommandView } from '../../shared/walkthrough/view.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';

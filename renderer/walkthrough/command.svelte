@@ -2,7 +2,7 @@
   import Play from '@lucide/svelte/icons/play';
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
-  import type { CommandBlock } from '../../shared/walkthrough.ts';
+  import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Mark from '../parts/mark.svelte';

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
-  import type { WalkthroughDraft } from '../../shared/walkthrough.ts';
+  import type { WalkthroughDraft } from '../../shared/walkthrough/walkthrough.ts';
   import { saveText } from '../lib/save-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

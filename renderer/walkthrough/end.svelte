@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { WalkthroughEnd, WalkthroughView } from '../../shared/walkthrough-view.ts';
-  import type { WalkthroughCard } from '../../shared/walkthrough.ts';
+  import type { WalkthroughEnd, WalkthroughView } from '../../shared/walkthrough/view.ts';
+  import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';

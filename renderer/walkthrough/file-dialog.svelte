@@ -1,7 +1,7 @@
 <script lang="ts">
-  import type { LabRequest } from '../../shared/request.ts';
-  import { rightsOf } from '../../shared/walkthrough-rights.ts';
-  import type { WalkthroughFile } from '../../shared/walkthrough.ts';
+  import type { LabRequest } from '../../shared/model/request.ts';
+  import { rightsOf } from '../../shared/walkthrough/rights.ts';
+  import type { WalkthroughFile } from '../../shared/walkthrough/walkthrough.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';

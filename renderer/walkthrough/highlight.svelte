@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Target } from '../../shared/walkthrough.ts';
+  import type { Target } from '../../shared/walkthrough/walkthrough.ts';
   import { getLab } from '../lab/lab-state.svelte.ts';
   import type { WalkthroughState } from './walkthrough-state.svelte.ts';
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Inline } from '../../shared/walkthrough.ts';
+  import type { Inline } from '../../shared/walkthrough/walkthrough.ts';
   import Unbroken from '../parts/unbroken.svelte';
   import Self from './inline.svelte';
   import { getWalkthrough } from './context.ts';

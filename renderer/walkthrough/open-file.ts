@@ -1,4 +1,4 @@
-import { largestFile } from '../../shared/checked-file.ts';
+import { largestFile } from '../../shared/model/checked-file.ts';
 import { toBase64 } from '../lib/base64.ts';
 import { chooseFile, type ChosenFile } from '../lib/chosen-file.ts';
 import type { Shell } from '../lib/shell.svelte.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import X from '@lucide/svelte/icons/x';
-  import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
+  import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';

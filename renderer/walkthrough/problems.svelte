@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Problem } from '../../shared/walkthrough.ts';
+  import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Notice from '../parts/notice.svelte';
   import RichText from '../parts/rich-text.svelte';

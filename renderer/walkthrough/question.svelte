@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { QuestionBlock } from '../../shared/walkthrough.ts';
+  import type { QuestionBlock } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
   import { getWalkthrough } from './context.ts';

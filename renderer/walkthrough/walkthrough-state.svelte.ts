@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { untrack } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
-import { quorumOf } from '../../shared/quorum.ts';
-import { keysFor } from '../../shared/terminal-keys.ts';
-import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
-import type { CommandBlock, LabAction, Target, WalkthroughCard } from '../../shared/walkthrough.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
+import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
+import type { CommandBlock, LabAction, Target, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { isHarm } from '../lab/breaking/expect.ts';
 import { harmQuestion } from '../lab/breaking/question.ts';
 import type { LabState } from '../lab/lab-state.svelte.ts';

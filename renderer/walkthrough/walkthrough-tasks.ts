@@ -1,5 +1,5 @@
-import type { LabView } from '../../shared/lab.ts';
-import { whyUnfit, type WalkthroughCard } from '../../shared/walkthrough.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { whyUnfit, type WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import type { Action } from '../lib/actions.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import type { SubMenu } from '../parts/kinds.ts';

@@ -1,7 +1,7 @@
 import { chromiumPath } from '../chromium.ts';
 import { chromium } from '@playwright/test';
 import { join } from 'node:path';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { record } from '../e2e/lab/record.ts';
 import { labView, type Shape } from '../e2e/lab/views.ts';
 import { frames, mean } from './frames.ts';

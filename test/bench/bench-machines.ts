@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { shellLine } from '../../shared/shell-line.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { machineProcess, usageOf } from '../../electron/engines/vm/owner/machine-process.ts';
 import type { NodeCommand } from '../../electron/flows/step.ts';
 import { ovnRaft } from '../../electron/recipes/ovn-raft/ovn-raft.ts';

@@ -1,6 +1,6 @@
 import Docker from 'dockerode';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Setting } from '../../shared/request.ts';
+import type { Setting } from '../../shared/model/request.ts';
 import { limit, spread, type Limit, type Result } from './measure.ts';
 import { nodeUsage, processor, type NodeUsage } from './node-usage.ts';
 import { openSubject, type Subject } from './subject.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
+import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { limit, roundsOr, spread, type Result } from './measure.ts';
 import { nodeUsage, processor } from './node-usage.ts';
 import { openSubject, type Subject } from './subject.ts';

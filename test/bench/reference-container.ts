@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { memoryLimits } from '../../shared/request.ts';
+import { memoryLimits } from '../../shared/model/request.ts';
 
 export const members = [1, 2, 3] as const;
 const memory = memoryLimits.default * 1024 * 1024;

@@ -5,7 +5,7 @@ import { nodeBody } from '../../electron/engines/docker-nodes.ts';
 import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
 import { lxdNode } from '../../electron/recipes/lxd/nodes.ts';
 import { bootstrapTemplate, fill, joinTemplate } from '../../electron/recipes/lxd/preseed.ts';
-import { memoryLimits } from '../../shared/request.ts';
+import { memoryLimits } from '../../shared/model/request.ts';
 
 /** Names and addresses of one reference lab, e.g. `bench-raw` on `172.27.103`. */
 interface ReferenceLab {

@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { memoryLimits } from '../../shared/request.ts';
+import { memoryLimits } from '../../shared/model/request.ts';
 import { JsonRpcSession, type Json, type TextStream } from '../../shared/ovsdb/session.ts';
 
 /** Names and addresses of one reference lab of three nodes. */

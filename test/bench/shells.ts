@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { RpcClient } from '../../shared/rpc-client.ts';
+import type { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 /** The byte stream of a shell on a node, through Quorate or directly from the engine. */
 export interface Shell {

@@ -1,9 +1,9 @@
 import { pino } from 'pino';
 import { handlersWith } from '../fakes/rpc/handlers.ts';
 import { openBrowserDoor } from '../../electron/serve/browser-door.ts';
-import type { EngineHealth } from '../../shared/engine.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { recipe } from '../e2e/lab/views.ts';
 

@@ -1,7 +1,7 @@
-import { RpcClient } from '../../shared/rpc-client.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { RequestInput } from '../../shared/request.ts';
-import type { RunView } from '../../shared/run.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
 import { spread } from './measure.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
 import { websocketTransport } from '../../electron/rpc/websocket-transport.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { ended } from './subject.ts';
 
 /** Quorate's web server in its own process, with a client in this one. */

@@ -1,8 +1,8 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { DatabaseView } from '../../shared/database.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
 import { activeBackup, type SyncCondition } from '../fakes/shared/replicas.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { WebSocket } from 'ws';
 import { websocketTransport } from '../../electron/rpc/websocket-transport.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 export const root = join(import.meta.dirname, '..', '..');
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { FollowUp } from '../../shared/request.ts';
+import type { FollowUp } from '../../shared/model/request.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { documentsFor, followUps } from './lab/lxd-documents.ts';

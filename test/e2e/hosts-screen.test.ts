@@ -1,6 +1,6 @@
 import { expect } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 

@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import { terminalCredit } from '../../shared/rpc.ts';
+import { terminalCredit } from '../../shared/rpc/rpc.ts';
 import { history } from './lab/history.ts';
 import { healthy, nodeOn, openScreen, typed } from './lab/screen.ts';
 import { lab } from './shell/stage.ts';

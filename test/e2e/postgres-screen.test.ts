@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { primary, server, standby } from '../fakes/products/postgres-servers.ts';
-import type { EntityView } from '../../shared/lab.ts';
+import type { EntityView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { postgresView } from './lab/postgres-view.ts';
 import { nodeOn, openView } from './lab/screen.ts';

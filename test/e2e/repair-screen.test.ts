@@ -5,7 +5,7 @@ import type { ServerFacts } from '../../electron/observe/postgres/database-view.
 import { primary, standby } from '../fakes/products/postgres-servers.ts';
 import { PostgresWarnings } from '../../electron/observe/postgres/warnings.ts';
 import { postgres } from '../../electron/recipes/postgres/postgres.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
 import type { Door } from './lab/door.ts';

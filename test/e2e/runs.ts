@@ -1,7 +1,7 @@
-import type { LabView } from '../../shared/lab.ts';
-import type { Client } from '../../shared/rpc.ts';
-import type { RunView } from '../../shared/run.ts';
-import { verdictOf } from '../../shared/verdict.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import type { RunView } from '../../shared/model/run.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 
 /** Waits until a run has ended. @throws with its error if it failed */
 export function finished(client: Client, runId: string): Promise<RunView> {

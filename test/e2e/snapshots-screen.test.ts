@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { test as base } from './layout/test.ts';
 import { LabError } from '../../shared/errors.ts';
-import { restoreTitle, takeTitle } from '../../shared/snapshot.ts';
+import { restoreTitle, takeTitle } from '../../shared/model/snapshot.ts';
 import { labView } from './lab/views.ts';
 import { snapshot, snapshots } from './shell/snapshots.ts';
 import { lab, run, setScene, type Scene } from './shell/stage.ts';

@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { CommandView, WalkthroughView } from '../../shared/walkthrough-view.ts';
+import type { CommandView, WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { poolRun } from './lab/flow-run.ts';

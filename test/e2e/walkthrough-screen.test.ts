@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { Block, WalkthroughCard } from '../../shared/walkthrough.ts';
+import type { Block, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { expectAccessible, ofColours } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { nodeOn, openScreen, typed } from './lab/screen.ts';

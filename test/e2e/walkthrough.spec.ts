@@ -4,7 +4,7 @@ import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts
 import { pathOf, textOf } from '../../electron/walkthroughs/shipped.ts';
 import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
 import { recipes } from '../../electron/recipes/index.ts';
-import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough.ts';
+import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import type { Page } from '@playwright/test';
 import { expect, test, useApp } from './app.ts';
 import { expectAccessible } from './axe.ts';

@@ -4,7 +4,7 @@ import { EngineWatch } from '../../electron/engines/engine-watch.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
-import type { LabSummary, LabView } from '../../shared/lab.ts';
+import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { expectNobodyInside } from '../engine/killed-backend.ts';
 import { answer, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';

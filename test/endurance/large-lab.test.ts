@@ -1,5 +1,5 @@
 import { beforeAll, expect } from 'vitest';
-import { verdictOf } from '../../shared/verdict.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { buildCli } from '../engine/quorate.ts';
 import { inNode } from '../engine/recipe-rows.ts';
 import { run, seen, testLabsOn } from './place-suite.ts';

@@ -1,6 +1,6 @@
 import { ShellCommands } from '../../electron/terminals/shell-commands.ts';
-import type { Client } from '../../shared/rpc.ts';
-import { keysFor } from '../../shared/terminal-keys.ts';
+import type { Client } from '../../shared/rpc/rpc.ts';
+import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import { until } from '../engine/until.ts';
 
 /** Milliseconds for one command. */

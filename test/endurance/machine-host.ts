@@ -4,7 +4,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import { shellLine } from '../../shared/shell-line.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { thisHost } from '../../electron/engines/host.ts';
 import { packTar } from '../../electron/engines/tar.ts';
 import { imageFolder, kitFolder, vmFolders } from '../../electron/engines/vm/folders.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { EngineHealth } from '../../shared/engine.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { answer, quorate } from '../engine/quorate.ts';
 import { describeOn } from '../other-engines/describe-on.ts';
 import { allImages, everyRecipe } from '../other-engines/every-recipe.ts';

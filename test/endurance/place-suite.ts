@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { answer, quorate, startQuorate } from '../engine/quorate.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';

@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
 import { createWorkbench } from '../../electron/workbench.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
-import type { RunView } from '../../shared/run.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { until } from '../engine/until.ts';
 
 /** One backend deploys and destroys this lab again and again, as in an app that stays open all day. Nothing may be left behind. */

@@ -6,7 +6,7 @@ import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts
 import { runWalkthrough } from '../../electron/walkthroughs/run-walkthrough.ts';
 import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/shipped.ts';
 import { createWorkbench } from '../../electron/workbench.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 const names = await shippedNames();
 

@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
 import { actOnLab, actOnNode } from '../../electron/actions.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
-import { followers } from '../../shared/activity.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
-import type { RunView } from '../../shared/run.ts';
+import { followers } from '../../shared/verdict/activity.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 
 /** Who is active for a database, and which backups follow. */

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { auxiliaryRole } from '../../electron/engines/labels.ts';
-import { lapOf, type DrillAsked, type DrillView } from '../../shared/drill.ts';
-import type { RunView } from '../../shared/run.ts';
+import { lapOf, type DrillAsked, type DrillView } from '../../shared/model/drill.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 import { Witness } from './drill-witness.ts';
 import { until } from './until.ts';

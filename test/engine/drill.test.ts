@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { lapOf, type DrillView, type Fault } from '../../shared/drill.ts';
+import { lapOf, type DrillView, type Fault } from '../../shared/model/drill.ts';
 import { agrees, runDrillWithWitness, northboundServers, startWitness } from './drill-beside.ts';
 import type { Witness } from './drill-witness.ts';
 import { answer, buildCli, cli } from './quorate.ts';

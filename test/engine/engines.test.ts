@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/detect.ts';
 import { thisHost } from '../../electron/engines/host.ts';
 import { Images } from '../../electron/images/images.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { eachSubject } from './each-subject.ts';
 import { answer, quorate } from './quorate.ts';
 import { findSubjects } from './subjects.ts';

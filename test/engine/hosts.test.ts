@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { verdictOf } from '../../shared/verdict.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { IncusCluster } from './incus-cluster.ts';
 import { answer, buildCli, quorate } from './quorate.ts';
 import { until } from './until.ts';

@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine, Found } from '../../electron/engines/engine.ts';
 import { chooseSubnets, hostSubnets, subnetsOf } from '../../electron/labs/subnets.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { answer, quorate } from './quorate.ts';
 
 /** Tests labs that independent processes deploy at the same time. */

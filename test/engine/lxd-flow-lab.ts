@@ -3,11 +3,11 @@ import { actOnNode } from '../../electron/actions.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import type { Dialect } from '../../electron/recipes/lxd/dialect.ts';
 import type { FlowInput } from '../../electron/requests/read-next.ts';
-import type { Replica } from '../../shared/database.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { quorumOf, type Quorum } from '../../shared/quorum.ts';
-import type { Setting } from '../../shared/request.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { Replica } from '../../shared/model/database.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
+import type { Setting } from '../../shared/model/request.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
 

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { LabView } from '../../shared/lab.ts';
-import type { FollowUp } from '../../shared/request.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { FollowUp } from '../../shared/model/request.ts';
 import { killedAfter } from './killed-backend.ts';
 import { answer, quorate } from './quorate.ts';
 

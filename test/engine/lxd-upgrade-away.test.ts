@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import type { LabView } from '../../shared/lab.ts';
-import { verdictOf } from '../../shared/verdict.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { answer, quorate } from './quorate.ts';
 import { until } from './until.ts';
 

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { answer, quorate } from './quorate.ts';
 import { until } from './until.ts';
 

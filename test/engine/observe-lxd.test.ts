@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Attached } from '../../electron/engines/engine.ts';
 import { incusDialect, lxdDialect, type Dialect } from '../../electron/recipes/lxd/dialect.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
-import { verdictOf } from '../../shared/verdict.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { observedLxd } from './observed-lxd.ts';
 import { relaysAre } from './relays.ts';
 import { until } from './until.ts';

@@ -9,11 +9,11 @@ import { detachedAddresses, labelledAddresses } from '../../electron/observe/add
 import { packageRoot } from '../../electron/package-root.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { Runs } from '../../electron/runs/runs.ts';
-import type { DatabaseView, Replica } from '../../shared/database.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabView, NodeView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
-import { verdictOf } from '../../shared/verdict.ts';
+import type { DatabaseView, Replica } from '../../shared/model/database.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabView, NodeView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { relaysAre } from './relays.ts';
 import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
 

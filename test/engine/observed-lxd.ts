@@ -12,10 +12,10 @@ import { incus } from '../../electron/recipes/lxd/incus.ts';
 import { lxd } from '../../electron/recipes/lxd/lxd.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { Runs } from '../../electron/runs/runs.ts';
-import type { DatabaseView, Replica } from '../../shared/database.ts';
-import type { LabEvent } from '../../shared/event.ts';
-import type { LabView, MemberView, NodeView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import type { DatabaseView, Replica } from '../../shared/model/database.ts';
+import type { LabEvent } from '../../shared/model/event.ts';
+import type { LabView, MemberView, NodeView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 
 /** A cluster of three nodes that is observed during the tests of a file, with short ways to its parts. */
 export interface ObservedLxd {

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { Networks } from '../../electron/network/networks.ts';
 import { recipes } from '../../electron/recipes/index.ts';
-import type { LabRequest } from '../../shared/request.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 
 let lab: OpenLab | null = null;

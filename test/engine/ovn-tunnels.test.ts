@@ -5,7 +5,7 @@ import { placeOf } from '../../electron/recipes/lab-objects.ts';
 import { joinedPacketStep } from '../../electron/recipes/ovn-packet.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/labs/subnets.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { pingAll } from './tunnels.ts';
 

@@ -1,9 +1,9 @@
 import { actOnNode } from '../../electron/actions.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { promotedIn } from '../../electron/recipes/ovn-pacemaker/health.ts';
-import type { LabView } from '../../shared/lab.ts';
-import type { Setting } from '../../shared/request.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Setting } from '../../shared/model/request.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
 

@@ -3,8 +3,8 @@ import { healthStep } from '../../electron/recipes/postgres/health.ts';
 import { postgres } from '../../electron/recipes/postgres/postgres.ts';
 import { databaseOf, replicaOn, responds } from '../../electron/recipes/postgres/present.ts';
 import type { WireError } from '../../shared/errors.ts';
-import type { Warning } from '../../shared/lab.ts';
-import { verdictOf } from '../../shared/verdict.ts';
+import type { Warning } from '../../shared/model/lab.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { failureOf } from './failure-of.ts';
 

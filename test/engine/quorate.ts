@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import type { LabSummary, LabView } from '../../shared/lab.ts';
+import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { broughtBack, expectTunnels } from './tunnels.ts';
 
 const run = promisify(execFile);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { LabView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectPrivileges } from './privileges.ts';
 import type { RecipeLab } from './recipe-lab.ts';

@@ -3,7 +3,7 @@ import type { Step, StepOf } from '../../electron/flows/step.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/labs/subnets.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 
 /**
  * Why a lab is not healthy according to its recipe: what the last wait of `finish` would wait for, or why `finish`

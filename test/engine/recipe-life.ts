@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { actOnLab } from '../../electron/actions.ts';
-import { hasVotes } from '../../shared/database.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import { hasVotes } from '../../shared/model/database.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 import { until } from './until.ts';
 

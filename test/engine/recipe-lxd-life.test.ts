@@ -4,7 +4,7 @@ import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
 import { lxd } from '../../electron/recipes/lxd/lxd.ts';
 import { bootstrapTemplate, joinTemplate } from '../../electron/recipes/lxd/preseed.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { lxdSuite } from './lxd-works.ts';
 import { failures, finishes, resizes } from './recipe-life.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { quorumOf } from '../../shared/quorum.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 import { runDrillWithWitness, northboundServers } from './drill-beside.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { followers } from '../../shared/activity.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import { followers } from '../../shared/verdict/activity.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 
 /** What can go wrong between the active server and its backups, and how an operator repairs it. */

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { missingRoles } from '../../electron/recipes/ovn-active-backup/health.ts';
-import { followingOf } from '../../shared/activity.ts';
-import { quorumOf } from '../../shared/quorum.ts';
-import { verdictOf } from '../../shared/verdict.ts';
+import { followingOf } from '../../shared/verdict/activity.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { promotedIn, missingHealth } from '../../electron/recipes/ovn-pacemaker/health.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 import { until } from './until.ts';
 

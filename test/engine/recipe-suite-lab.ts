@@ -7,7 +7,7 @@ import { Labs } from '../../electron/labs/labs.ts';
 import { recipes as all } from '../../electron/recipes/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { Runs } from '../../electron/runs/runs.ts';
-import type { RunView } from '../../shared/run.ts';
+import type { RunView } from '../../shared/model/run.ts';
 import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Setting } from '../../shared/request.ts';
+import type { Setting } from '../../shared/model/request.ts';
 import { basics } from './recipe-basics.ts';
 import { RecipeLab } from './recipe-lab.ts';
 import type { Exec } from './tunnels.ts';

@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
 import { recipes } from '../../electron/recipes/index.ts';
-import { followers } from '../../shared/activity.ts';
-import { hasVotes } from '../../shared/database.ts';
-import type { LabView } from '../../shared/lab.ts';
-import { quorumOf } from '../../shared/quorum.ts';
+import { followers } from '../../shared/verdict/activity.ts';
+import { hasVotes } from '../../shared/model/database.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { answer, quorate } from './quorate.ts';
 
 let lab: string | null = null;

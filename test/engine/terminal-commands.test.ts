@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { CommandEnd } from '../../electron/terminals/shell-commands.ts';
-import { keysFor } from '../../shared/terminal-keys.ts';
+import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import { untilIs, useNode } from './terminal-node.ts';
 
 // Its image is a bare Debian: nothing of this needs a file in the node.

@@ -1,5 +1,5 @@
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { LabView } from '../../shared/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { until } from './until.ts';
 
 /** Runs a command in a node, and does not throw if it fails. */

@@ -7,8 +7,8 @@ import { serveClient } from '../../electron/rpc/rpc-server.ts';
 import { LabShell } from '../../electron/walkthroughs/lab-shell.ts';
 import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
 import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
-import { RpcClient } from '../../shared/rpc-client.ts';
-import type { WalkthroughView } from '../../shared/walkthrough-view.ts';
+import { RpcClient } from '../../shared/rpc/rpc-client.ts';
+import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 
 /** Plays a walkthrough as the app does: with a terminal, saved outputs, and jumps by snapshots. */
 const text = `---

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { recipes } from '../../electron/recipes/index.ts';
-import type { LabView, NodeView } from '../../shared/lab.ts';
+import type { LabView, NodeView } from '../../shared/model/lab.ts';
 import { run } from '../endurance/place-suite.ts';
 import { answer, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';

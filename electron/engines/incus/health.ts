@@ -1,6 +1,6 @@
-import type { EngineHealth, EngineNote } from '../../../shared/engine.ts';
+import type { EngineHealth, EngineNote } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { listed, plural } from '../../../shared/sentences.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { listHosts, type ClusterHost } from './hosts.ts';
 import type { IncusApi } from './incus-api.ts';
 

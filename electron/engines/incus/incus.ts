@@ -1,5 +1,5 @@
-import { compareNames } from '../../../shared/name-order.ts';
-import type { EngineHealth } from '../../../shared/engine.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
 import { NodeAgents } from '../node-agents.ts';

@@ -1,4 +1,4 @@
-import { macOf } from '../../../shared/mac-address.ts';
+import { macOf } from '../../../shared/network/mac-address.ts';
 import type { NodeSpec } from '../engine.ts';
 import { hostsWithoutDns } from '../node-names.ts';
 import { agentDrive, machineConfig, volumeDevice } from './machines.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { NodeState } from '../../../shared/lab.ts';
+import type { NodeState } from '../../../shared/model/lab.ts';
 import type { FoundNode, NodeSpec } from '../engine.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './incus-api.ts';

@@ -1,4 +1,4 @@
-import { compareNames } from '../../../shared/name-order.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Found, FoundNode } from '../engine.ts';
 import { label } from '../labels.ts';

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
-import { shellLine } from '../../../shared/shell-line.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { listed } from '../../../shared/sentences.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { ClusterHost } from './hosts.ts';
 import type { IncusApi } from './incus-api.ts';
 import type { InstanceAnswer } from './instance.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeState } from '../../../shared/lab.ts';
-import { macOf } from '../../../shared/mac-address.ts';
+import type { NodeState } from '../../../shared/model/lab.ts';
+import { macOf } from '../../../shared/network/mac-address.ts';
 import type { ExecResult, FoundNode } from '../engine.ts';
 import { label } from '../labels.ts';
 import { networkOf } from './create-node.ts';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { EngineHealth } from '../../../shared/engine.ts';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { invalidNameReason } from '../../requests/names.ts';
 import { makeCertificate } from './certificate.ts';

@@ -1,4 +1,4 @@
-import type { EntityView, Fact, Millis } from '../../../shared/lab.ts';
+import type { EntityView, Fact, Millis } from '../../../shared/model/lab.ts';
 import type { WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 

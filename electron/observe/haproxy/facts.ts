@@ -1,4 +1,4 @@
-import type { Millis, NodeState } from '../../../shared/lab.ts';
+import type { Millis, NodeState } from '../../../shared/model/lab.ts';
 import type { WatchedBackend } from './balancer-source.ts';
 
 /** A backend of the balancer's configuration, and the database behind it. */

@@ -1,5 +1,5 @@
-import type { Outage } from '../../../shared/database.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { Outage } from '../../../shared/model/database.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { Backend, BalancerFacts } from './facts.ts';
 
 /**

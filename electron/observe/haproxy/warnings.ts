@@ -1,6 +1,6 @@
-import type { Millis, Warning } from '../../../shared/lab.ts';
-import { flowRemedy, type Advice } from '../../../shared/remedy.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import { flowRemedy, type Advice } from '../../../shared/verdict/remedy.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import type { WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { assess, type AssessmentFacts } from './assessment.ts';
 import { clusterDefaults } from './cluster-config.ts';

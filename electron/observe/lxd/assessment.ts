@@ -1,7 +1,7 @@
-import type { DatabaseView, Impairment, Outage } from '../../../shared/database.ts';
-import type { Millis } from '../../../shared/lab.ts';
+import type { DatabaseView, Impairment, Outage } from '../../../shared/model/database.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 import type { ClusterConfig } from './cluster-config.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { databaseView, nodeAt, leaderServerList, type Server } from './database-view.ts';
 import { impairmentsOf, withImpairments } from './impairments.ts';

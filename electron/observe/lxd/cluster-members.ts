@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Fact, MemberView, Observed } from '../../../shared/lab.ts';
+import type { Fact, MemberView, Observed } from '../../../shared/model/lab.ts';
 import type { RaftNode } from './raft-node.ts';
 import { textOf, type Row } from './sql-results.ts';
 

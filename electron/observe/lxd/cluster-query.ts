@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis, Observed } from '../../../shared/lab.ts';
+import type { Millis, Observed } from '../../../shared/model/lab.ts';
 import { nodeTimers } from '../node-timers.ts';
 
 /** Milliseconds: between two questions, for a response, and after a failure until another node is asked. */

@@ -1,5 +1,5 @@
-import type { DatabaseView } from '../../../shared/database.ts';
-import type { Observed } from '../../../shared/lab.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Observed } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../addresses.ts';
 import type { DaemonSource } from './daemon-source.ts';

@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import type { Duplex } from 'node:stream';
-import type { Millis } from '../../../shared/lab.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 import type { NodeSockets } from '../node-sockets.ts';
 import { nodeTimers } from '../node-timers.ts';
 import { DqliteReader, handshake, leaderQuestion, serversQuestion, type DqliteAnswer } from './dqlite-wire.ts';

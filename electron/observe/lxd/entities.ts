@@ -1,5 +1,5 @@
-import { compareNames } from '../../../shared/name-order.ts';
-import type { EntityView } from '../../../shared/lab.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import type { EntityView } from '../../../shared/model/lab.ts';
 import { globalTables, type GlobalTable } from './global-query.ts';
 import { textOf, type Row } from './sql-results.ts';
 

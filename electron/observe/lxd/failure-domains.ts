@@ -1,7 +1,7 @@
-import type { DatabaseView } from '../../../shared/database.ts';
-import type { Warning } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { flowRemedy, quoted } from '../../../shared/remedy.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Warning } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { flowRemedy, quoted } from '../../../shared/verdict/remedy.ts';
 import type { ClusterMember } from './cluster-members.ts';
 
 /** The failure domain of members that were not assigned to one. They do not necessarily fail together. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { recorded, recordedAnswer } from '../../../test/fakes/products/recorded-lxd.ts';
 import { dqlite } from '../../../test/fakes/shared/replicas.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { verdictOf } from '../../../shared/verdict.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { impairmentsOf, secondsSinceHeartbeat, withImpairments, type ImpairmentFacts } from './impairments.ts';
 import { LastingOrInitial } from './lasting-or-initial.ts';

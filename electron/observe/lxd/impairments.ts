@@ -1,7 +1,7 @@
-import type { DatabaseView, Impairment, Replica } from '../../../shared/database.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { advise, flowRemedy } from '../../../shared/remedy.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { DatabaseView, Impairment, Replica } from '../../../shared/model/database.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { advise, flowRemedy } from '../../../shared/verdict/remedy.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import type { LastingOrInitial } from './lasting-or-initial.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';

@@ -1,5 +1,5 @@
-import type { EntitiesView, Observed } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { EntitiesView, Observed } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { detachedAddresses, labelledAddresses } from '../addresses.ts';
 import { Leaderless } from '../leaderless.ts';

@@ -1,5 +1,5 @@
-import type { Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { Millis, NodeState } from '../../../shared/lab.ts';
+import type { Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { Millis, NodeState } from '../../../shared/model/lab.ts';
 import { hostOf } from '../addresses.ts';
 import type { DqliteStatus } from './dqlite-source.ts';
 import type { RaftNode } from './raft-node.ts';

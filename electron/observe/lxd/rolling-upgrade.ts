@@ -1,4 +1,4 @@
-import { listed, plural } from '../../../shared/sentences.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { textOf, type Row } from './sql-results.ts';
 
 /** An upgrade of which some members are done. Until the others follow, the upgraded ones serve no requests. */

@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../shared/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 
 /** Paths and names in a node. They are everything in which LXD and Incus differ here, and are the same on all nodes of a lab. */
 export interface LxdSources {

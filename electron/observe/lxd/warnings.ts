@@ -1,8 +1,8 @@
-import type { DatabaseView, Impairment } from '../../../shared/database.ts';
-import type { Millis, Warning } from '../../../shared/lab.ts';
-import { quorumOf, type Quorum } from '../../../shared/quorum.ts';
-import { advise, flowRemedy } from '../../../shared/remedy.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { DatabaseView, Impairment } from '../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import { quorumOf, type Quorum } from '../../../shared/verdict/quorum.ts';
+import { advise, flowRemedy } from '../../../shared/verdict/remedy.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { disagreement, impairments, joinAdvice, remedies } from '../quorum-remedies.ts';
 import type { ClusterMember } from './cluster-members.ts';

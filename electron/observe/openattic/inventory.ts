@@ -1,4 +1,4 @@
-import type { EntitiesView, EntityView, Fact, MemberView, Millis, Warning } from '../../../shared/lab.ts';
+import type { EntitiesView, EntityView, Fact, MemberView, Millis, Warning } from '../../../shared/model/lab.ts';
 import type { AgentStatus } from './agent-source.ts';
 
 /** What one host's agent says. */

@@ -1,4 +1,4 @@
-import type { EntityView, Warning } from '../../../shared/lab.ts';
+import type { EntityView, Warning } from '../../../shared/model/lab.ts';
 import type { AgentFacts } from './inventory.ts';
 
 /** Each host's side of each DRBD resource. */

@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/lab.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 import { JsonRpcSession } from '../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../node-sockets.ts';
 import { nodeTimers } from '../node-timers.ts';

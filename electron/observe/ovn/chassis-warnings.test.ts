@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TunnelView } from '../../../shared/lab.ts';
+import type { TunnelView } from '../../../shared/model/lab.ts';
 import { ChassisWarnings, type ChassisFacts } from './chassis-warnings.ts';
 
 const openedAt = 1_000_000;

@@ -1,6 +1,6 @@
-import type { Millis, TunnelView, Warning } from '../../../shared/lab.ts';
-import { advise } from '../../../shared/remedy.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { Millis, TunnelView, Warning } from '../../../shared/model/lab.ts';
+import { advise } from '../../../shared/verdict/remedy.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import type { ChassisFault } from './chassis-source.ts';
 

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import type { Millis, TunnelView, Warning } from '../../../shared/lab.ts';
+import type { Millis, TunnelView, Warning } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { detachedAddresses } from '../addresses.ts';
 import type { LabSockets } from '../lab-sockets.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { FakeRaft } from '../../../test/fakes/products/fake-raft.ts';
 import { northbound } from '../../recipes/ovn-info.ts';
 import type { WatchedNode } from '../node-sources.ts';

@@ -1,6 +1,6 @@
-import type { DatabaseView } from '../../../shared/database.ts';
-import type { Millis, Warning } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { hostOf } from '../addresses.ts';
 import { Leaderless } from '../leaderless.ts';
 import type { NodeSockets } from '../node-sockets.ts';

@@ -1,5 +1,5 @@
-import type { Impairment } from '../../../shared/database.ts';
-import type { Advice } from '../../../shared/remedy.ts';
+import type { Impairment } from '../../../shared/model/database.ts';
+import type { Advice } from '../../../shared/verdict/remedy.ts';
 import { appctl, restart } from './appctl.ts';
 import type { OvnDatabase } from './database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';

@@ -1,4 +1,4 @@
-import type { ChassisView, NodeState } from '../../../shared/lab.ts';
+import type { ChassisView, NodeState } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../addresses.ts';
 

@@ -1,6 +1,6 @@
-import type { LogicalView, Millis, Warning } from '../../../shared/lab.ts';
-import { advise } from '../../../shared/remedy.ts';
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LogicalView, Millis, Warning } from '../../../shared/model/lab.ts';
+import { advise } from '../../../shared/verdict/remedy.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { detachedAddresses } from '../addresses.ts';
 import type { ObserveContext, Observer } from '../observer.ts';

@@ -1,5 +1,5 @@
-import { compareNames } from '../../../shared/name-order.ts';
-import type { MemberView, Observed } from '../../../shared/lab.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import type { MemberView, Observed } from '../../../shared/model/lab.ts';
 import { elements, text, type Tables } from '../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from './monitors.ts';
 

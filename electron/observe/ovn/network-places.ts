@@ -1,4 +1,4 @@
-import type { ChassisView } from '../../../shared/lab.ts';
+import type { ChassisView } from '../../../shared/model/lab.ts';
 import type { ChassisPlace, GatewayChassis } from '../../../shared/network/network.ts';
 import { flag, references, text, type Tables } from '../../../shared/ovsdb/rows.ts';
 

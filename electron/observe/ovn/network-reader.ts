@@ -1,4 +1,4 @@
-import type { LogicalView } from '../../../shared/lab.ts';
+import type { LogicalView } from '../../../shared/model/lab.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../shared/network/network.ts';
 import { NetworkPlaces, type NodeFacts } from './network-places.ts';
 import { readNetwork } from './network.ts';

@@ -1,4 +1,4 @@
-import { compareNames } from '../../../shared/name-order.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import type { LogicalRouter, Route, RouterPort } from '../../../shared/network/network.ts';
 import { flag, integer, stringMap, strings, text, type Row, type Tables } from '../../../shared/ovsdb/rows.ts';
 import { subnetOf } from '../../network/ip.ts';

@@ -1,4 +1,4 @@
-import { compareNames } from '../../../shared/name-order.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import { references, type Row, type Tables } from '../../../shared/ovsdb/rows.ts';
 import type { Json } from '../../../shared/ovsdb/session.ts';
 

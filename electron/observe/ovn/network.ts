@@ -1,4 +1,4 @@
-import { compareNames } from '../../../shared/name-order.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../shared/network/network.ts';
 import { integer, references, stringMap, strings, text, type Tables } from '../../../shared/ovsdb/rows.ts';
 import type { NetworkPlaces } from './network-places.ts';

@@ -1,6 +1,6 @@
-import type { DatabaseView } from '../../../shared/database.ts';
-import type { ChassisView, Observed } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { ChassisView, Observed } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { LabSockets } from '../lab-sockets.ts';
 import { NodeSources, watchedNodes, type WatchedNode } from '../node-sources.ts';

@@ -1,5 +1,5 @@
-import type { Impairment, Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { Millis, NodeState } from '../../../shared/lab.ts';
+import type { Impairment, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { Millis, NodeState } from '../../../shared/model/lab.ts';
 import { hostOf } from '../addresses.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { ServerRow } from './server-row.ts';

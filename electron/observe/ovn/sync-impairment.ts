@@ -1,6 +1,6 @@
-import { mayBeActive } from '../../../shared/activity.ts';
-import type { Impairment, Outage, Replica } from '../../../shared/database.ts';
-import type { Millis } from '../../../shared/lab.ts';
+import { mayBeActive } from '../../../shared/verdict/activity.ts';
+import type { Impairment, Outage, Replica } from '../../../shared/model/database.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 
 /** Milliseconds after which an active server that does not respond counts as hanging. A busy machine responds late. */
 const patience = 5000;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { followingOf } from '../../../shared/activity.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
 import { database } from '../../../test/fakes/shared/replicas.ts';
-import type { NodeState } from '../../../shared/lab.ts';
+import type { NodeState } from '../../../shared/model/lab.ts';
 import { syncReplica, type SyncFacts } from './sync-replica.ts';
 import { readSyncStatus } from './sync-status.ts';
 

@@ -1,5 +1,5 @@
-import type { Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { Millis } from '../../../shared/lab.ts';
+import type { Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 import type { WatchedNode } from '../node-sources.ts';
 import type { SyncStatus } from './sync-status.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { DatabaseView } from '../../../shared/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 import { difference, type RowDifference } from './sync-behind.ts';
 import { SyncWarnings, type SyncSubject } from './sync-warnings.ts';

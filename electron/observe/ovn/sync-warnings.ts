@@ -1,9 +1,9 @@
-import { followingOf, mayBeActive } from '../../../shared/activity.ts';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
-import type { Millis, Warning } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { advise, flowRemedy, quoted, type Advice, type Remedy } from '../../../shared/remedy.ts';
-import { listed, plural } from '../../../shared/sentences.ts';
+import { followingOf, mayBeActive } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { advise, flowRemedy, quoted, type Advice, type Remedy } from '../../../shared/verdict/remedy.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { splitWords } from './split-words.ts';
 import type { RowDifference } from './sync-behind.ts';

@@ -1,7 +1,7 @@
-import { followingOf } from '../../../shared/activity.ts';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
-import type { Millis } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { Leaderless } from '../leaderless.ts';
 import type { NodeSockets } from '../node-sockets.ts';
 import { nodeTimers } from '../node-timers.ts';

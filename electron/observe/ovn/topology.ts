@@ -1,5 +1,5 @@
-import { compareNames } from '../../../shared/name-order.ts';
-import type { LogicalPortView, LogicalView } from '../../../shared/lab.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import type { LogicalPortView, LogicalView } from '../../../shared/model/lab.ts';
 import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../shared/ovsdb/rows.ts';
 import type { NetworkPlaces } from './network-places.ts';
 import { referred } from './network-rows.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../shared/lab.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 import type { NodeSockets } from '../node-sockets.ts';
 import { PolledSource } from '../polled-source.ts';
 import { askDaemon } from './control-socket.ts';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { DatabaseView, ReplicaKind } from '../../../shared/database.ts';
+import type { DatabaseView, ReplicaKind } from '../../../shared/model/database.ts';
 import { cluster, database, replica, type VoterCondition } from '../../../test/fakes/shared/replicas.ts';
-import { leftoverWords } from '../../../shared/leftovers.ts';
-import { verdictOf } from '../../../shared/verdict.ts';
+import { leftoverWords } from '../../../shared/verdict/leftovers.ts';
+import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { northbound } from '../../recipes/ovn-info.ts';
 import { readClusterStatus } from './cluster-status.ts';
 import { replicaOf } from './replica.ts';

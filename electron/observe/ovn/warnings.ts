@@ -1,8 +1,8 @@
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
-import type { Millis, Warning } from '../../../shared/lab.ts';
-import { leftoverName, leftoversOf } from '../../../shared/leftovers.ts';
-import { quorumOf, type Quorum } from '../../../shared/quorum.ts';
-import { advise, quoted, type Advice, type Remedy } from '../../../shared/remedy.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import { leftoverName, leftoversOf } from '../../../shared/verdict/leftovers.ts';
+import { quorumOf, type Quorum } from '../../../shared/verdict/quorum.ts';
+import { advise, quoted, type Advice, type Remedy } from '../../../shared/verdict/remedy.ts';
 import { Lasting } from '../lasting.ts';
 import { disagreement, impairments, remedies } from '../quorum-remedies.ts';
 import { appctl } from './appctl.ts';

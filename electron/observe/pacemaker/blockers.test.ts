@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
-import { verdictOf } from '../../../shared/verdict.ts';
+import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { readCrmMon } from './crm-mon.ts';
 import { blockerOf, withBlockers, type Blocker } from './blockers.ts';
 import { membershipView } from './membership.ts';

@@ -1,5 +1,5 @@
-import type { DatabaseView, Impairment } from '../../../shared/database.ts';
-import { adviseCommand, flowRemedy, type Advice } from '../../../shared/remedy.ts';
+import type { DatabaseView, Impairment } from '../../../shared/model/database.ts';
+import { adviseCommand, flowRemedy, type Advice } from '../../../shared/verdict/remedy.ts';
 import type { CrmMon } from './crm-mon.ts';
 import { valueOf, type Scores } from './scores.ts';
 

@@ -1,4 +1,4 @@
-import type { EntityView, Fact } from '../../../shared/lab.ts';
+import type { EntityView, Fact } from '../../../shared/model/lab.ts';
 import type { Cib } from './cib.ts';
 import {
   byResource,

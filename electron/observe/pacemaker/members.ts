@@ -1,5 +1,5 @@
-import { compareNames } from '../../../shared/name-order.ts';
-import type { Fact, MemberView, Observed } from '../../../shared/lab.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import type { Fact, MemberView, Observed } from '../../../shared/model/lab.ts';
 import type { CrmMon } from './crm-mon.ts';
 
 /**

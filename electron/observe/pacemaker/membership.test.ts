@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { membershipView, type MembershipFacts } from './membership.ts';
 import { healthy, isolated, opinionOf } from '../../../test/fakes/products/pacemaker-opinions.ts';
 

@@ -1,5 +1,5 @@
-import type { DatabaseView, KnownServer, Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { Millis, NodeState } from '../../../shared/lab.ts';
+import type { DatabaseView, KnownServer, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { Millis, NodeState } from '../../../shared/model/lab.ts';
 import type { Opinion } from './opinion.ts';
 
 /** How screens call Corosync's membership. */

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/lab.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 import { askSocket } from '../ask-socket.ts';
 import type { NodeSocket, NodeSockets } from '../node-sockets.ts';
 import { nodeTimers } from '../node-timers.ts';

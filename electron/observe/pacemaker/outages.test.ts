@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
-import type { EntityView } from '../../../shared/lab.ts';
+import type { EntityView } from '../../../shared/model/lab.ts';
 import { addressOutage } from './outages.ts';
 
 const database = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });

@@ -1,8 +1,8 @@
-import type { DatabaseView, Outage } from '../../../shared/database.ts';
-import { holdersOf } from '../../../shared/holders.ts';
-import type { EntityView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { DatabaseView, Outage } from '../../../shared/model/database.ts';
+import { holdersOf } from '../../../shared/model/holders.ts';
+import type { EntityView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 
 /**
  * Why clients cannot write though a copy is active: they only know the virtual IP address, and it is not on the active node. Null if it is.

@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../shared/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 
 /** The role of a database server according to the server itself: `active`, or `backup` and what it replicates. */
 export interface OwnRole {

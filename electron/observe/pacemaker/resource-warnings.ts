@@ -1,6 +1,6 @@
-import type { Warning } from '../../../shared/lab.ts';
-import { adviseCommand, flowRemedy } from '../../../shared/remedy.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { Warning } from '../../../shared/model/lab.ts';
+import { adviseCommand, flowRemedy } from '../../../shared/verdict/remedy.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { bestReport } from './node-reports.ts';
 import { unmanagedIn } from './unmanaged.ts';
 import type { WarningFacts } from './warnings.ts';

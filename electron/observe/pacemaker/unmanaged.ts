@@ -1,4 +1,4 @@
-import { listed } from '../../../shared/sentences.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { CrmMon } from './crm-mon.ts';
 
 /** A resource that Pacemaker does not manage at the moment. */

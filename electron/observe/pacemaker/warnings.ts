@@ -1,9 +1,9 @@
-import type { DatabaseView } from '../../../shared/database.ts';
-import { holdersOf } from '../../../shared/holders.ts';
-import type { EntityView, Millis, Warning } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { adviseCommand } from '../../../shared/remedy.ts';
-import { listed, plural } from '../../../shared/sentences.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import { holdersOf } from '../../../shared/model/holders.ts';
+import type { EntityView, Millis, Warning } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { adviseCommand } from '../../../shared/verdict/remedy.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { disagreement, impairments, remedies } from '../quorum-remedies.ts';
 import { bestReport, reportedRoles, silentNodes, type NodeReport } from './node-reports.ts';

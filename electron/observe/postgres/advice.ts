@@ -1,7 +1,7 @@
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { advise, flowRemedy, quoted, type Advice } from '../../../shared/remedy.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { advise, flowRemedy, quoted, type Advice } from '../../../shared/verdict/remedy.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { ServerFacts } from './database-view.ts';
 import { readPosition } from './wal-position.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { followers, followingOf } from '../../../shared/activity.ts';
-import type { DatabaseView } from '../../../shared/database.ts';
-import { verdictOf } from '../../../shared/verdict.ts';
+import { followers, followingOf } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { failoverAdvice } from './advice.ts';
 import { readCommits, readReplicas, type ServerFacts } from './database-view.ts';
 import { commitsWaitFor } from './report.ts';

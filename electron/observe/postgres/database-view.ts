@@ -1,5 +1,5 @@
-import type { DatabaseView, Impairment, Lag, Outage, Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { Millis } from '../../../shared/lab.ts';
+import type { DatabaseView, Impairment, Lag, Outage, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
 import type { WatchedNode } from '../node-sources.ts';
 import { commitsWaitFor, type ServerReport } from './report.ts';
 import type { Absence } from './server-source.ts';

@@ -1,4 +1,4 @@
-import type { EntitiesView, EntityView } from '../../../shared/lab.ts';
+import type { EntitiesView, EntityView } from '../../../shared/model/lab.ts';
 import type { ServerFacts } from './database-view.ts';
 
 /** The databases and login roles, as the primary lists them, or a standby while there is no primary. */

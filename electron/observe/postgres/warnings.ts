@@ -1,9 +1,9 @@
-import { followingOf } from '../../../shared/activity.ts';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
-import type { Millis, Warning } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { flowRemedy, quoted } from '../../../shared/remedy.ts';
-import { listed, plural } from '../../../shared/sentences.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { flowRemedy, quoted } from '../../../shared/verdict/remedy.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { Lasting } from '../lasting.ts';
 import { failoverAdvice, standbyAdvice } from './advice.ts';
 import type { ServerFacts } from './database-view.ts';

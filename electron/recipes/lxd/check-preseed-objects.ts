@@ -1,4 +1,4 @@
-import { listed } from '../../../shared/sentences.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { PreseedSettings } from './check-preseed.ts';
 import type { PreseedText } from './preseed-text.ts';
 

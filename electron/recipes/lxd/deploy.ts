@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../lab-objects.ts';
 import type { Lab, LabNow } from '../recipe.ts';

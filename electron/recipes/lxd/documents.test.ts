@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabRequest, Setting } from '../../../shared/request.ts';
+import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import { readRequest } from '../../requests/request.ts';

@@ -1,4 +1,4 @@
-import type { LabDocument } from '../../../shared/recipe.ts';
+import type { LabDocument } from '../../../shared/model/recipe.ts';
 import { label } from '../../engines/labels.ts';
 import { ended } from '../../flows/here-document.ts';
 import { placeOf } from '../lab-objects.ts';

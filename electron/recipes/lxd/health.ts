@@ -1,5 +1,5 @@
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { Step, StepOf } from '../../flows/step.ts';
 import { missingJoin, missingLeader, missingMembership, missingStatus } from '../database-health.ts';
 import { client } from './commands.ts';

@@ -1,5 +1,5 @@
-import type { Privilege, RecipeInfo } from '../../../shared/recipe.ts';
-import type { Parameter } from '../../../shared/request.ts';
+import type { Privilege, RecipeInfo } from '../../../shared/model/recipe.ts';
+import type { Parameter } from '../../../shared/model/request.ts';
 import type { Dialect } from './dialect.ts';
 import { placeholders } from './preseed.ts';
 import { defaultThreshold } from './settings.ts';

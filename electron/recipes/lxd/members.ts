@@ -1,5 +1,5 @@
-import type { DatabaseView } from '../../../shared/database.ts';
-import type { LabView, MemberView } from '../../../shared/lab.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView, MemberView } from '../../../shared/model/lab.ts';
 
 /** If a cluster was formed by hand, its members can have any names. Plans use the names of nodes, and commands those of members. */
 const nodeOf = ({ node, name }: MemberView): string => node ?? name;

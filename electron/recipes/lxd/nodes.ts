@@ -1,4 +1,4 @@
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Need } from '../../engines/engine.ts';
 import type { NodeKind, NodePlace } from '../lab-objects.ts';
 import type { NetworkRole } from '../recipe.ts';

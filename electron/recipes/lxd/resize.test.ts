@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView, MemberView } from '../../../shared/lab.ts';
+import type { LabView, MemberView } from '../../../shared/model/lab.ts';
 import type { LabNow } from '../recipe.ts';
 import { lxd } from './lxd.ts';
 import { deploy, ids, presentOf, requestFor, subnets, three, typed } from '../../../test/fakes/products/lxd-plans.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { label } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { refuseQuorumLoss, missingVoteRemoval } from '../database-health.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Setting } from '../../../shared/request.ts';
+import type { Setting } from '../../../shared/model/request.ts';
 import type { Step } from '../../flows/step.ts';
 import type { Recipe } from '../recipe.ts';
 import { incus } from './incus.ts';

@@ -1,5 +1,5 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import { isPreseed } from '../../files/other-files.ts';
 import { tidyYaml } from '../../files/tidy-yaml.ts';
 import { clusterDefaults } from '../../observe/lxd/cluster-config.ts';

@@ -1,5 +1,5 @@
 import type { NodeCommand, Step } from '../../flows/step.ts';
-import { listed } from '../../../shared/sentences.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { on, procedureStep } from '../commands.ts';
 import { acceptLosses, consentToRemove, giveUpStored } from '../losses.ts';
 import type { Lab } from '../recipe.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../lab-objects.ts';
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';

@@ -1,4 +1,4 @@
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step, StepOf } from '../../flows/step.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { missingJoin, missingMembership, missingStatus } from '../database-health.ts';

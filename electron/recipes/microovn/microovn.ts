@@ -1,6 +1,6 @@
 import { observeOvn, type OvnSources } from '../../observe/ovn/observe-ovn.ts';
 import { withUnfinished } from '../../observe/ovn/members-unfinished.ts';
-import type { RecipeInfo } from '../../../shared/recipe.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { demoParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../ovn-info.ts';
 import { untilEnded } from '../commands.ts';
 import { placeOf } from '../lab-objects.ts';

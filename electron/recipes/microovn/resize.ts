@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';
 import { refuseQuorumLoss, serversOn } from '../database-health.ts';

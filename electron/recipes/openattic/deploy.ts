@@ -1,5 +1,5 @@
-import type { LabView } from '../../../shared/lab.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../flows/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes } from '../lab-objects.ts';

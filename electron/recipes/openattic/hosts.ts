@@ -1,4 +1,4 @@
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeKind, NodePlace } from '../lab-objects.ts';
 import { networks } from '../postgres/commands.ts';
 

@@ -1,4 +1,4 @@
-import type { RecipeInfo } from '../../../shared/recipe.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { observeOpenattic } from '../../observe/openattic/observe-openattic.ts';
 import { untilEnded } from '../commands.ts';
 import { canaryOf } from '../postgres/canary.ts';

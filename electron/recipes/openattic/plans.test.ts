@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { readReplicas, type ServerFacts } from '../../observe/postgres/database-view.ts';
 import { place, primary, server } from '../../../test/fakes/products/postgres-servers.ts';
 import type { Step } from '../../flows/step.ts';

@@ -1,5 +1,5 @@
-import { followers } from '../../../shared/activity.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import { followers } from '../../../shared/verdict/activity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand } from '../../flows/step.ts';
 import { placeOf } from '../lab-objects.ts';
 import type { Canary, DrillRequest } from '../recipe.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { listed } from '../../../shared/sentences.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../lab-objects.ts';
 import type { Lab, LabNow } from '../recipe.ts';

@@ -1,8 +1,8 @@
-import { followingOf } from '../../../shared/activity.ts';
-import type { DatabaseView } from '../../../shared/database.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { listed } from '../../../shared/sentences.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../flows/step.ts';
 import { appctl, databases, type Place } from './commands.ts';
 

@@ -1,5 +1,5 @@
 import { observeOvn, type OvnSources } from '../../observe/ovn/observe-ovn.ts';
-import type { RecipeInfo } from '../../../shared/recipe.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { ovnPurpose } from '../ovn-info.ts';
 import { defineRecipe } from '../recipe.ts';
 import { canary } from './canary.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
-import type { Setting } from '../../../shared/request.ts';
+import type { Setting } from '../../../shared/model/request.ts';
 import { ledger } from '../../flows/ledger.ts';
 import type { Step } from '../../flows/step.ts';
 import { ctl, lab, none, of, request, subnets, type Lab } from '../../../test/fakes/products/active-backup-lab.ts';

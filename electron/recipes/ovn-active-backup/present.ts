@@ -1,8 +1,8 @@
-import { mayBeActive } from '../../../shared/activity.ts';
-import type { Replica } from '../../../shared/database.ts';
+import { mayBeActive } from '../../../shared/verdict/activity.ts';
+import type { Replica } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { LabNow, Subnets } from '../recipe.ts';
 import { placeOf } from '../lab-objects.ts';
 import { databases, type OvnDatabase, type Place } from './commands.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { Step } from '../../flows/step.ts';
 import { nodesStep } from '../lab-objects.ts';
 import type { Lab, Subnets } from '../recipe.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FlowInfo } from '../../../shared/recipe.ts';
+import type { FlowInfo } from '../../../shared/model/recipe.ts';
 import type { Step } from '../../flows/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { hasNoLeader, missingChassis } from '../ovn-health.ts';

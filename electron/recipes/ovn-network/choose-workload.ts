@@ -1,8 +1,8 @@
 import { withoutLength } from '../../../shared/network/network.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LogicalPortView, LogicalView } from '../../../shared/lab.ts';
-import { macOf } from '../../../shared/mac-address.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { LogicalPortView, LogicalView } from '../../../shared/model/lab.ts';
+import { macOf } from '../../../shared/network/mac-address.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { contains, hostsOf, isAddress, isIpv6, subnetOf } from '../../network/ip.ts';
 import type { Workload } from './workload.ts';
 

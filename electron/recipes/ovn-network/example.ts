@@ -1,6 +1,6 @@
 import { withoutLength } from '../../../shared/network/network.ts';
-import { macOf } from '../../../shared/mac-address.ts';
-import type { Parameter } from '../../../shared/request.ts';
+import { macOf } from '../../../shared/network/mac-address.ts';
+import type { Parameter } from '../../../shared/model/request.ts';
 import type { Step } from '../../flows/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { hasNoLeader } from '../ovn-health.ts';

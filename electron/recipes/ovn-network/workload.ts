@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { withoutLength } from '../../../shared/network/network.ts';
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { NodeCommand } from '../../flows/step.ts';
 import { subnetOf } from '../../network/ip.ts';
 import { on } from '../commands.ts';

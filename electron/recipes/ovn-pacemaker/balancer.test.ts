@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import type { LabRequest, Setting } from '../../../shared/request.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import { ledger } from '../../flows/ledger.ts';

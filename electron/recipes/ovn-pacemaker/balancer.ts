@@ -1,7 +1,7 @@
-import { compareNames } from '../../../shared/name-order.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabDocument } from '../../../shared/recipe.ts';
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabDocument } from '../../../shared/model/recipe.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Found, FoundNode, NodeSpec } from '../../engines/engine.ts';
 import { auxiliaryRole, label } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';

@@ -1,4 +1,4 @@
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import type { LabNow } from '../recipe.ts';

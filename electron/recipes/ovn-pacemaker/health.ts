@@ -1,5 +1,5 @@
-import { followingOf } from '../../../shared/activity.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step, StepOf } from '../../flows/step.ts';
 import { missingMembership, missingStatus } from '../database-health.ts';
 import { missingChassis, missingPorts } from '../ovn-health.ts';

@@ -1,5 +1,5 @@
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { Step } from '../../flows/step.ts';
 import { procedureStep } from '../commands.ts';
 import { acceptLosses, type Consent } from '../losses.ts';

@@ -1,4 +1,4 @@
-import type { Privilege } from '../../../shared/recipe.ts';
+import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { NodeKind } from '../lab-objects.ts';
 import { ovnNode, switchPrivileges } from '../ovn-info.ts';
 

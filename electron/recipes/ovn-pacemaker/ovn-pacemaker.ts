@@ -2,7 +2,7 @@ import { observeBalancer } from '../../observe/haproxy/observe-balancer.ts';
 import { membership } from '../../observe/pacemaker/membership.ts';
 import { observePacemaker } from '../../observe/pacemaker/observe-pacemaker.ts';
 import { observeOvn } from '../../observe/ovn/observe-ovn.ts';
-import type { RecipeInfo } from '../../../shared/recipe.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { Observer, ObserveContext } from '../../observe/observer.ts';
 import { untilEnded } from '../commands.ts';
 import { northbound, ovnNetworks, ovnSources, southbound } from '../ovn-info.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 import { found, labOf, lines, names, nodeOf, pcsOf, requestFor, running, runsOn, viewOf } from '../../../test/fakes/products/pacemaker-plans.ts';

@@ -1,4 +1,4 @@
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step } from '../../flows/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { clone, pcs, resource, virtualIp } from './commands.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabRequest, Parameter } from '../../../shared/request.ts';
+import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import { demoParameter } from '../ovn-info.ts';
 import type { Transport } from '../ovn-raft/commands.ts';
 import { statsPort } from './haproxy-config.ts';

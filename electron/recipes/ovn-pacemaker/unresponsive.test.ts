@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import type { ReplicaKind } from '../../../shared/database.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { ReplicaKind } from '../../../shared/model/database.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import type { FlowRequest } from '../recipe.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { listed, plural } from '../../../shared/sentences.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { membership } from '../../observe/pacemaker/membership.ts';
 import type { LabNow } from '../recipe.ts';
 

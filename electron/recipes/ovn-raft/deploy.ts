@@ -1,8 +1,8 @@
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../lab-objects.ts';
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';

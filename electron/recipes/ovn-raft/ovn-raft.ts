@@ -1,7 +1,7 @@
 import { withUnfinished } from '../../observe/ovn/members-unfinished.ts';
 import { observeOvn } from '../../observe/ovn/observe-ovn.ts';
-import { nodeLimits } from '../../../shared/request.ts';
-import type { RecipeInfo } from '../../../shared/recipe.ts';
+import { nodeLimits } from '../../../shared/model/request.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import {
   demoParameter,
   northbound,

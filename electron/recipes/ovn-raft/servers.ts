@@ -1,4 +1,4 @@
-import { nodeLimits, type LabRequest } from '../../../shared/request.ts';
+import { nodeLimits, type LabRequest } from '../../../shared/model/request.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 
 /** Database servers in a large lab. More only make Raft slower. */

@@ -1,5 +1,5 @@
-import { followers } from '../../../shared/activity.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { followers } from '../../../shared/verdict/activity.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../flows/step.ts';
 import type { Canary, DrillRequest } from '../recipe.ts';
 import {

@@ -1,8 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DatabaseView } from '../../../shared/database.ts';
-import type { LabRequest } from '../../../shared/request.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../flows/step.ts';
 import { commandsStep } from '../commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../lab-objects.ts';

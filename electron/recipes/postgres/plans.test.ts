@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readCommits, readReplicas, type ServerFacts } from '../../observe/postgres/database-view.ts';
 import { place, primary, server, standby } from '../../../test/fakes/products/postgres-servers.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import type { Setting } from '../../../shared/request.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Setting } from '../../../shared/model/request.ts';
 import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
 import { postgres } from './postgres.ts';
 

@@ -1,4 +1,4 @@
-import type { RecipeInfo } from '../../../shared/recipe.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { observePostgres } from '../../observe/postgres/observe-postgres.ts';
 import { on } from '../commands.ts';
 import { defineRecipe } from '../recipe.ts';

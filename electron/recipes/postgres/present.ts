@@ -1,9 +1,9 @@
-import { mayBeActive } from '../../../shared/activity.ts';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
+import { mayBeActive } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { placeOf } from '../lab-objects.ts';
 import type { Lab, LabNow, Subnets } from '../recipe.ts';
 import type { Place } from './commands.ts';

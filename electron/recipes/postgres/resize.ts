@@ -1,7 +1,7 @@
-import { inSync } from '../../../shared/activity.ts';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
+import { inSync } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { Operator, Step } from '../../flows/step.ts';
 import { procedureStep } from '../commands.ts';
 import { nodesStep } from '../lab-objects.ts';

@@ -1,6 +1,6 @@
 import { uptime } from 'node:os';
 import * as v from 'valibot';
-import { historyEntry, maxHistoryEntries, type HistoryEntry } from '../../../shared/history.ts';
+import { historyEntry, maxHistoryEntries, type HistoryEntry } from '../../../shared/model/history.ts';
 import { linesOf, parsed } from '../../state/state-file.ts';
 
 /** A line of a lab's file. `pid` is the process that made the change. */

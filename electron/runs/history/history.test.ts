@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { maxHistoryEntries, type HistoryEntry, type LabHistory } from '../../../shared/history.ts';
+import { maxHistoryEntries, type HistoryEntry, type LabHistory } from '../../../shared/model/history.ts';
 import type { Step } from '../../flows/step.ts';
 import { damagedFiles } from '../../state/damaged-files.ts';
 import { LiveRun } from '../live-run.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
-import type { HistoryEntry, LabHistory } from '../../../shared/history.ts';
+import type { HistoryEntry, LabHistory } from '../../../shared/model/history.ts';
 import { StateFile } from '../../state/state-file.ts';
 import { entriesOf, withEntry } from './history-file.ts';
 

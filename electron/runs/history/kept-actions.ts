@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { toWireError } from '../../../shared/errors.ts';
-import type { HistoryEntry, HistoryRow } from '../../../shared/history.ts';
+import type { HistoryEntry, HistoryRow } from '../../../shared/model/history.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
-import { nodeVerbs } from '../../../shared/node-verbs.ts';
-import type { CallInput, NodeAction } from '../../../shared/rpc.ts';
+import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
+import type { CallInput, NodeAction } from '../../../shared/rpc/rpc.ts';
 import { actOnLab, actOnNode, type ActionDeps } from '../../actions.ts';
 import type { JoinedEngine } from '../../engines/engine.ts';
 import { setLink } from '../../set-link.ts';

@@ -1,6 +1,6 @@
-import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/history.ts';
-import type { CommandView, RunState, RunView, StepView } from '../../../shared/run.ts';
-import { snapshotOfRun, stepOfSnapshot } from '../../../shared/snapshot.ts';
+import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/model/history.ts';
+import type { CommandView, RunState, RunView, StepView } from '../../../shared/model/run.ts';
+import { snapshotOfRun, stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { Step } from '../../flows/step.ts';
 import type { LiveRun } from '../live-run.ts';

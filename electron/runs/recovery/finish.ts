@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView, NodeView } from '../../../shared/lab.ts';
+import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import type { Found } from '../../engines/engine.ts';
 import type { Step } from '../../flows/step.ts';
 import { countedNodes } from '../../labs/lost-containers.ts';

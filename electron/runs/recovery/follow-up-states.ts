@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
-import { flowsToFollow } from '../../../shared/member-flows.ts';
-import { quoted } from '../../../shared/remedy.ts';
-import { followUpStates, type FollowUp, type FollowUpState, type LabRequest } from '../../../shared/request.ts';
+import { flowsToFollow } from '../../../shared/model/member-actions.ts';
+import { quoted } from '../../../shared/verdict/remedy.ts';
+import { followUpStates, type FollowUp, type FollowUpState, type LabRequest } from '../../../shared/model/request.ts';
 import type { Engine, Found } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import { requestOf } from '../../labs/request-of.ts';

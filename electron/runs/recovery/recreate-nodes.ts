@@ -1,4 +1,4 @@
-import { nodeLimits, type LabRequest } from '../../../shared/request.ts';
+import { nodeLimits, type LabRequest } from '../../../shared/model/request.ts';
 import type { Engine, Found, NodeSpec } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import type { Step } from '../../flows/step.ts';

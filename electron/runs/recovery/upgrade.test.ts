@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabRequest } from '../../../shared/request.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import { requestOf } from '../../labs/request-of.ts';
 import { nodeSpec, placeOf } from '../../recipes/lab-objects.ts';
 import { kindOf, UpgradeLab } from '../../../test/fakes/runs/upgrade-lab.ts';

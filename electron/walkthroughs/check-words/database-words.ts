@@ -1,5 +1,5 @@
-import { hasVotes, type Replica } from '../../../shared/database.ts';
-import { listed, plural } from '../../../shared/sentences.ts';
+import { hasVotes, type Replica } from '../../../shared/model/database.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import type { Value } from '../find-in-view.ts';
 import { counted, databaseAt, databaseName, roleWords, subjectOf, type Database } from './subjects.ts';
 

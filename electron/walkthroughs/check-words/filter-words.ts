@@ -1,4 +1,4 @@
-import { listed, plural } from '../../../shared/sentences.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { allFields, type Field } from '../check-fields.ts';
 import type { Segment } from '../conditions.ts';
 

@@ -1,4 +1,4 @@
-import { listed, plural } from '../../../shared/sentences.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { namesOf, type Missing, type Silent } from '../find-in-view.ts';
 import type { ViewFacts } from '../view-facts.ts';
 import { filterWords } from './filter-words.ts';

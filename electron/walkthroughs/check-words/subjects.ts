@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../shared/database.ts';
+import { hasVotes } from '../../../shared/model/database.ts';
 import { namesOf, type Item, type Place } from '../find-in-view.ts';
 import type { ViewFacts } from '../view-facts.ts';
 

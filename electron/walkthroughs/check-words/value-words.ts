@@ -1,4 +1,4 @@
-import { plural } from '../../../shared/sentences.ts';
+import { plural } from '../../../shared/text/sentences.ts';
 import type { ViewCondition } from '../conditions.ts';
 import type { Value } from '../find-in-view.ts';
 import { databaseWords, type FieldWords } from './database-words.ts';

@@ -1,4 +1,4 @@
-import type { LabView, NodeView } from '../../../shared/lab.ts';
+import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 
 /** What Quorate did to the nodes between two views, as its own commands. */
 export function deedsBetween(before: LabView, after: LabView): readonly string[] {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { recipes } from '../../recipes/index.ts';
 import { readWalkthrough } from '../read-walkthrough.ts';
 import { draftOf } from './draft.ts';

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
-import type { LabRequest, Setting } from '../../../shared/request.ts';
-import type { RecipeInfo } from '../../../shared/recipe.ts';
+import type { LabRequest, Setting } from '../../../shared/model/request.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { maskPasswords } from '../../secrets/mask-passwords.ts';
 import { maskSecrets, type DraftCommand } from './mask-secrets.ts';
 import type { Deed } from './history.ts';

@@ -1,7 +1,7 @@
 import type { WireError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import type { RecipeInfo } from '../../../shared/recipe.ts';
-import type { Client } from '../../../shared/rpc.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { draftOf } from './draft.ts';
 import { historyFile, readHistory, type Deed } from './history.ts';

@@ -1,5 +1,5 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
-import type { WalkthroughDraft } from '../../../shared/walkthrough.ts';
+import type { WalkthroughDraft } from '../../../shared/walkthrough/walkthrough.ts';
 import type { KeptFiles } from '../kept-files.ts';
 import { Recorder, type RecorderDeps } from './recorder.ts';
 

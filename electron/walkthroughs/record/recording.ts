@@ -1,4 +1,4 @@
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { deedsBetween } from './deeds.ts';
 import type { Deed } from './history.ts';
 import { trueConditions, type TrueCondition } from './true-conditions.ts';

@@ -1,5 +1,5 @@
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 /** A condition that is true in a view, with words for a check. */
 export interface TrueCondition {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { LabView, NodeView } from '../../../shared/lab.ts';
+import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import { actionsFor, consequences, forecast, removal } from './expect.ts';
 
 const replica = (node: string, kind: ReplicaKind): Replica => ({

@@ -1,11 +1,11 @@
-import { hasVotes, type DatabaseView } from '../../../shared/database.ts';
-import type { LabView, NodeView } from '../../../shared/lab.ts';
-import type { NodeAction } from '../../../shared/rpc.ts';
-import { followers } from '../../../shared/activity.ts';
-import { copyWords } from '../../../shared/copy-words.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
-import { nodeLimits } from '../../../shared/request.ts';
-import { listed } from '../../../shared/sentences.ts';
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import { followers } from '../../../shared/verdict/activity.ts';
+import { copyWords } from '../../../shared/verdict/copy-words.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { nodeLimits } from '../../../shared/model/request.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.break;

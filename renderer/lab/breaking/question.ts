@@ -1,7 +1,7 @@
-import type { EngineHealth } from '../../../shared/engine.ts';
-import type { LabView, NodeView } from '../../../shared/lab.ts';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
+import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
-import type { NodeAction } from '../../../shared/rpc.ts';
+import type { NodeAction } from '../../../shared/rpc/rpc.ts';
 import type { Question } from '../../lib/questions.svelte.ts';
 import { labWords } from '../words.ts';
 import { consequences, type Harm } from './expect.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { EntityView, LabView } from '../../../shared/lab.ts';
+import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { movingAddresses } from './addresses.ts';
 
 const address: EntityView = {

@@ -1,5 +1,5 @@
-import { holdersOf } from '../../../shared/holders.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import { holdersOf } from '../../../shared/model/holders.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 
 /** An address that moves between nodes, e.g. that of Pacemaker's promoted server. */
 export interface MovingAddress {

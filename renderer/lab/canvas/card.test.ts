@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView, MemberView, NodeView } from '../../../shared/lab.ts';
+import type { LabView, MemberView, NodeView } from '../../../shared/model/lab.ts';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { clockTime } from '../../lib/format.ts';
 import { cardsOf } from './card.ts';

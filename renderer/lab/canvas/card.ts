@@ -1,7 +1,7 @@
-import type { Replica } from '../../../shared/database.ts';
-import type { LabView, NodeView } from '../../../shared/lab.ts';
-import { isOutside } from '../../../shared/members.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { Replica } from '../../../shared/model/database.ts';
+import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import { isOutside } from '../../../shared/model/members.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { beliefs } from '../side/beliefs.ts';
 import { clockTime } from '../../lib/format.ts';
 import { labWords } from '../words.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { hasVotes } from '../../../shared/database.ts';
+  import { hasVotes } from '../../../shared/model/database.ts';
   import type { GlyphKind } from '../../parts/glyph.svelte';
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';

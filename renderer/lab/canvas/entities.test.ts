@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EntityView } from '../../../shared/lab.ts';
+import type { EntityView } from '../../../shared/model/lab.ts';
 import { countKinds, detailOf, entitiesHeight, entityDrawing, entityNamesOrCounts, sorted } from './entities.ts';
 import { layoutNodes } from './layout.ts';
 

@@ -1,5 +1,5 @@
-import type { EntityView } from '../../../shared/lab.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { EntityView } from '../../../shared/model/lab.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { count } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
 import { hasFailed } from './failed.ts';

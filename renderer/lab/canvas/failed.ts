@@ -1,4 +1,4 @@
-import type { EntityView } from '../../../shared/lab.ts';
+import type { EntityView } from '../../../shared/model/lab.ts';
 
 /**
  * Whether a state means a failure. LXD has `Error` for instances (shared/api/status_code.go), `Errored` and `Unavailable` for storage pools and

@@ -1,4 +1,4 @@
-import { compareNames } from '../../../shared/name-order.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import type { Card } from './card.ts';
 import type { Size } from './form.ts';
 import type { Place } from './layout.ts';

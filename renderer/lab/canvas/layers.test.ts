@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { layersOf } from './layers.ts';
 
 const view = (roles: readonly string[], database: string) =>

@@ -1,4 +1,4 @@
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { Layer } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { busNetworks } from './wires.ts';

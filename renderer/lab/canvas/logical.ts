@@ -1,4 +1,4 @@
-import type { LogicalPortView, LogicalView } from '../../../shared/lab.ts';
+import type { LogicalPortView, LogicalView } from '../../../shared/model/lab.ts';
 import { count } from '../../lib/format.ts';
 import { networkWords } from '../network/words.ts';
 import type { Layout, Place } from './layout.ts';

@@ -1,6 +1,6 @@
-import { followingOf } from '../../../shared/activity.ts';
-import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { NodeView } from '../../../shared/lab.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { NodeView } from '../../../shared/model/lab.ts';
 import { labWords } from '../words.ts';
 
 export type Tone = 'lead' | 'plain' | 'warn' | 'off';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { TunnelView } from '../../../shared/lab.ts';
+  import type { TunnelView } from '../../../shared/model/lab.ts';
   import { count } from '../../lib/format.ts';
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';

@@ -1,4 +1,4 @@
-import type { NetworkView, TunnelView } from '../../../shared/lab.ts';
+import type { NetworkView, TunnelView } from '../../../shared/model/lab.ts';
 import { formBox, sideMargin } from './form.ts';
 import { arcDepth, busRise, type Layout, type Place } from './layout.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Copy from '@lucide/svelte/icons/copy';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
-  import type { LabHistory } from '../../../shared/history.ts';
+  import type { LabHistory } from '../../../shared/model/history.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
   import { getLab } from '../lab-state.svelte.ts';

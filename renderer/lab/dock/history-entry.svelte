@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/history.ts';
+  import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/model/history.ts';
   import { clockTime, moment, took } from '../../lib/format.ts';
   import Mark, { type MarkKind } from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';

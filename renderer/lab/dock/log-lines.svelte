@@ -1,6 +1,6 @@
 <script lang="ts">
   import { tick } from 'svelte';
-  import type { LogLine } from '../../../shared/logs.ts';
+  import type { LogLine } from '../../../shared/model/logs.ts';
   import { clockTime } from '../../lib/format.ts';
   import Button from '../../parts/button.svelte';
   import { dockWords } from './words.ts';

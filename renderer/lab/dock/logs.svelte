@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { WireError } from '../../../shared/errors.ts';
-  import { filterLogs, joinLogs, type LogBatch, type LogLevel } from '../../../shared/logs.ts';
+  import { filterLogs, joinLogs, type LogBatch, type LogLevel } from '../../../shared/model/logs.ts';
   import { clockTime } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import LogLines from './log-lines.svelte';

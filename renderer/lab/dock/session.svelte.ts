@@ -4,7 +4,7 @@ import { Unicode11Addon } from '@xterm/addon-unicode11';
 import { WebLinksAddon } from '@xterm/addon-web-links';
 import { Terminal, type ITheme } from '@xterm/xterm';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
-import type { Client, TerminalInfo, TerminalStream } from '../../../shared/rpc.ts';
+import type { Client, TerminalInfo, TerminalStream } from '../../../shared/rpc/rpc.ts';
 import type { TerminalChoices } from './terminal-options.svelte.ts';
 import { isGpu, isTyped } from './typed.ts';
 

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { compareNames } from '../../../shared/name-order.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import { dockWords } from './words.ts';
 
 /** The tabs of the dock as plain data, stored so that a reloaded page finds its running shells by their keys. */

@@ -1,5 +1,5 @@
-import type { HistoryState } from '../../../shared/history.ts';
-import type { LogLevel } from '../../../shared/logs.ts';
+import type { HistoryState } from '../../../shared/model/history.ts';
+import type { LogLevel } from '../../../shared/model/logs.ts';
 import { count } from '../../lib/format.ts';
 
 /** Texts of the dock. */

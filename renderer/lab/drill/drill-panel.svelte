@@ -1,6 +1,6 @@
 <script lang="ts">
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
-  import type { DrillView } from '../../../shared/drill.ts';
+  import type { DrillView } from '../../../shared/model/drill.ts';
   import { moment } from '../../lib/format.ts';
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { StoredDrill } from '../../../shared/drill.ts';
+  import type { StoredDrill } from '../../../shared/model/drill.ts';
   import { moment } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';

@@ -1,4 +1,4 @@
-import { lapOf, type DrillView, type ReadState, type Tick } from '../../../shared/drill.ts';
+import { lapOf, type DrillView, type ReadState, type Tick } from '../../../shared/model/drill.ts';
 import type { MarkKind } from '../../parts/kinds.ts';
 import { took } from '../../lib/format.ts';
 import type { Fact } from '../side/facts.svelte';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { storedResult, type DrillView, type StoredDrill, type Tick } from '../../../shared/drill.ts';
+import { storedResult, type DrillView, type StoredDrill, type Tick } from '../../../shared/model/drill.ts';
 import { lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
 import { labWords } from '../words.ts';
 import { barsOf, variantOf } from './result-bars.ts';

@@ -1,4 +1,4 @@
-import type { StoredDrill } from '../../../shared/drill.ts';
+import type { StoredDrill } from '../../../shared/model/drill.ts';
 
 /** A drill as a bar with two parts, which are fractions of the axis that all bars share. */
 export interface DrillBar {

@@ -1,4 +1,4 @@
-import type { StoredDrill } from '../../../shared/drill.ts';
+import type { StoredDrill } from '../../../shared/model/drill.ts';
 import { took } from '../../lib/format.ts';
 import { drillWords } from '../words/drill.ts';
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { DrillView, Tick } from '../../../shared/drill.ts';
+  import type { DrillView, Tick } from '../../../shared/model/drill.ts';
   import { labWords } from '../words.ts';
   import { seconds } from './drill-text.ts';
 

@@ -1,7 +1,7 @@
-import { hasVotes } from '../../../shared/database.ts';
-import type { LabEvent } from '../../../shared/event.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { hasVotes } from '../../../shared/model/database.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 /** The node whose shell is opened: not the first one, because commands work on every node. Null for a lab without members. */
 export function shellNodeOf({ nodes }: LabView): string | null {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FlowInfo } from '../../../shared/recipe.ts';
+import type { FlowInfo } from '../../../shared/model/recipe.ts';
 import { flowsWith, groupsOf, isFor } from './choices.ts';
 
 const flow = (id: string, group: string): FlowInfo => ({

@@ -1,5 +1,5 @@
-import type { FlowInfo, Where } from '../../../shared/recipe.ts';
-import type { Parameter, Setting } from '../../../shared/request.ts';
+import type { FlowInfo, Where } from '../../../shared/model/recipe.ts';
+import type { Parameter, Setting } from '../../../shared/model/request.ts';
 
 /** Whether something applies to a lab with these settings. */
 export const isFor = ({ where }: { readonly where?: Where }, settings: Readonly<Record<string, Setting>>): boolean =>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
-  import { flowTitle, menuTitle } from '../../../shared/flow-title.ts';
+  import { flowTitle, menuTitle } from '../../../shared/text/action-title.ts';
   import { fieldAmong, filledIn, inTitles, titlesOf } from '../../lib/parameters.ts';
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';

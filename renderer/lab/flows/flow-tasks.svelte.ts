@@ -1,6 +1,6 @@
-import { flowTitle, menuTitle } from '../../../shared/flow-title.ts';
-import type { FlowInfo } from '../../../shared/recipe.ts';
-import type { Setting } from '../../../shared/request.ts';
+import { flowTitle, menuTitle } from '../../../shared/text/action-title.ts';
+import type { FlowInfo } from '../../../shared/model/recipe.ts';
+import type { Setting } from '../../../shared/model/request.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuEntry, MenuHead, MenuItem } from '../../parts/kinds.ts';

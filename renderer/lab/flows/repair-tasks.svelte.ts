@@ -1,8 +1,8 @@
 import { untrack } from 'svelte';
-import { commandOf, type Remedy } from '../../../shared/remedy.ts';
-import { repairsOf } from '../../../shared/repairs.ts';
-import { stripRepairs } from '../../../shared/strip-repairs.ts';
-import type { Verdict } from '../../../shared/verdict.ts';
+import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
+import { repairsOf } from '../../../shared/verdict/repairs.ts';
+import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import type { Verdict } from '../../../shared/verdict/verdict.ts';
 import type { WantedRemedy } from '../../lib/remedies.svelte.ts';
 import { remedyTitle } from '../../lib/remedy-title.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RunView, StepView } from '../../../shared/run.ts';
+import type { RunView, StepView } from '../../../shared/model/run.ts';
 import { resultOf } from './result.ts';
 
 const step = (note: string, more: Partial<StepView> = {}): StepView => ({

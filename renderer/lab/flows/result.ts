@@ -1,4 +1,4 @@
-import type { RunView } from '../../../shared/run.ts';
+import type { RunView } from '../../../shared/model/run.ts';
 
 /** What a flow found out, e.g. why an address is on its node. Null for a flow that only changes something, and until it is done. */
 export function resultOf({ kind, state, steps }: RunView): string | null {

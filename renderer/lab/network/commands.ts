@@ -1,6 +1,6 @@
 import type { LogicalSwitch } from '../../../shared/network/network.ts';
-import type { RecipeCard } from '../../../shared/rpc.ts';
-import { shellLine } from '../../../shared/shell-line.ts';
+import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
 import { rowOf, type Indexed, type NetworkObject } from './objects.ts';
 
 type Recipe = Pick<RecipeCard, 'console'> | undefined;

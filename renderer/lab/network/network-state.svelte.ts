@@ -1,6 +1,6 @@
 import { createContext } from 'svelte';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
 import type { DockState } from '../dock/dock-state.svelte.ts';

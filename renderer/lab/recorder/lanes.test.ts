@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { lanesOf, subjectsOf } from './lanes.ts';
 import { eventSentence } from './marks.ts';
 import { event, nb, record, start } from '../../../test/fakes/renderer/record.ts';

@@ -1,5 +1,5 @@
-import type { LabEvent } from '../../../shared/event.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { labWords } from '../words.ts';
 import { snapshotRuns } from './snapshot-runs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LabEvent } from '../../../shared/event.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
 import { eventsAt, marksOf, stepEvent } from './marks.ts';
 import { event, record, start } from '../../../test/fakes/renderer/record.ts';
 

@@ -1,4 +1,4 @@
-import type { LabEvent } from '../../../shared/event.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
 import { labWords } from '../words.ts';
 import type { Mark } from './axis.ts';
 import { partsOfSnapshotRuns, snapshotWords } from './snapshot-runs.ts';

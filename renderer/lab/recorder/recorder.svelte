@@ -1,7 +1,7 @@
 <script lang="ts">
   import ZoomIn from '@lucide/svelte/icons/zoom-in';
   import ZoomOut from '@lucide/svelte/icons/zoom-out';
-  import type { DrillView } from '../../../shared/drill.ts';
+  import type { DrillView } from '../../../shared/model/drill.ts';
   import Button from '../../parts/button.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';

@@ -1,5 +1,5 @@
-import type { LabEvent } from '../../../shared/event.ts';
-import { snapshotOfRun, stepOfSnapshot } from '../../../shared/snapshot.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import { snapshotOfRun, stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.recorder;

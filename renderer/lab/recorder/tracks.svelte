@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { DrillView } from '../../../shared/drill.ts';
-  import type { LabEvent } from '../../../shared/event.ts';
+  import type { DrillView } from '../../../shared/model/drill.ts';
+  import type { LabEvent } from '../../../shared/model/event.ts';
   import { clockTime } from '../../lib/format.ts';
   import { keyOf } from '../../lib/keys.ts';
   import { getLab } from '../lab-state.svelte.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { LabEvent } from '../../../shared/event.ts';
+  import type { LabEvent } from '../../../shared/model/event.ts';
   import { clockTime } from '../../lib/format.ts';
   import { labWords } from '../words.ts';
   import { eventSentence } from './marks.ts';

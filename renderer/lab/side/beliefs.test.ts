@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { beliefs, explain } from './beliefs.ts';
 
 const replica = (node: string, fields: Partial<Replica>): Replica => ({

@@ -1,6 +1,6 @@
-import { followingOf } from '../../../shared/activity.ts';
-import { hasVotes, type DatabaseView, type Replica } from '../../../shared/database.ts';
-import { quorumOf } from '../../../shared/quorum.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import { hasVotes, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.beliefs;

@@ -1,6 +1,6 @@
 <script lang="ts">
   import FileText from '@lucide/svelte/icons/file-text';
-  import type { LabDocument } from '../../../shared/recipe.ts';
+  import type { LabDocument } from '../../../shared/model/recipe.ts';
   import Icon from '../../parts/icon.svelte';
   import { labWords } from '../words.ts';
   import Section from './section.svelte';

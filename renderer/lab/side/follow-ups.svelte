@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { FollowUp, FollowUpState } from '../../../shared/request.ts';
+  import type { FollowUp, FollowUpState } from '../../../shared/model/request.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import Mark, { type MarkKind } from '../../parts/mark.svelte';

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { LabView, LinkState } from '../../../shared/lab.ts';
-  import { linkWords } from '../../../shared/link-words.ts';
+  import type { LabView, LinkState } from '../../../shared/model/lab.ts';
+  import { linkWords } from '../../../shared/text/link-words.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
   import Field from '../../parts/field.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { DatabaseView } from '../../../shared/database.ts';
+  import type { DatabaseView } from '../../../shared/model/database.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Age from './age.svelte';

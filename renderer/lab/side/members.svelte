@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { MemberView, NodeView } from '../../../shared/lab.ts';
+  import type { MemberView, NodeView } from '../../../shared/model/lab.ts';
   import { isOnline, commonFacts, distinctFacts } from '../../lib/members.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';

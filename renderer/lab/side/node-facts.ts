@@ -1,5 +1,5 @@
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
-import type { LabView, MemberView, NodeView } from '../../../shared/lab.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { LabView, MemberView, NodeView } from '../../../shared/model/lab.ts';
 import type { Card } from '../canvas/card.ts';
 import { roleWord } from '../canvas/role.ts';
 import { labWords } from '../words.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { replicaFacts } from './replica-facts.ts';
 
 const replica: Replica = {

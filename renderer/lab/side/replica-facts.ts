@@ -1,6 +1,6 @@
-import { followingOf } from '../../../shared/activity.ts';
-import { behindWords } from '../../../shared/copy-words.ts';
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import { behindWords } from '../../../shared/verdict/copy-words.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { labWords } from '../words.ts';
 import type { Fact } from './facts.svelte';
 

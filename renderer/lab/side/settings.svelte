@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { LabView } from '../../../shared/lab.ts';
-  import type { Parameter, Setting } from '../../../shared/request.ts';
+  import type { LabView } from '../../../shared/model/lab.ts';
+  import type { Parameter, Setting } from '../../../shared/model/request.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import type { Made } from '../made.svelte.ts';
   import { labWords } from '../words.ts';

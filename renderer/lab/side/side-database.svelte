@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { promotionOf } from '../../../shared/activity-words.ts';
-  import { followers, followingOf } from '../../../shared/activity.ts';
-  import { behindWords } from '../../../shared/copy-words.ts';
-  import type { DatabaseView } from '../../../shared/database.ts';
-  import type { LabView } from '../../../shared/lab.ts';
-  import { quorumOf } from '../../../shared/quorum.ts';
-  import { databaseWords } from '../../../shared/strip-cell.ts';
+  import { promotionOf } from '../../../shared/verdict/activity-words.ts';
+  import { followers, followingOf } from '../../../shared/verdict/activity.ts';
+  import { behindWords } from '../../../shared/verdict/copy-words.ts';
+  import type { DatabaseView } from '../../../shared/model/database.ts';
+  import type { LabView } from '../../../shared/model/lab.ts';
+  import { quorumOf } from '../../../shared/verdict/quorum.ts';
+  import { databaseWords } from '../../../shared/verdict/strip-cell.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Facts, { type Fact } from './facts.svelte';

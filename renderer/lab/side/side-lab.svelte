@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { LabView } from '../../../shared/lab.ts';
+  import type { LabView } from '../../../shared/model/lab.ts';
   import { isUnformed } from '../../lib/members.ts';
   import Button from '../../parts/button.svelte';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';

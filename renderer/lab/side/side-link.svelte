@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { LabView, TunnelView } from '../../../shared/lab.ts';
+  import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Facts from './facts.svelte';

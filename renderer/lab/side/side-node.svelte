@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { NodeView, Warning } from '../../../shared/lab.ts';
+  import type { NodeView, Warning } from '../../../shared/model/lab.ts';
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import type { FlowTasks } from '../flows/flow-tasks.svelte.ts';

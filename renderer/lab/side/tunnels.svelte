@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { TunnelView } from '../../../shared/lab.ts';
+  import type { TunnelView } from '../../../shared/model/lab.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import { tunnelKey } from '../canvas/wires.ts';
   import { getLab } from '../lab-state.svelte.ts';

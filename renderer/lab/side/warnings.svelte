@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Warning } from '../../../shared/lab.ts';
+  import type { Warning } from '../../../shared/model/lab.ts';
   import Mark from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';
 

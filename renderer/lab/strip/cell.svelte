@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { StripCell } from '../../../shared/strip-cell.ts';
+  import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
   import Glyph from '../../parts/glyph.svelte';
   import Meter from '../../parts/meter.svelte';
   import { getLab } from '../lab-state.svelte.ts';

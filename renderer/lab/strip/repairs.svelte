@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Verdict } from '../../../shared/verdict.ts';
+  import type { Verdict } from '../../../shared/verdict/verdict.ts';
   import Button from '../../parts/button.svelte';
   import type { Repair } from '../flows/repair-tasks.svelte.ts';
   import { labWords } from '../words.ts';

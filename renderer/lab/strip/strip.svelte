@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { isBroken, starting } from '../../../shared/half-formed.ts';
-  import type { StripCell } from '../../../shared/strip-cell.ts';
-  import { severityOf, verdictOf, type Verdict as LabVerdict } from '../../../shared/verdict.ts';
+  import { isBroken, starting } from '../../../shared/verdict/half-formed.ts';
+  import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
+  import { severityOf, verdictOf, type Verdict as LabVerdict } from '../../../shared/verdict/verdict.ts';
   import { words } from '../../lib/words.ts';
   import type { RepairTasks } from '../flows/repair-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';

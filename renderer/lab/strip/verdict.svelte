@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { severityOf, type Verdict } from '../../../shared/verdict.ts';
+  import { severityOf, type Verdict } from '../../../shared/verdict/verdict.ts';
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';

@@ -1,6 +1,6 @@
-import type { CopyWords } from '../../../shared/copy-words.ts';
-import { nodeVerbs } from '../../../shared/node-verbs.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { CopyWords } from '../../../shared/verdict/copy-words.ts';
+import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { count } from '../../lib/format.ts';
 import type { Harm } from '../breaking/expect.ts';
 

@@ -1,5 +1,5 @@
-import type { Fault, Outcome, ReadState } from '../../../shared/drill.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { Fault, Outcome, ReadState } from '../../../shared/model/drill.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { clockTime, count } from '../../lib/format.ts';
 
 const does: Readonly<Record<Fault, string>> = {

@@ -1,4 +1,4 @@
-import type { FollowUpState } from '../../../shared/request.ts';
+import type { FollowUpState } from '../../../shared/model/request.ts';
 
 /** How the lab was made: its files, and the actions planned after the deploy. */
 export const madeWords = {

@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../shared/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import { clockTime, count, span } from '../../lib/format.ts';
 
 /** The strip, the recorder, past views, and the palette. */

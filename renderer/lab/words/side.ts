@@ -1,5 +1,5 @@
-import type { LabView, TunnelView } from '../../../shared/lab.ts';
-import { listed } from '../../../shared/sentences.ts';
+import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { ago, clockTime, count, span } from '../../lib/format.ts';
 
 /** The side panel: lab, node, database, link. */

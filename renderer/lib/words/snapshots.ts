@@ -1,4 +1,4 @@
-import { listed } from '../../../shared/sentences.ts';
+import { listed } from '../../../shared/text/sentences.ts';
 import { count } from '../format.ts';
 
 const areOrIs = (nodes: readonly string[]) => (nodes.length > 1 ? 'are' : 'is');

@@ -1,5 +1,5 @@
-import { targetWords, type DrillAsked } from '../../../shared/drill.ts';
-import { listed, plural } from '../../../shared/sentences.ts';
+import { targetWords, type DrillAsked } from '../../../shared/model/drill.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
 import { count } from '../format.ts';
 
 const drillVerbs = {

@@ -1,5 +1,5 @@
-import type { DrillView, Lap, Tick } from '../../../shared/drill.ts';
-import type { RunView } from '../../../shared/run.ts';
+import type { DrillView, Lap, Tick } from '../../../shared/model/drill.ts';
+import type { RunView } from '../../../shared/model/run.ts';
 
 /** Runs of drills in the form that the backend sends. Only for tests. */
 const every = 200;

@@ -1,4 +1,4 @@
-import type { CommandView, RunView, StepState, StepView } from '../../../shared/run.ts';
+import type { CommandView, RunView, StepState, StepView } from '../../../shared/model/run.ts';
 
 /** Runs of flows in the form that the backend sends. Only for tests. */
 const at = Date.now();

@@ -1,4 +1,4 @@
-import type { HistoryEntry, HistoryRow, LabHistory } from '../../../shared/history.ts';
+import type { HistoryEntry, HistoryRow, LabHistory } from '../../../shared/model/history.ts';
 
 const begun = Date.now() - 600_000;
 const row = (at: number, ms: number, on: string, ...lines: string[]): HistoryRow => ({

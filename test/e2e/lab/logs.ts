@@ -1,4 +1,4 @@
-import type { LogBatch, LogLine } from '../../../shared/logs.ts';
+import type { LogBatch, LogLine } from '../../../shared/model/logs.ts';
 
 /** A batch of the topic `logs` with these lines, by default of the last second. */
 export const logBatch = (lines: readonly Partial<LogLine>[], more: Partial<LogBatch> = {}): LogBatch => ({

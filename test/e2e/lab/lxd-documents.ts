@@ -1,8 +1,8 @@
 import { placeOf } from '../../../electron/recipes/lab-objects.ts';
 import { lxd } from '../../../electron/recipes/lxd/lxd.ts';
-import type { FollowUp } from '../../../shared/request.ts';
-import type { LabDocuments } from '../../../shared/rpc.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { FollowUp } from '../../../shared/model/request.ts';
+import type { LabDocuments } from '../../../shared/rpc/rpc.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 
 const subnets = { mgmt: '172.28.31', api: '172.28.32' };
 

@@ -1,6 +1,6 @@
-import type { EntitiesView, EntityView, MemberView } from '../../../shared/lab.ts';
-import type { FlowInfo } from '../../../shared/recipe.ts';
-import type { RecipeCard } from '../../../shared/rpc.ts';
+import type { EntitiesView, EntityView, MemberView } from '../../../shared/model/lab.ts';
+import type { FlowInfo } from '../../../shared/model/recipe.ts';
+import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
 
 /** Objects of an LXD lab, to show its screen without containers. Only for tests. */
 

@@ -1,5 +1,5 @@
-import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/database.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { kept, listed } from './lxd-parts.ts';
 import { labView, type Shape } from './views.ts';
 

@@ -1,6 +1,6 @@
 import { readCommits, readReplicas, type ServerFacts } from '../../../electron/observe/postgres/database-view.ts';
 import { place } from '../../fakes/products/postgres-servers.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from './views.ts';
 
 /** A lab with these servers, as their observer shows it. Only for tests. */

@@ -1,5 +1,5 @@
-import type { LabEvent } from '../../../shared/event.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 
 /** The events of a lab in the last quarter of an hour, newest last. */
 export function record(view: LabView, kill: string | null): readonly LabEvent[] {

@@ -1,5 +1,5 @@
 import { expect, type Locator, type Page } from '@playwright/test';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { fileURLToPath } from 'node:url';
 import { Door } from './door.ts';
 import { record } from './record.ts';

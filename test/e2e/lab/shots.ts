@@ -1,7 +1,7 @@
 import { chromiumPath } from '../../chromium.ts';
 import { chromium, type Page } from '@playwright/test';
 import { mkdirSync } from 'node:fs';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { Door } from './door.ts';
 import { poolRun } from './flow-run.ts';
 import { documentsFor, followUps } from './lxd-documents.ts';

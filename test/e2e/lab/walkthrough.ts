@@ -2,7 +2,7 @@ import { recipes } from '../../../electron/recipes/index.ts';
 import { withNodes } from '../../../electron/walkthroughs/found-nodes.ts';
 import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
 import { checksOf, commandsOf } from '../../../electron/walkthroughs/tasks.ts';
-import type { WalkthroughView } from '../../../shared/walkthrough-view.ts';
+import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 
 const text = `---
 title: Your first lab in three minutes

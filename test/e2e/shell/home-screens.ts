@@ -1,4 +1,4 @@
-import type { CheckedFile } from '../../../shared/checked-file.ts';
+import type { CheckedFile } from '../../../shared/model/checked-file.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { longName } from '../layout/labs.ts';
 import { courseCards, realRecipes, strangers } from './real-cards.ts';

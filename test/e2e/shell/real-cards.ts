@@ -3,9 +3,9 @@ import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough
 import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/shipped.ts';
 import { commandsIn } from '../../../electron/walkthroughs/walkthrough-files.ts';
 import { cardOf } from '../../../electron/walkthroughs/watch-cards.ts';
-import type { RecipeCard } from '../../../shared/rpc.ts';
-import { askedLabs } from '../../../shared/walkthrough-rights.ts';
-import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough.ts';
+import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import { askedLabs } from '../../../shared/walkthrough/rights.ts';
+import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 
 /** The shipped recipes, as Home gets them. */
 export const realRecipes: readonly RecipeCard[] = [...recipes.values()].map(({ info, canary }) => ({

@@ -1,4 +1,4 @@
-import type { Receipt } from '../../../shared/run.ts';
+import type { Receipt } from '../../../shared/model/run.ts';
 import { labView } from '../lab/views.ts';
 import { button, labs, type Screen } from './screen.ts';
 import { lab, run, type Scene } from './stage.ts';

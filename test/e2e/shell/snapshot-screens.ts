@@ -1,4 +1,4 @@
-import { restoreTitle, takeTitle } from '../../../shared/snapshot.ts';
+import { restoreTitle, takeTitle } from '../../../shared/model/snapshot.ts';
 import { labView } from '../lab/views.ts';
 import { button, fromMenu, labs, type Screen } from './screen.ts';
 import { snapshot, snapshots } from './snapshots.ts';

@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../../shared/snapshot.ts';
+import type { Snapshot } from '../../../shared/model/snapshot.ts';
 
 /** A snapshot of two nodes, taken twelve minutes ago. */
 export const snapshot = (lab: string, name: string, facts: Partial<Snapshot> = {}): Snapshot => ({

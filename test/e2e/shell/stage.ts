@@ -2,13 +2,13 @@ import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
 import type { Handlers, Topic } from '../../../electron/rpc/door.ts';
 import { openBrowserDoor, type BrowserDoor } from '../../../electron/serve/browser-door.ts';
-import type { EngineHealth } from '../../../shared/engine.ts';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabEvent } from '../../../shared/event.ts';
-import type { LabSummary, LabView, NodeState } from '../../../shared/lab.ts';
-import type { RecipeCard, TopicName, TopicValue } from '../../../shared/rpc.ts';
-import type { RunView, StepState, StepView } from '../../../shared/run.ts';
-import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabSummary, LabView, NodeState } from '../../../shared/model/lab.ts';
+import type { RecipeCard, TopicName, TopicValue } from '../../../shared/rpc/rpc.ts';
+import type { RunView, StepState, StepView } from '../../../shared/model/run.ts';
+import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 import { cluster } from '../../fakes/shared/replicas.ts';
 
 /** The data that the page gets from the real web server. */

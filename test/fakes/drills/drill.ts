@@ -1,6 +1,6 @@
 import { expect, vi } from 'vitest';
-import type { Fault } from '../../../shared/drill.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { Fault } from '../../../shared/model/drill.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../shared/replicas.ts';
 import type { Task } from '../../../electron/flows/step.ts';
 import { Canary } from '../../../electron/drills/canary.ts';

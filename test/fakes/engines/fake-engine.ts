@@ -19,7 +19,7 @@ import type {
   SnapshotWork,
 } from '../../../electron/engines/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { EngineHealth } from '../../../shared/engine.ts';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { FakeCalls } from './fake-calls.ts';
 import { FakeEvents } from './fake-events.ts';
 import { playExec, type FakeExec } from './fake-exec.ts';

@@ -1,6 +1,6 @@
-import type { DatabaseView } from '../../../shared/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import { activeBackup, type SyncCondition } from '../shared/replicas.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { Found } from '../../../electron/engines/engine.ts';
 
 export const subnets = { mgmt: '172.28.31' };

@@ -1,8 +1,8 @@
-import type { ReplicaKind } from '../../../shared/database.ts';
+import type { ReplicaKind } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { database, replica } from '../shared/replicas.ts';
-import type { EntityView, LabView } from '../../../shared/lab.ts';
-import type { Setting } from '../../../shared/request.ts';
+import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import type { Setting } from '../../../shared/model/request.ts';
 import type { FoundNode } from '../../../electron/engines/engine.ts';
 import { ledger } from '../../../electron/flows/ledger.ts';
 import type { Step, StepOf } from '../../../electron/flows/step.ts';

@@ -1,5 +1,5 @@
-import type { LabView } from '../../../shared/lab.ts';
-import type { LabRequest, Setting } from '../../../shared/request.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
 import { ledger } from '../../../electron/flows/ledger.ts';
 import type { Step } from '../../../electron/flows/step.ts';

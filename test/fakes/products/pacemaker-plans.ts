@@ -1,6 +1,6 @@
 import { database, replica } from '../shared/replicas.ts';
-import type { EntityView, LabView } from '../../../shared/lab.ts';
-import type { LabRequest, Setting } from '../../../shared/request.ts';
+import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
 import { ledger } from '../../../electron/flows/ledger.ts';
 import type { Step } from '../../../electron/flows/step.ts';

@@ -1,4 +1,4 @@
-import type { Warning } from '../../../shared/lab.ts';
+import type { Warning } from '../../../shared/model/lab.ts';
 import { readEntities } from '../../../electron/observe/pacemaker/entities.ts';
 import { membershipView } from '../../../electron/observe/pacemaker/membership.ts';
 import type { NodeReport } from '../../../electron/observe/pacemaker/node-reports.ts';

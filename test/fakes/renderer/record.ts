@@ -1,4 +1,4 @@
-import type { LabEvent } from '../../../shared/event.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
 
 export const start = Date.parse('2026-01-01T12:00:00.000Z');
 export const nb = 'OVN Northbound';

@@ -1,4 +1,4 @@
-import { callSchemas, topicSchemas } from '../../../shared/rpc.ts';
+import { callSchemas, topicSchemas } from '../../../shared/rpc/rpc.ts';
 import type { Handlers } from '../../../electron/rpc/door.ts';
 
 export interface Parts {

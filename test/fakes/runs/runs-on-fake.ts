@@ -3,9 +3,9 @@ import { recipes } from '../../../electron/recipes/index.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabEvent } from '../../../shared/event.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import type { RunView } from '../../../shared/run.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { RunView } from '../../../shared/model/run.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import type { FakeExec } from '../engines/fake-exec.ts';
 

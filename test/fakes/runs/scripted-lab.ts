@@ -3,7 +3,7 @@ import { Labs } from '../../../electron/labs/labs.ts';
 import type { ObserveContext, Observations } from '../../../electron/observe/observer.ts';
 import { defineRecipe, type Recipe } from '../../../electron/recipes/recipe.ts';
 import type { WireError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 
 const request = { name: 'a', recipe: 'r', nodes: 2, memoryMiB: 256, settings: {} };

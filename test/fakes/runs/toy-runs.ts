@@ -1,9 +1,9 @@
 import { FakeEngine } from '../engines/fake-engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabEvent } from '../../../shared/event.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import type { RequestInput } from '../../../shared/request.ts';
-import type { RunView } from '../../../shared/run.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { RequestInput } from '../../../shared/model/request.ts';
+import type { RunView } from '../../../shared/model/run.ts';
 import { deferred } from '../../../electron/deferred.ts';
 import type { ExecResult } from '../../../electron/engines/engine.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';

@@ -1,8 +1,8 @@
 import { FakeEngine } from '../engines/fake-engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView } from '../../../shared/lab.ts';
-import type { FlowInfo } from '../../../shared/recipe.ts';
-import type { RunView } from '../../../shared/run.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { FlowInfo } from '../../../shared/model/recipe.ts';
+import type { RunView } from '../../../shared/model/run.ts';
 import { commandsStep, on } from '../../../electron/recipes/commands.ts';
 import {
   imageAndNetworkSteps,

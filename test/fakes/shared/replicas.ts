@@ -1,4 +1,4 @@
-import type { DatabaseView, Replica } from '../../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 
 /** A replica of `node-<n>` for tests: a follower in term 3 with server id `000<n>`, changed by `facts`. */
 export function replica(number: number, facts: Partial<Replica> = {}): Replica {

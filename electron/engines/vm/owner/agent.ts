@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { Client, type ClientChannel } from 'ssh2';
-import { shellLine } from '../../../../shared/shell-line.ts';
+import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { Refusal } from './refusal.ts';
 
 /** Milliseconds for one attempt. The agent answers when the node has started. */

@@ -1,4 +1,4 @@
-import { shellLine } from '../../../../shared/shell-line.ts';
+import { shellLine } from '../../../../shared/text/shell-line.ts';
 import type { StoredNode } from './stored-node.ts';
 
 export interface SettingsOptions {

@@ -1,5 +1,5 @@
 import { readFile, rm, stat } from 'node:fs/promises';
-import { macOf } from '../../../../shared/mac-address.ts';
+import { macOf } from '../../../../shared/network/mac-address.ts';
 import { label } from '../../labels.ts';
 import { withWaitingClock, type Accelerator } from '../accelerator.ts';
 import { topLayer } from './disk.ts';

@@ -1,4 +1,4 @@
-import type { LabView } from '../../../../shared/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
 import { client } from '../commands.ts';

@@ -1,8 +1,8 @@
-import type { DatabaseView } from '../../../../shared/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
-import type { EntityView, LabView, MemberView } from '../../../../shared/lab.ts';
-import { quorumOf, type Quorum } from '../../../../shared/quorum.ts';
-import { listed, plural } from '../../../../shared/sentences.ts';
+import type { EntityView, LabView, MemberView } from '../../../../shared/model/lab.ts';
+import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
+import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../flows/step.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { admin } from '../commands.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView } from '../../../../shared/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../flows/step.ts';
 import { incusDialect } from '../dialect.ts';
 import { lines, plan, refusal, three, typed, viewOf } from '../../../../test/fakes/products/lxd-action-plans.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed, plural } from '../../../../shared/sentences.ts';
+import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../flows/step.ts';
 import { nodeSpec, nodesStep, placeOf } from '../../lab-objects.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasMachines } from '../../../../shared/request.ts';
-import type { EntityView, LabView } from '../../../../shared/lab.ts';
+import { hasMachines } from '../../../../shared/model/request.ts';
+import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { hostOf } from '../../postgres/present.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';

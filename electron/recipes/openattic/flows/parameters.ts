@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Parameter } from '../../../../shared/request.ts';
+import type { Parameter } from '../../../../shared/model/request.ts';
 import type { FlowRequest } from '../../recipe.ts';
 
 /** The setting for the name of an object. */

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { LabView } from '../../../../shared/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../flows/step.ts';
 import { commandsStep } from '../../commands.ts';
 import {

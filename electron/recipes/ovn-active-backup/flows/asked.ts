@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { LabView } from '../../../../shared/lab.ts';
-import type { Parameter } from '../../../../shared/request.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Parameter } from '../../../../shared/model/request.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { databases, type OvnDatabase, type Place } from '../commands.ts';
 import { places, replicaOn, viewOf } from '../present.ts';

@@ -1,4 +1,4 @@
-import type { LabView } from '../../../../shared/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand } from '../../../flows/step.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { on } from '../../commands.ts';

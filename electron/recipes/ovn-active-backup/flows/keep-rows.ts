@@ -1,5 +1,5 @@
-import type { LabView } from '../../../../shared/lab.ts';
-import { listed } from '../../../../shared/sentences.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../flows/step.ts';
 import { difference, rowWords } from '../../../observe/ovn/sync-behind.ts';
 import { commandsStep, on, procedureStep } from '../../commands.ts';

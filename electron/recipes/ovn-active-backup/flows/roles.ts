@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/sentences.ts';
-import type { Parameter } from '../../../../shared/request.ts';
-import type { LabView } from '../../../../shared/lab.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import type { Parameter } from '../../../../shared/model/request.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../flows/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/sentences.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import type { Step } from '../../../flows/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { LabView } from '../../../../shared/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../flows/step.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { on } from '../../commands.ts';

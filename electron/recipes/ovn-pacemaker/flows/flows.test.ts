@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Setting } from '../../../../shared/request.ts';
+import type { Setting } from '../../../../shared/model/request.ts';
 import { ovnPacemaker } from '../ovn-pacemaker.ts';
 import { address, lines, names, requestFor, resource, running, runsOn, subnets, viewOf } from '../../../../test/fakes/products/pacemaker-plans.ts';
 

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { flowRemedy, quoted } from '../../../../shared/remedy.ts';
+import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
 import { consentTo, forceParameter } from '../../losses.ts';

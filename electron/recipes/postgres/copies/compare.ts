@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../../shared/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Operator } from '../../../flows/step.ts';
 import { responds } from '../present.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { plural } from '../../../../shared/sentences.ts';
+import { plural } from '../../../../shared/text/sentences.ts';
 import type { Operator } from '../../../flows/step.ts';
 import { positionText } from '../../../observe/postgres/wal-position.ts';
 import { asPostgres, programs, walFolder } from '../commands.ts';

@@ -1,6 +1,6 @@
-import type { DatabaseView, Replica } from '../../../../shared/database.ts';
+import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
-import { flowRemedy, quoted } from '../../../../shared/remedy.ts';
+import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { databaseOf, replicaOn, responds } from '../present.ts';
 

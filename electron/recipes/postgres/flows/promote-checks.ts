@@ -1,6 +1,6 @@
-import type { DatabaseView } from '../../../../shared/database.ts';
-import { flowRemedy, quoted } from '../../../../shared/remedy.ts';
-import { listed } from '../../../../shared/sentences.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import type { Operator, Step } from '../../../flows/step.ts';
 import { positionText } from '../../../observe/postgres/wal-position.ts';
 import { on, procedureStep } from '../../commands.ts';

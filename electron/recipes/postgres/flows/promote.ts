@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { quorumOf } from '../../../../shared/quorum.ts';
-import { listed, plural } from '../../../../shared/sentences.ts';
-import type { LabView } from '../../../../shared/lab.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { listed, plural } from '../../../../shared/text/sentences.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../flows/step.ts';
 import { commandsStep } from '../../commands.ts';
 import { forceParameter } from '../../losses.ts';

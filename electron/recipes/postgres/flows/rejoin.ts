@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { quorumOf } from '../../../../shared/quorum.ts';
-import type { DatabaseView } from '../../../../shared/database.ts';
-import { quoted } from '../../../../shared/remedy.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { quoted } from '../../../../shared/verdict/remedy.ts';
 import type { Operator, Step } from '../../../flows/step.ts';
 import { procedureStep } from '../../commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../losses.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/sentences.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../commands.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { anyStandby, sql } from '../commands.ts';

@@ -1,0 +1,175 @@
+import type { Observed } from './lab.ts';
+import type { Advice } from '../verdict/remedy.ts';
+
+/**
+ * How the copies of a database agree. `corosync` is not a database but the membership of a cluster, which has
+ * votes, too.
+ */
+export type Protocol = 'ovsdb-raft' | 'dqlite' | 'corosync' | 'ovsdb-sync' | 'postgres-stream';
+
+const electing: readonly Protocol[] = ['ovsdb-raft', 'dqlite', 'corosync'];
+
+/**
+ * Whether a majority decides. If not, one copy is active, the others copy from it, and an operator or a cluster
+ * manager promotes them.
+ */
+export function hasVotes(protocol: Protocol): boolean {
+  return electing.includes(protocol);
+}
+
+/**
+ * The kind of a replica, as its glyph shows it. `active`: leads a database without votes. `none`: the node
+ * responds but has no copy. `gone`: its node has ended. `stopped`: its node is running, but the server is not.
+ * `frozen`: its node is paused. `unknown`: it did not respond in time.
+ */
+export type ReplicaKind =
+  | 'leader'
+  | 'voter'
+  | 'candidate'
+  | 'joining'
+  | 'active'
+  | 'standby'
+  | 'spare'
+  | 'frozen'
+  | 'unknown'
+  | 'gone'
+  | 'stopped'
+  | 'none';
+
+/**
+ * Why a server that responds cannot vote. `unreachable`: the leader gets no messages from it. `behind`: its copy
+ * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product.
+ * `damaged`: its server cannot start.
+ */
+export interface Impairment extends Advice {
+  readonly cause: 'unreachable' | 'behind' | 'cannot-write' | 'offline' | 'blocked' | 'damaged';
+  /** One sentence without a full stop, e.g. `node-2 cannot write: disk full`. */
+  readonly message: string;
+  /** Set if nothing is broken and the server only waits, e.g. for `the upgrade of node-3`. */
+  readonly waitsFor?: string;
+}
+
+/** Why clients cannot write to a database though one copy is active. */
+export interface Outage {
+  /** Without its full stop, e.g. `VirtualIP is on no node`. */
+  readonly why: string;
+  /** Only some writes fail. */
+  readonly partly?: true;
+  /** A run is still setting up what clients connect to: they could never write so far. */
+  readonly initial?: true;
+}
+
+/** The copy of one database on one node, as reported by that node. Unknown values are null. */
+export interface Replica extends Observed {
+  readonly node: string;
+  readonly kind: ReplicaKind;
+  /** The word of the software, e.g. `leader`, `follower`, `candidate`, `voter`, `stand-by`. Null while unknown. */
+  readonly role: string | null;
+  /**
+   * The status as the software prints it, e.g. `cluster member`, `disconnected from the cluster (election
+   * timeout)`.
+   */
+  readonly status: string | null;
+  /** Whether the server reports that it is connected to a majority (`_Server.Database.connected`). */
+  readonly connected: boolean | null;
+  readonly leads: boolean | null;
+  readonly votes: boolean | null;
+  readonly term: number | null;
+  /** Index of the last applied log entry. */
+  readonly index: number | null;
+  /** The leader according to this node. Null if it names none, or is not known. */
+  readonly leader: string | null;
+  /** Node it voted for in this term. */
+  readonly vote: string | null;
+  /** Server id, short as printed, e.g. `a8c0`. */
+  readonly serverId: string | null;
+  readonly clusterId: string | null;
+  /**
+   * The engine has disconnected the node from the network of this address, so no peer can reach it, even if
+   * nobody has noticed yet.
+   */
+  readonly cut?: true;
+  /**
+   * Why the server cannot vote, according to other sources than the server itself. Missing if there is no known
+   * problem.
+   */
+  readonly impaired?: Impairment;
+  /** Raft address, e.g. `ssl:172.28.31.12:6643`. */
+  readonly address: string | null;
+  /** First and last entry of the log, as printed `[2, 1403]`. */
+  readonly log: string | null;
+  readonly notCommitted: number | null;
+  /** Connections as printed, e.g. `->03a5`, `(->03a5)`. */
+  readonly connections: readonly string[];
+  readonly servers: readonly KnownServer[];
+  /** Where a backup copies from. Missing for active copies, and in databases with votes. */
+  readonly sync?: Sync;
+}
+
+/** The source of a backup's contents, and how far the backup is behind. */
+export interface Sync {
+  /** The source as printed, e.g. `tcp:172.28.31.11:6641`. */
+  readonly from: string;
+  /** The node with this address. Null if no node of the lab has it. */
+  readonly node: string | null;
+  /** Whether the node's list of sockets has a connection to the source. Null while unknown. */
+  readonly connected: boolean | null;
+  /** Number of rows that are missing or different, from comparing the contents of both. Null while not measured. */
+  readonly behind: number | null;
+  /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
+  readonly exclude: readonly string[];
+  /** Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is. */
+  readonly cascades?: true;
+  /** It goes on receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
+  readonly paused?: true;
+  /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
+  readonly lag?: Lag | null;
+}
+
+/** How much of the write-ahead log a standby has not applied yet, according to the primary (`pg_stat_replication`). */
+export interface Lag {
+  readonly bytes: number;
+  /** Age of the newest change that it has applied. Null if it has nothing to apply. */
+  readonly seconds: number | null;
+}
+
+/** A server in a replica's list of servers. */
+export interface KnownServer {
+  /** Short id, as printed. */
+  readonly id: string;
+  readonly address: string;
+  /** The node with this address. Null if no node of the lab has it. */
+  readonly node: string | null;
+  /** As printed, e.g. `voter`, `stand-by`. Missing if every server votes. */
+  readonly role?: string;
+}
+
+export interface DatabaseView {
+  /** E.g. `cluster`, `nb`, `sb`. Databases have the same order everywhere. */
+  readonly id: string;
+  readonly title: string;
+  /** Short name on cards, e.g. `OVN NB`. */
+  readonly short: string;
+  readonly protocol: Protocol;
+  /** In milliseconds. Null while unknown. */
+  readonly electionTimer: number | null;
+  /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */
+  readonly needed?: number;
+  /**
+   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as
+   * before. `freezes`: it keeps what runs, but promotes no other copy. Missing if it stops the databases.
+   */
+  readonly withoutQuorum?: 'continues' | 'freezes';
+  /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
+  readonly promotedBy?: string;
+  /** Missing if clients can write, and if that is unknown. */
+  readonly outage?: Outage;
+  /**
+   * Standbys without which commits would wait forever, because synchronous replication needs them. Missing if
+   * there are none.
+   */
+  readonly commitsNeed?: readonly string[];
+  /** When the last leader disappeared. Missing while there is a leader, and if none was ever seen. */
+  readonly leaderlessSince?: number;
+  readonly replicas: readonly Replica[];
+}

@@ -1,0 +1,294 @@
+import type { DatabaseView } from './database.ts';
+import type { Advice } from '../verdict/remedy.ts';
+import type { LabRequest } from './request.ts';
+import type { WarningCode } from './warning-codes.ts';
+
+/** A time in milliseconds since 1970, by the clock of the backend. */
+export type Millis = number;
+
+/**
+ * The source and the age of a value. While the source does not respond, `answers` is false, and the value is
+ * the last known one. It must not be shown as the current value.
+ */
+export interface Observed {
+  /** The program or file that the value is from, e.g. `ovn-appctl cluster/status`. */
+  readonly source: string;
+  /** Time of the last response. Null if there was none. */
+  readonly observedAt: Millis | null;
+  readonly answers: boolean;
+  /** Set while waiting for the first response, until a request fails. */
+  readonly asking?: true;
+}
+
+/**
+ * The state of a node according to the engine. `gone`: it does not exist any more. `unreachable`: the engine
+ * or the host of the node does not respond.
+ */
+export type NodeState = 'created' | 'running' | 'paused' | 'stopped' | 'gone' | 'unreachable';
+
+export interface NodeAddress {
+  /** Full engine name of the network, e.g. `microovn-1-mgmt`. */
+  readonly network: string;
+  /** IPv4 address without prefix length, from the labels of the node. Also set while the node is disconnected. */
+  readonly address: string;
+  /** False while the node is disconnected from this network. */
+  readonly connected: boolean;
+}
+
+export interface NodeUsage {
+  /** Percent of one core. */
+  readonly cpuPercent: number;
+  readonly memoryMiB: number;
+  readonly observedAt: Millis;
+}
+
+export interface NodeView {
+  /** Short name and host name, e.g. `node-1`. */
+  readonly name: string;
+  /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
+  readonly aside?: string;
+  /** It belongs to the cluster even without a database server, e.g. as a chassis. */
+  readonly client?: true;
+  /** The product reports that this node is not a member: it has not joined yet, or was removed. */
+  readonly outside?: true;
+  /** Engine id of the container. */
+  readonly id: string;
+  /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
+  readonly host?: string;
+  readonly state: NodeState;
+  /** When this state began. Null if the engine does not report it. */
+  readonly since: Millis | null;
+  /** Exit code of the last run. Null if the node has never ended. */
+  readonly exitCode: number | null;
+  /** How the node ended, if that is known: `killed`, `stopped`, `out of memory`. */
+  readonly ended: string | null;
+  /** Whether the node is disconnected from a network. */
+  readonly cut: boolean;
+  readonly addresses: readonly NodeAddress[];
+  /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. Empty while unknown. */
+  readonly services: readonly string[];
+  readonly usage: NodeUsage | null;
+  readonly memoryLimitMiB: number;
+  /** Whether the node responds to its observers. */
+  readonly answers: Observed;
+}
+
+export interface NetworkView {
+  readonly name: string;
+  readonly id: string;
+  /** E.g. `mgmt` for databases and daemons, `underlay` for tunnels. */
+  readonly role: string;
+  readonly title: string;
+  /** CIDR, e.g. `172.28.31.0/24`. */
+  readonly subnet: string;
+  /** Links that were made worse. Missing if there are none. */
+  readonly links?: readonly LinkState[];
+}
+
+/** What happens to everything that one node sends to another in a network. */
+export interface LinkState {
+  /** Short names of the nodes. */
+  readonly from: string;
+  readonly to: string;
+  readonly delayMs: number;
+  /** Percentage of the frames that are lost. 100 cuts the link. */
+  readonly loss: number;
+}
+
+/** A tunnel between two nodes. */
+export interface TunnelView {
+  readonly from: string;
+  readonly to: string;
+  /** `geneve` */
+  readonly type: string;
+  /**
+   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected. `half`: only one end has
+   * it. `unknown`: not tested yet, or one end does not respond.
+   */
+  readonly state: 'up' | 'half' | 'down' | 'unknown';
+}
+
+/** A member of the cluster, as the product reports it. */
+export interface MemberView extends Observed {
+  readonly name: string;
+  /**
+   * Short name of its node, if that is different from `name`. Users can choose any member names when they form
+   * a cluster by hand.
+   */
+  readonly node?: string;
+  readonly address: string;
+  /** As printed, e.g. `PENDING`, `voter`, `stand-by`, `spare`. */
+  readonly role: string;
+  /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
+  readonly status: string | null;
+  /** The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a snapshot. */
+  readonly outdated?: true;
+  /** Its join has begun, but has not ended. */
+  readonly joining?: true;
+  /** The product's description of the status, e.g. LXD's `Fully operational`. Missing if there is none. */
+  readonly message?: string;
+  /** Further details, e.g. `Failure domain`: `rack-1`. */
+  readonly facts?: readonly Fact[];
+}
+
+export interface Fact {
+  readonly label: string;
+  readonly value: string;
+}
+
+/** A node that has an entity. */
+export interface EntityPlace {
+  readonly node: string;
+  readonly state: string | null;
+  /** The product names this node, but the node does not have the entity, e.g. an address that no interface has. */
+  readonly absent?: true;
+}
+
+/** An object that a product has on its members: an instance, storage pool, network, image or volume. */
+export interface EntityView {
+  /** The product's name for this kind, e.g. `instance`, `storage pool`. */
+  readonly kind: string;
+  readonly name: string;
+  /** As printed, e.g. `Running`, `Created`, `Pending`. Null if it has no state. */
+  readonly state: string | null;
+  /** Whether the product reports it as defined but not created yet. */
+  readonly pending: boolean;
+  /** The nodes that have it. Each has a state if the product reports one per node. */
+  readonly on: readonly EntityPlace[];
+  readonly facts: readonly Fact[];
+}
+
+/** All entities of a product. */
+export interface EntitiesView extends Observed {
+  readonly entities: readonly EntityView[];
+}
+
+export interface LogicalPortView {
+  readonly name: string;
+  /** Logical switch or router it belongs to. */
+  readonly parent: string;
+  /** Type in OVN, e.g. `router`, `localnet`. */
+  readonly type: string;
+  readonly addresses: readonly string[];
+  /** The addresses that OVN has chosen for `dynamic`, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
+  readonly dynamic?: string;
+  /**
+   * The router port that a switch port of type `router` is connected to (ovn-nb(5), `options:router-port`).
+   * Missing for other types.
+   */
+  readonly peer?: string;
+  /** The node that the port is bound to, or null. */
+  readonly node: string | null;
+  readonly up: boolean | null;
+}
+
+export interface ChassisView {
+  readonly name: string;
+  readonly hostname: string;
+  readonly encapType: string;
+  readonly encapIp: string;
+  /** Its ovn-controller says that it is connected to the Southbound, and its bridge responds. */
+  readonly connected?: true;
+}
+
+export interface GatewayView {
+  /** Name of the router port. */
+  readonly port: string;
+  /** The running node that has claimed it, if any. */
+  readonly node: string | null;
+  /** Its other chassis that run, highest priority first. */
+  readonly standby: readonly string[];
+}
+
+export interface LogicalView {
+  readonly switches: readonly { readonly name: string; readonly ports: number }[];
+  readonly routers: readonly { readonly name: string; readonly ports: number }[];
+  readonly ports: readonly LogicalPortView[];
+  readonly chassis: readonly ChassisView[];
+  /** The distributed gateway ports. Missing if there are none. */
+  readonly gateways?: readonly GatewayView[];
+  readonly nb: Observed;
+  readonly sb: Observed;
+}
+
+/** A warning for the user. `node` and `database` say where to show it. */
+export interface Warning extends Advice {
+  readonly code: WarningCode;
+  readonly message: string;
+  readonly node?: string;
+  readonly database?: string;
+}
+
+/**
+ * `forming`: a run of this backend is changing the lab. `complete`: every node is a member, or the lab was
+ * deployed without a cluster. `incomplete`: a run was interrupted or has failed; the lab can be finished or
+ * destroyed. `unknown`: not observed yet.
+ */
+export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
+
+/** The state of a lab at one moment. `inspect --json` prints it, and the lab screen shows it. */
+export interface LabView {
+  readonly name: string;
+  readonly request: LabRequest;
+  readonly recipeTitle: string;
+  readonly createdAt: Millis | null;
+  readonly state: LabState;
+  /** The run of this backend that is changing the lab, or null. */
+  readonly runId: string | null;
+  /** Whether observers are running. A lab is only observed while something watches it. */
+  readonly observed: boolean;
+  readonly nodes: readonly NodeView[];
+  readonly networks: readonly NetworkView[];
+  readonly tunnels: readonly TunnelView[];
+  readonly members: readonly MemberView[];
+  readonly databases: readonly DatabaseView[];
+  readonly logical: LogicalView;
+  /** Null for products without entities. These have a logical network instead. */
+  readonly entities: EntitiesView | null;
+  /** Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has none, or they are unknown. */
+  readonly config?: Readonly<Record<string, string>>;
+  readonly warnings: readonly Warning[];
+  readonly at: Millis;
+  /** Where it runs, e.g. `podman`. Only set while several engines are in use. */
+  readonly place?: string;
+  /** The command of that engine, e.g. `docker --context far`; null while it does not respond. */
+  readonly cli?: string | null;
+}
+
+/** A lab as it was at a moment. Usage, index and log are null, because these values change all the time. */
+export interface PastView {
+  /** Null if the lab was not observed at that moment, or the view was already deleted. */
+  readonly view: LabView | null;
+  /** Since when the lab was like this. Null before the first view. */
+  readonly from: Millis | null;
+  /** When the next view was recorded, or the current time. */
+  readonly until: Millis;
+}
+
+/** A lab in a list. */
+export interface LabSummary {
+  readonly name: string;
+  readonly recipe: string;
+  readonly recipeTitle: string;
+  readonly createdAt: Millis | null;
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly state: NodeState;
+    readonly cut: boolean;
+    /** See `NodeView.aside`. */
+    readonly aside?: string;
+    /** See `NodeView.outside`. */
+    readonly outside?: true;
+    /** See `NodeView.host`. */
+    readonly host?: string;
+  }[];
+  /** From the last observation. Empty if there was none. */
+  readonly databases: readonly DatabaseView[];
+  readonly state: LabState;
+  readonly runId: string | null;
+  /** Who deployed it, e.g. `anna@laptop`. Missing for labs of earlier versions. */
+  readonly owner?: { readonly name: string; readonly isYou: boolean };
+  readonly warnings: readonly Warning[];
+  /** See `LabView.place`. */
+  readonly place?: string;
+}

@@ -1,0 +1,378 @@
+import * as v from 'valibot';
+import type { CheckedFile } from '../model/checked-file.ts';
+import type { DamagedFile } from '../model/damaged-file.ts';
+import { drillInput, type StoredDrill } from '../model/drill.ts';
+import type { EngineHealth, PlaceInfo } from '../model/engine.ts';
+import type { WireError } from '../errors.ts';
+import type { LabEvent } from '../model/event.ts';
+import type { LabHistory } from '../model/history.ts';
+import type { LabSummary, LabView, Millis, PastView } from '../model/lab.ts';
+import type { LogicalFlows, LogicalNetwork } from '../network/network.ts';
+import { traceInput, type Trace } from '../network/trace.ts';
+import type { LogBatch } from '../model/logs.ts';
+import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
+import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
+import type { RunView } from '../model/run.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import type { WalkthroughView } from '../walkthrough/view.ts';
+import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
+
+/**
+ * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes
+ * one object and returns one result. A *topic* sends the current value immediately, then again after changes.
+ * Terminals are byte streams. The backend checks all inputs against these schemas.
+ */
+
+const labName = v.strictObject({ lab: v.string() });
+const snapshotName = v.strictObject({ lab: v.string(), name: v.string() });
+const runId = v.strictObject({ runId: v.string() });
+const terminalId = v.strictObject({ terminalId: v.string() });
+/** A walkthrough that is part of Quorate, e.g. `first-lab`, or the absolute path of a file. */
+const walkthroughName = { name: v.pipe(v.string(), v.maxLength(4096)) };
+/** A step of the walkthrough of a lab, by its index. */
+const walkthroughStep = v.strictObject({ lab: v.string(), step: v.pipe(v.number(), v.integer(), v.minValue(0)) });
+const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string() });
+const size = {
+  cols: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(1000)),
+  rows: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(500)),
+};
+
+export const nodeActions = ['stop', 'start', 'restart', 'kill', 'pause', 'resume', 'cut', 'restore'] as const;
+export type NodeAction = (typeof nodeActions)[number];
+
+export const callSchemas = {
+  'engine.look': v.strictObject({}),
+  /** Where labs can run. With `check` also the state of each engine, which can take some seconds. */
+  'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
+  /** Forgets the labs of engines that were removed from this machine, and returns their names. */
+  'engine.forget': v.strictObject({}),
+  /** Deletes one of the files of the topic `damaged`. */
+  'damaged.remove': v.strictObject({ path: v.string() }),
+  'recipe.list': v.strictObject({}),
+  /** Node images from other versions of Quorate. */
+  'image.old': v.strictObject({}),
+  /** Removes the old images that no container uses. */
+  'image.removeOld': v.strictObject({}),
+  /** Checks the input and fills in the defaults. Creates nothing. */
+  'lab.check': requestInput,
+  'lab.deploy': requestInput,
+  /** Checks a file of the user without creating anything. `content` is in Base64, because the backend finds out the encoding of the text. */
+  'file.check': v.strictObject({ content: v.pipe(v.string(), v.maxLength(1_048_576)), fileName: v.string() }),
+  'lab.inspect': labName,
+  /** The lab as it was at a moment, in milliseconds of the backend's clock. */
+  'lab.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
+  /** The commands that deploy a lab, or a recipe's default lab, as a POSIX shell script. */
+  'lab.script': v.union([labName, v.strictObject({ recipe: v.string() })]),
+  /** The files that the lab was deployed with, e.g. preseeds. */
+  'lab.documents': labName,
+  /** The flows after the deploy, with their states. Can be empty. */
+  'lab.followUps': labName,
+  /**
+   * Completes the lab, then runs the flows after the deploy: from the first one that has not run, or from
+   * number `from` (1 is the first).
+   */
+  'lab.finish': v.strictObject({
+    lab: v.string(),
+    from: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
+  }),
+  /** Also removes the lab's snapshots, unless `keepSnapshots` is set. */
+  'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
+  'lab.act': v.strictObject({ lab: v.string(), action: v.picklist(['stop', 'start']) }),
+  'node.act': v.strictObject({ lab: v.string(), node: v.string(), action: v.picklist(nodeActions) }),
+  /**
+   * Delays or loses what one node sends to another, in one network (`NetworkView.role`) or in all. 0 and 0 repair the link. Only virtual machines
+   * have this.
+   */
+  'link.set': v.strictObject({
+    lab: v.string(),
+    from: v.string(),
+    to: v.string(),
+    network: v.optional(v.string()),
+    delayMs: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(60_000)),
+    loss: v.pipe(v.number(), v.minValue(0), v.maxValue(100)),
+  }),
+  /** The logical network of a lab with OVN, after its databases have responded. */
+  'network.inspect': labName,
+  /** The network as it was at a moment of the backend's clock. Null if it was not recorded. */
+  'network.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
+  /** The logical flows of the switch or router with this id. */
+  'network.flows': v.strictObject({ lab: v.string(), id: v.string() }),
+  'network.trace': v.strictObject({ lab: v.string(), ...traceInput }),
+  'member.add': labName,
+  'member.remove': v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) }),
+  /** Runs a flow of the recipe (`RecipeInfo.flows`). */
+  'lab.flow': v.strictObject({
+    lab: v.string(),
+    flow: v.string(),
+    node: v.optional(v.string()),
+    settings: v.optional(settingsInput),
+  }),
+  /** Which flows can be started now on a node, or without a node for the whole lab, e.g. none that restores a node that is not evacuated. */
+  'lab.possibleFlows': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
+  /** Breaks a node while a canary writes. The run's `drill` has the result. */
+  'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
+  /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
+  'drill.restore': runId,
+  /** The snapshots of one lab or of all, newest first, including those of destroyed labs. */
+  'snapshot.list': v.strictObject({ lab: v.optional(v.string()) }),
+  /** Saves all nodes of a lab at the same moment. The default name is the next free one, e.g. `snapshot-2`. */
+  'snapshot.take': v.strictObject({ lab: v.string(), name: v.optional(v.string()) }),
+  /** Restores a lab to a snapshot. Also works for destroyed labs. */
+  'snapshot.restore': snapshotName,
+  'snapshot.remove': snapshotName,
+  'run.cancel': runId,
+  'run.retry': runId,
+  'run.keep': runId,
+  'run.undo': runId,
+  /** Returns the command line and output of one command, without masked secrets. */
+  'run.reveal': v.strictObject({
+    runId: v.string(),
+    step: v.string(),
+    command: v.pipe(v.number(), v.integer(), v.minValue(0)),
+  }),
+  /** Opens a shell, or returns the existing one with this key. Pages choose the keys, and keep them after a reload. */
+  'terminal.open': v.strictObject({ lab: v.string(), node: v.string(), key: v.string(), ...size }),
+  'terminal.resize': v.strictObject({ terminalId: v.string(), ...size }),
+  'terminal.close': terminalId,
+  /** Whether a command is running in the foreground. */
+  'terminal.busy': terminalId,
+  'terminal.list': labName,
+  /**
+   * Starts a walkthrough, or continues it. Uses the given lab if it is suitable; without `lab` it returns to its own lab if there still is
+   * one, and deploys one otherwise. `confirmed`: the user has seen the commands of a walkthrough that is not part of Quorate.
+   */
+  'walkthrough.start': v.strictObject({
+    ...walkthroughName,
+    lab: v.optional(v.string()),
+    confirmed: v.optional(v.boolean()),
+    /** The user has also agreed to its rights over the host. */
+    hostRights: v.optional(v.boolean()),
+  }),
+  /** Shows another step. Changes nothing in the lab. */
+  'walkthrough.show': walkthroughStep,
+  /** Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is done, and goes on without its caller. */
+  'walkthrough.jump': walkthroughStep,
+  /** Runs the commands of the current step that are still to do, in terminals of their nodes if a page opens them. Returns when it is done. */
+  'walkthrough.solve': labName,
+  /** Stops `walkthrough.solve`, which also goes on without its caller. */
+  'walkthrough.stop': labName,
+  /** The text of a command with its saved values, to be typed into a terminal of `node`. It can contain secrets. */
+  'walkthrough.fill': walkthroughCommand,
+  /** Runs a command that has an `action`, e.g. `quorate kill`. The user has confirmed it. Returns when it is done. */
+  'walkthrough.run': walkthroughCommand,
+  'walkthrough.answer': v.strictObject({
+    lab: v.string(),
+    question: v.string(),
+    choice: v.pipe(v.number(), v.integer(), v.minValue(0)),
+  }),
+  /** Shows the end in place of the last step, until another step is shown or the walkthrough is left. */
+  'walkthrough.finish': labName,
+  /** Ends the walkthrough of a lab. The lab and the progress are kept. */
+  'walkthrough.leave': labName,
+  /**
+   * Keeps a copy of a walkthrough whose path is not known, because a browser does not tell it. The copy replaces an earlier one of a file
+   * with the same name. Returns the name for other calls.
+   */
+  'walkthrough.keepFile': v.strictObject({
+    fileName: v.pipe(v.string(), v.minLength(1), v.maxLength(200)),
+    base64: v.pipe(v.string(), v.maxLength(1_400_000)),
+  }),
+  /** Begins to record what is typed and done in a lab, as the draft of a walkthrough. */
+  'walkthrough.record': labName,
+  /** Ends the recording. The draft is also kept as a file, which can be started as a walkthrough. */
+  'walkthrough.endRecording': labName,
+} as const;
+
+export interface TerminalInfo {
+  readonly terminalId: string;
+  readonly key: string;
+  readonly lab: string;
+  readonly node: string;
+  /** `waiting`: the node is not running. A new shell opens when it starts. */
+  readonly state: 'open' | 'waiting' | 'closed';
+  readonly title: string;
+}
+
+interface Outputs {
+  'engine.look': EngineHealth;
+  'engine.places': readonly PlaceInfo[];
+  'engine.forget': readonly string[];
+  'damaged.remove': void;
+  'recipe.list': readonly RecipeCard[];
+  'image.old': readonly OldImage[];
+  'image.removeOld': readonly RemovedImage[];
+  'lab.check': LabRequest;
+  'lab.deploy': { readonly runId: string; readonly lab: string };
+  'file.check': CheckedFile;
+  'lab.inspect': LabView;
+  'lab.past': PastView;
+  'lab.script': { readonly script: string };
+  'lab.documents': LabDocuments;
+  'lab.followUps': readonly FollowUp[];
+  'lab.finish': { readonly runId: string };
+  'lab.destroy': { readonly runId: string };
+  'lab.act': void;
+  'node.act': void;
+  'link.set': void;
+  'network.inspect': LogicalNetwork;
+  'network.past': LogicalNetwork | null;
+  'network.flows': LogicalFlows;
+  'network.trace': Trace;
+  'member.add': { readonly runId: string; readonly node: string };
+  'member.remove': { readonly runId: string };
+  'lab.flow': { readonly runId: string };
+  /** Ids, as in `RecipeInfo.flows`. */
+  'lab.possibleFlows': readonly string[];
+  'lab.drill': { readonly runId: string };
+  'drill.restore': { readonly runId: string };
+  'snapshot.list': readonly Snapshot[];
+  'snapshot.take': { readonly runId: string; readonly name: string };
+  'snapshot.restore': { readonly runId: string };
+  'snapshot.remove': void;
+  'run.cancel': void;
+  'run.retry': { readonly runId: string };
+  'run.keep': void;
+  'run.undo': void;
+  'run.reveal': { readonly line: string; readonly output: string };
+  'terminal.open': TerminalInfo;
+  'terminal.resize': void;
+  'terminal.close': void;
+  'terminal.busy': { readonly busy: boolean; readonly command: string };
+  'terminal.list': readonly TerminalInfo[];
+  /** `runId` is the deploy; null if an existing lab is used. */
+  'walkthrough.start': { readonly lab: string; readonly runId: string | null };
+  'walkthrough.show': void;
+  'walkthrough.jump': void;
+  'walkthrough.solve': void;
+  'walkthrough.stop': void;
+  /** `busy`: the keys of terminals in which another program would get the text, e.g. an editor. Missing if there are none. */
+  'walkthrough.fill': { readonly node: string; readonly text: string; readonly busy?: readonly string[] };
+  'walkthrough.run': void;
+  'walkthrough.answer': void;
+  'walkthrough.finish': void;
+  'walkthrough.leave': void;
+  'walkthrough.keepFile': { readonly name: string };
+  'walkthrough.record': void;
+  'walkthrough.endRecording': WalkthroughDraft;
+}
+
+/** The request that a lab was deployed with, and its files. */
+export interface LabDocuments {
+  readonly request: LabRequest;
+  readonly documents: readonly LabDocument[];
+}
+
+/** A recipe on Home, with the state of its node image. */
+export interface RecipeCard extends RecipeInfo {
+  readonly image: ImageState;
+  /** Why the last build of one of its images failed. */
+  readonly imageError?: WireError;
+  /** The database that drills write to. Missing if the recipe has no drills. */
+  readonly drills?: { readonly database: string };
+}
+
+export type CallName = keyof typeof callSchemas;
+export type CallInput<N extends CallName> = v.InferOutput<(typeof callSchemas)[N]>;
+export type CallOutput<N extends CallName> = Outputs[N];
+
+export const topicSchemas = {
+  engine: v.strictObject({}),
+  /** The state of the node image of each recipe, or why it could not be built. */
+  images: v.strictObject({}),
+  labs: v.strictObject({}),
+  /** The observers of a lab run while it is watched. */
+  lab: labName,
+  /** The logical network of a lab with OVN, and again after each change. */
+  network: labName,
+  /** All events so far, then new ones, in batches. */
+  events: labName,
+  /** The end of the logs of all nodes or of one, then new lines, in batches. `long`: more of each file. */
+  logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
+  run: runId,
+  /** Runs that are running or waiting for the user. */
+  runs: v.strictObject({}),
+  /** All changes of a lab with their commands, including those from the command line. */
+  history: labName,
+  /** Files of the state folder that were damaged, and are kept aside. */
+  damaged: v.strictObject({}),
+  /** The results of this user's drills, newest first, including those from the command line. */
+  drills: v.strictObject({}),
+  terminal: terminalId,
+  /** The shipped walkthroughs and the user's own that were started, with the progress. */
+  walkthroughs: v.strictObject({}),
+  /** The walkthrough of a lab; null if it has none. Its checks run only while somebody watches this topic. */
+  walkthrough: labName,
+  /** Since when a lab is recorded; null if it is not. */
+  recording: labName,
+  /** A walkthrough as its file is now, and after each change of the file. */
+  walkthroughFile: v.strictObject(walkthroughName),
+} as const;
+
+interface TopicValues {
+  engine: EngineHealth;
+  images: Readonly<Record<string, ImageState | WireError>>;
+  labs: readonly LabSummary[];
+  lab: LabView;
+  network: LogicalNetwork;
+  events: readonly LabEvent[];
+  logs: LogBatch;
+  run: RunView;
+  runs: readonly RunView[];
+  history: LabHistory;
+  damaged: readonly DamagedFile[];
+  drills: readonly StoredDrill[];
+  terminal: TerminalInfo;
+  walkthroughs: readonly WalkthroughCard[];
+  walkthrough: WalkthroughView | null;
+  recording: Millis | null;
+  walkthroughFile: WalkthroughFile;
+}
+
+export type TopicName = keyof typeof topicSchemas;
+export type TopicInput<N extends TopicName> = v.InferOutput<(typeof topicSchemas)[N]>;
+export type TopicValue<N extends TopicName> = TopicValues[N];
+
+/**
+ * Flow control of terminals: the backend sends at most `windowBytes` that are not acknowledged. A new stream
+ * starts with the current screen and up to 10,000 lines of scrollback.
+ */
+export const terminalCredit = { windowBytes: 128 * 1024, ackBytes: 16 * 1024 } as const;
+
+/**
+ * The parts of an `AbortSignal` that a call needs. Declared here, because `shared/` cannot use the types of
+ * Node or the DOM.
+ */
+export interface CancelSignal {
+  readonly aborted: boolean;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
+/** The client side of the contract. */
+export interface Client {
+  call<N extends CallName>(name: N, input: CallInput<N>, signal?: CancelSignal): Promise<CallOutput<N>>;
+  /**
+   * Returns a function that unsubscribes. `onEnd` is called once if the backend ends the topic, e.g. because
+   * the lab was destroyed.
+   */
+  subscribe<N extends TopicName>(
+    name: N,
+    input: TopicInput<N>,
+    onValue: (value: TopicValue<N>) => void,
+    onEnd?: (error: WireError | null) => void,
+  ): () => void;
+  /** Attaches to the bytes of a terminal opened with `terminal.open`. */
+  stream(
+    terminalId: string,
+    onData: (bytes: Uint8Array) => void,
+    onEnd: (error: WireError | null) => void,
+  ): TerminalStream;
+  close(): void;
+}
+
+export interface TerminalStream {
+  write(bytes: Uint8Array): void;
+  /** Acknowledges bytes that were received and processed. */
+  ack(byteCount: number): void;
+  detach(): void;
+}

@@ -1,0 +1,13 @@
+import type { NodeAction } from '../rpc/rpc.ts';
+
+/** What each action on a node is called in buttons, questions and the command history. */
+export const nodeVerbs: Readonly<Record<NodeAction, string>> = {
+  stop: 'Stop',
+  start: 'Start',
+  restart: 'Restart',
+  kill: 'Kill',
+  pause: 'Pause',
+  resume: 'Resume',
+  cut: 'Disconnect',
+  restore: 'Reconnect',
+};

@@ -1,0 +1,73 @@
+import { followers, inSync } from './activity.ts';
+import { copyWords } from './copy-words.ts';
+import { hasVotes, type DatabaseView, type Protocol } from '../model/database.ts';
+import type { Quorum } from './quorum.ts';
+import { listed, plural } from '../text/sentences.ts';
+
+/** Who promotes a copy, e.g. `promotion by hand`. Empty if a majority elects the leader. */
+export function promotionOf({ protocol, promotedBy }: DatabaseView): string {
+  return hasVotes(protocol) ? '' : `promotion by ${promotedBy ?? 'hand'}`;
+}
+
+/**
+ * Describes a database without votes, in two parts: `1 active, 1 of 2 backups in sync · promotion by hand`,
+ * `1 active, 1 of 2 backups can take over · promotion by Pacemaker`, `2 active · split`, `none active · no writes`.
+ */
+export function activityWords(database: DatabaseView, { state, leaders }: Quorum): string {
+  const words = copyWords(database.protocol);
+  const active = words.active(leaders.length);
+  if (state === 'split') return `${active} · split`;
+  if (state === 'no-leader') return `${leaders.length === 0 ? words.none : active} · no writes`;
+  const backups = database.replicas.filter(({ kind, answers }) => kind === 'standby' && answers).length;
+  const synced = inSync(database).length;
+  const ready = followers(database).length;
+  if (backups === 0 && database.protocol === 'postgres-stream') return `${active}, no standby · can lose 0`;
+  const all = words.backups(backups);
+  const ofAll = ready < synced ? `${ready} of ${all} can take over` : `${synced} of ${all} in sync`;
+  return `${active}, ${ready === backups ? all : ofAll} · ${promotionOf(database)}`;
+}
+
+/** The active nodes, e.g. `node-1 is active`, `node-1 is active but disconnected`. */
+export function activeWords(protocol: Protocol, { state, leaders }: Quorum): string {
+  const where = copyWords(protocol).areActive(leaders);
+  return state === 'no-leader' ? `${where} but disconnected` : where;
+}
+
+/** The parts of a `StripCell` that are needed here. */
+interface Cell {
+  readonly short: string;
+  readonly protocol: Protocol;
+  readonly quorum: Quorum;
+  readonly promotion: string;
+}
+
+/**
+ * The worst problem of databases without votes: several active copies, or none. Null if each has one, or its
+ * state is unknown.
+ */
+export function activityProblem(cells: readonly Cell[]): { readonly text: string; readonly detail: string } | null {
+  const inState = (state: Quorum['state']) => cells.filter(({ quorum }) => !quorum.votes && quorum.state === state);
+  const [split, none] = [inState('split'), inState('no-leader')];
+  const shorts = (some: readonly Cell[]) => listed(some.map(({ short }) => short));
+  if (split.length > 0) {
+    const nodes = [...new Set(split.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+    const text = `${shorts(split)} ${plural(split.length, 'is', 'are')} split`;
+    return { text, detail: `${listed(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes` };
+  }
+  const [first] = none;
+  if (first === undefined) return null;
+  const text = `${shorts(none)} ${plural(none.length, 'has', 'have')} no ${copyWords(first.protocol).missing}`;
+  return { text, detail: `No writes · ${first.promotion}` };
+}
+
+/**
+ * Why the cluster cannot lose the active node, e.g. `node-1 is active · promotion by hand`. Empty if another
+ * copy is promoted automatically.
+ */
+export function manualPromotionNote(cells: readonly Cell[]): string {
+  const byHand = cells.filter(({ quorum }) => !quorum.votes && quorum.canLose === 0);
+  const nodes = [...new Set(byHand.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+  const [first] = byHand;
+  if (first === undefined || nodes.length === 0) return '';
+  return `${copyWords(first.protocol).areActive(nodes)} · ${first.promotion}`;
+}

@@ -1,0 +1,146 @@
+import type { DatabaseView, Replica } from '../model/database.ts';
+import type { Quorum, QuorumState } from './quorum.ts';
+
+/** Whether a backup is in sync with its source. */
+export interface Following {
+  /**
+   * `follows`: its source responds, is active, and is connected. `behind`: the same, but rows are missing.
+   * `outOfSync`: not in sync, even if the backup claims to be. `unknown`: not all of this is known.
+   */
+  readonly state: 'follows' | 'behind' | 'outOfSync' | 'unknown';
+  /** The reason, e.g. `node-1 does not respond`. Empty for `follows`. */
+  readonly why: string;
+}
+
+/**
+ * Whether a backup is in sync. Checks the source and the connection to it, because ovsdb-server's sync-status
+ * still says `replicating` long after the source has died. Null for a copy that is not a backup or does not
+ * respond.
+ */
+export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, 'replicas'>): Following | null {
+  if (replica.kind !== 'standby' || !replica.answers) return null;
+  const { sync } = replica;
+  if (sync === undefined) return { state: 'unknown', why: '' };
+  const outOfSync = (why: string): Following => ({ state: 'outOfSync', why });
+  const active = replicas.filter((one) => one.answers && one.leads === true && one.cut !== true);
+  const source = replicas.find(({ node }) => node === sync.node);
+  if (sync.node === replica.node) return outOfSync('it copies from itself');
+  if (replica.cut === true) return outOfSync('it is disconnected');
+  // The source is a virtual IP address, which the active server has. The connection proves nothing: a
+  // connection to a dead server is listed for minutes.
+  if (source === undefined && active.length !== 1) {
+    if (replicas.some(({ asking }) => asking === true)) return { state: 'unknown', why: 'waiting for other servers' };
+    const hung = active.length === 0 ? replicas.find(mayBeActive) : undefined;
+    if (hung !== undefined) return outOfSync(`${hung.node} does not respond`);
+    return outOfSync(
+      active.length === 0 ? 'no server is active' : `${active.map(({ node }) => node).join(' and ')} are active`,
+    );
+  }
+  if (source !== undefined) {
+    if (source.asking === true) return { state: 'unknown', why: `waiting for ${source.node}` };
+    if (source.kind === 'stopped') return outOfSync(`the server on ${source.node} is stopped`);
+    if (!source.answers || source.leads === null) return outOfSync(`${source.node} does not respond`);
+    if (!source.leads && sync.cascades !== true) return outOfSync(`${source.node} is not active`);
+    if (!source.leads) {
+      // Standbys can follow each other in a circle. So that this ends, the source sees this one as silent.
+      const above = followingOf(source, {
+        replicas: replicas.map((one) => (one === replica ? { ...one, answers: false } : one)),
+      });
+      if (above?.state === 'unknown') return above;
+      if (above?.state === 'outOfSync') return outOfSync(`its source ${source.node} does not replicate`);
+    }
+    if (source.cut === true) return outOfSync(`${source.node} is disconnected`);
+  }
+  if (sync.connected === null) return { state: 'unknown', why: 'its connection is unknown' };
+  if (!sync.connected) return outOfSync(`no connection to ${source?.node ?? sync.from}`);
+  return sync.behind === null || sync.behind === 0
+    ? { state: 'follows', why: '' }
+    : { state: 'behind', why: `${sync.behind} ${sync.behind === 1 ? 'row' : 'rows'} behind` };
+}
+
+/** Whether a server was active when it last responded and its node still runs. It may still accept writes. */
+export function mayBeActive({ kind, answers, leads }: Replica): boolean {
+  return kind === 'unknown' && !answers && leads === true;
+}
+
+/** Backups that copy from the active server, including those that are behind or impaired. */
+export function inSync(database: DatabaseView): readonly Replica[] {
+  return database.replicas.filter((replica) =>
+    ['follows', 'behind'].includes(followingOf(replica, database)?.state ?? ''),
+  );
+}
+
+/** Nodes whose backups can take over: they copy from the active server, and are not impaired. */
+export function followers(database: DatabaseView): readonly string[] {
+  return inSync(database)
+    .filter(({ impaired }) => impaired === undefined)
+    .map(({ node }) => node);
+}
+
+/**
+ * Whether a manager could promote a backup that lacks rows. It only checks that the servers run, so it does not
+ * notice that one replicates nothing, and it may prefer that one to a backup with all rows.
+ */
+function mayPromoteStale(database: DatabaseView): boolean {
+  return database.replicas.some((replica) => {
+    const { cause } = replica.impaired ?? {};
+    if (cause !== undefined) return cause === 'behind' || cause === 'cannot-write';
+    return followingOf(replica, database)?.state === 'outOfSync';
+  });
+}
+
+/** Why running backups cannot take over, one sentence each. */
+function reasonsAgainst(database: DatabaseView): readonly string[] {
+  return database.replicas.flatMap((replica) => {
+    if (replica.impaired !== undefined) return [replica.impaired.message];
+    const following = followingOf(replica, database);
+    return following?.state === 'outOfSync' ? [`${replica.node} is not in sync: ${following.why}`] : [];
+  });
+}
+
+/**
+ * The equivalent of a quorum for databases without votes: exactly one copy is active. A disconnected copy that
+ * claims to be active counts, too. It still accepts writes from its own node, so two such copies are a split.
+ */
+export function activityOf(database: DatabaseView): Quorum {
+  const copies = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'spare');
+  const responding = copies.filter(({ answers, leads }) => answers && leads !== null);
+  const claims = responding.filter(({ leads }) => leads === true);
+  // A backup that cannot write stops replicating and calls itself active, but accepts no writes.
+  const writable = claims.filter(({ impaired }) => impaired?.cause !== 'cannot-write');
+  const active = writable.length > 0 ? writable : claims;
+  const [one] = active;
+  const asking = copies.some((replica) => replica.asking === true);
+  const kinds = copies.map(({ kind }) => kind);
+  // If no server responds but their nodes report them as stopped, none of them can be active.
+  const isKnown = responding.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
+  const state = stateOf(responding, active, asking || !isKnown || copies.some(mayBeActive));
+  // Automatic promotion needs a backup that is in sync.
+  const ready = database.promotedBy === undefined || mayPromoteStale(database) ? 0 : followers(database).length;
+  return {
+    state,
+    votes: false,
+    voters: 0,
+    needed: 0,
+    answering: responding.length,
+    canLose: state === 'quorum' && database.outage === undefined ? ready : 0,
+    leader: state === 'quorum' ? (one?.node ?? null) : null,
+    leaders: active.map(({ node }) => node),
+    term: null,
+    voting: responding.map(({ node }) => node),
+    impaired: state === 'quorum' ? reasonsAgainst(database) : [],
+    members: copies.map(({ node }) => node),
+    asking,
+    disagreeing: state === 'split' ? active.map(({ node }) => node) : [],
+    disagreement: null,
+  };
+}
+
+/** @param open whether a server that does not respond can be active */
+function stateOf(responding: readonly Replica[], active: readonly Replica[], open: boolean): QuorumState {
+  if (active.length > 1) return 'split';
+  if (active.length === 0) return open ? 'unknown' : 'no-leader';
+  const others = responding.some((replica) => !active.includes(replica) && replica.cut !== true);
+  // A disconnected server accepts no writes from other nodes. On a single node there are no others.
+  return active[0]?.cut === true && others ? 'no-leader' : 'quorum';
+}

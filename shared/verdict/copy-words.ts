@@ -1,0 +1,54 @@
+import type { Lag, Protocol, Sync } from '../model/database.ts';
+import { diskSize } from '../text/disk-size.ts';
+import { listed, plural } from '../text/sentences.ts';
+
+/** What users of a database without votes call its copies: active servers and backups, or in PostgreSQL a primary and standbys. */
+export interface CopyWords {
+  /** `1 active`, `2 primaries` */
+  active(number: number): string;
+  /** `2 backups`, `1 standby` */
+  backups(number: number): string;
+  /** `node-1 is active`, `node-1 and node-2 are primaries` */
+  areActive(nodes: readonly string[]): string;
+  /** `none active`, `no primary` */
+  readonly none: string;
+  /** What a database lacks then: `active copy`, `primary` */
+  readonly missing: string;
+  /** `the active server`, `the primary` */
+  readonly theActive: string;
+  /** `backup`, `standby` */
+  readonly backup: string;
+}
+
+const postgres: CopyWords = {
+  active: (number) => `${number} ${plural(number, 'primary', 'primaries')}`,
+  backups: (number) => `${number} ${plural(number, 'standby', 'standbys')}`,
+  areActive: (nodes) => `${listed(nodes)} ${plural(nodes.length, 'is the primary', 'are primaries')}`,
+  none: 'no primary',
+  missing: 'primary',
+  theActive: 'the primary',
+  backup: 'standby',
+};
+
+const usual: CopyWords = {
+  active: (number) => `${number} active`,
+  backups: (number) => `${number} ${plural(number, 'backup', 'backups')}`,
+  areActive: (nodes) => `${listed(nodes)} ${plural(nodes.length, 'is', 'are')} active`,
+  none: 'none active',
+  missing: 'active copy',
+  theActive: 'the active server',
+  backup: 'backup',
+};
+
+export const copyWords = (protocol: Protocol): CopyWords => (protocol === 'postgres-stream' ? postgres : usual);
+
+/** How far a backup is behind, e.g. `2 rows`, `16 kB, 0.3 s`. Null while unknown. */
+export function behindWords({ behind, lag }: Sync): string | null {
+  if (lag !== undefined) return lag === null ? null : lagWords(lag);
+  return behind === null ? null : `${behind} ${plural(behind, 'row', 'rows')}`;
+}
+
+function lagWords({ bytes, seconds }: Lag): string {
+  const size = bytes < 1000 ? `${bytes} bytes` : bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : diskSize(bytes);
+  return seconds === null || bytes === 0 ? size : `${size}, ${seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
+}

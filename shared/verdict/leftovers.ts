@@ -1,0 +1,46 @@
+import type { DatabaseView } from '../model/database.ts';
+import { quorumOf } from './quorum.ts';
+import { listed, plural } from '../text/sentences.ts';
+
+/** A server that a Raft database still counts although it no longer exists. It never votes again, so fewer others can fail. */
+export interface Leftover {
+  /** Short, as printed. */
+  readonly id: string;
+  readonly address: string;
+  /** The node with a new server at the same address; null if the address belongs to no node of the lab. */
+  readonly node: string | null;
+}
+
+/** Only the list of the leader counts. So this is empty without a leader, and for other protocols than Raft of OVSDB. */
+export function leftoversOf(database: DatabaseView): readonly Leftover[] {
+  if (database.protocol !== 'ovsdb-raft') return [];
+  const { leader } = quorumOf(database);
+  const { replicas } = database;
+  const servers = replicas.find(({ node }) => node === leader)?.servers ?? [];
+  const responding = replicas.filter(({ answers }) => answers);
+  return servers
+    .filter(({ id }) => !responding.some(({ serverId }) => serverId === id))
+    .filter(({ node }) => {
+      const successor = responding.find((replica) => replica.node === node)?.serverId;
+      return node === null || servers.some(({ id }) => id === successor);
+    });
+}
+
+/** A sentence for each leftover, without full stops, e.g. `OVN NB and OVN SB still count an earlier server of node-2`. Empty if there are none. */
+export function leftoverWords(databases: readonly DatabaseView[]): string {
+  const countedBy = new Map<string, string[]>();
+  for (const database of databases)
+    for (const leftover of leftoversOf(database)) {
+      const name = leftoverName(leftover);
+      countedBy.set(name, [...new Set([...(countedBy.get(name) ?? []), database.short])]);
+    }
+  return [...countedBy]
+    .map(([name, names]) => `${listed(names)} still ${plural(names.length, 'counts', 'count')} ${name}`)
+    .join('; ');
+}
+
+/** E.g. `an earlier server of node-2`. */
+export function leftoverName({ address, node }: Leftover): string {
+  const host = /^\w+:\[?(.+?)\]?:\d+$/.exec(address)?.[1] ?? address;
+  return node === null ? `a removed server at ${host}` : `an earlier server of ${node}`;
+}

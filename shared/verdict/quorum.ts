@@ -1,0 +1,212 @@
+import { activityOf } from './activity.ts';
+import { hasVotes, type DatabaseView, type Protocol, type Replica } from '../model/database.ts';
+
+/**
+ * `quorum`: a majority responds and has a leader. `no-leader`: a majority responds, but has no leader. `lost`:
+ * fewer voters than needed respond. `unknown`: no voter responds, or not every voter was asked yet. For
+ * databases without votes: `quorum`: one copy is active. `no-leader`: none is. `split`: several are. Never
+ * `lost`.
+ */
+export type QuorumState = 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
+
+/** The quorum of one database, calculated from the responses of its replicas. */
+export interface Quorum {
+  readonly state: QuorumState;
+  /**
+   * Whether the database has votes. If not, `voters` and `needed` are 0, and the lists below contain the nodes
+   * with copies.
+   */
+  readonly votes: boolean;
+  /** Number of servers with a vote, from the most reliable list of servers. 0 while unknown. */
+  readonly voters: number;
+  /** floor(voters / 2) + 1 */
+  readonly needed: number;
+  /** Number of voters that respond, are connected to each other, and are not impaired. */
+  readonly answering: number;
+  /** How many of these the cluster can lose. */
+  readonly canLose: number;
+  /** The leader. If several nodes claim to lead, the one with the newest term, then the newest response. */
+  readonly leader: string | null;
+  /** The nodes that accept writes: the leader, or all active copies. */
+  readonly leaders: readonly string[];
+  /** The newest term of all voters. */
+  readonly term: number | null;
+  /** The nodes that are counted in `answering`. */
+  readonly voting: readonly string[];
+  /** Why voters that respond are not counted, one sentence each. */
+  readonly impaired: readonly string[];
+  /**
+   * The nodes with a vote, responding or not. There can be fewer than `voters`, because a server may not belong
+   * to a node of the lab.
+   */
+  readonly members: readonly string[];
+  /** Whether the first response of a voter is still missing, so that nothing can be concluded yet. */
+  readonly asking: boolean;
+  /** The nodes that name another leader than the others. */
+  readonly disagreeing: readonly string[];
+  /** One sentence with the leader according to each node. Null if they agree. */
+  readonly disagreement: string | null;
+}
+
+/** Calculates the quorum of a database. */
+export function quorumOf(database: DatabaseView): Quorum {
+  if (!hasVotes(database.protocol)) return activityOf(database);
+  const replicas = database.replicas.filter((replica) => replica.votes === true);
+  const awake = replicas.filter((replica) => replica.answers);
+  const leader = leading(awake.some(reachable) ? awake.filter(reachable) : awake);
+  const servers = (listSource(awake, leader)?.servers ?? []).filter(
+    ({ role }) => role === undefined || role === 'voter',
+  );
+  const byId = new Map(replicas.map((replica) => [replica.serverId, replica]));
+
+  // A Raft server has a list of voters. Without it, counting the servers that responded first would be a guess.
+  const isListed = servers.length > 0 || database.protocol !== 'ovsdb-raft';
+  const voters = servers.length > 0 ? servers.length : replicas.length;
+  const voting =
+    servers.length > 0
+      ? servers.flatMap((server) => byId.get(server.id) ?? unknownServerOn(database, server.node))
+      : replicas;
+  const members = servers.length > 0 ? servers.flatMap((s) => s.node ?? byId.get(s.id)?.node ?? []) : nodes(replicas);
+  // This leaves out kicked servers, which still consider themselves voters, and whose term keeps growing.
+  const responding = voting.filter((replica) => replica.answers);
+  const group = largestGroup(responding, leader, database.protocol);
+  const together = group.filter(({ impaired }) => impaired === undefined);
+
+  const needed = database.needed ?? Math.floor(voters / 2) + 1;
+  const majority = together.length >= needed;
+  const known = isListed && awake.length > 0 && !tooEarly(responding, voting, leader, majority);
+  const state = stateOf(known, majority, leader !== null);
+  const dissent = dissenters(responding, leader);
+  return {
+    state,
+    votes: true,
+    voters: state === 'unknown' ? 0 : voters,
+    needed: state === 'unknown' ? 0 : needed,
+    answering: together.length,
+    canLose: state === 'quorum' || state === 'no-leader' ? together.length - needed : 0,
+    leader: leader?.node ?? null,
+    leaders: leader === null ? [] : [leader.node],
+    term: responding.reduce<number | null>((max, { term }) => (max === null || (term ?? 0) > max ? term : max), null),
+    voting: nodes(together),
+    impaired: responding.flatMap(({ impaired }) => impaired?.message ?? []),
+    members,
+    asking: (state === 'unknown' ? database.replicas : voting).some((replica) => replica.asking === true),
+    disagreeing: nodes(dissent),
+    disagreement: dissent.length === 0 ? null : sentence(dissent, leader),
+  };
+}
+
+/**
+ * Whether it is too early to report a lost quorum or leader: some voters were never asked, and the others
+ * report that they are connected to a majority or have a leader.
+ */
+function tooEarly(
+  responding: readonly Replica[],
+  voting: readonly Replica[],
+  leader: Replica | null,
+  majority: boolean,
+): boolean {
+  const unasked = voting.filter(({ kind, observedAt }) => kind === 'unknown' && observedAt === null);
+  if (unasked.length === 0 || (majority && leader !== null)) return false;
+  // A server that does not report whether it is connected must be if it names a leader.
+  if (!majority) return responding.some(({ connected, leader: follows }) => connected ?? follows !== null);
+  return responding.some((replica) => unasked.some(({ node }) => node === replica.leader));
+}
+
+/** The replica on a node whose server id is still unknown. */
+function unknownServerOn(database: DatabaseView, node: string | null): readonly Replica[] {
+  return database.replicas.filter((replica) => replica.node === node && replica.serverId === null);
+}
+
+function stateOf(known: boolean, majority: boolean, led: boolean): QuorumState {
+  if (!known) return 'unknown';
+  if (!majority) return 'lost';
+  return led ? 'quorum' : 'no-leader';
+}
+
+function leading(awake: readonly Replica[]): Replica | null {
+  // A server that cannot write still claims to lead until it is restarted.
+  const claims = awake.filter((replica) => replica.leads === true && replica.impaired === undefined);
+  return claims.reduce<Replica | null>((best, claim) => (best === null || outranks(claim, best) ? claim : best), null);
+}
+
+function outranks(a: Replica, b: Replica): boolean {
+  if (a.term !== b.term) return (a.term ?? -1) > (b.term ?? -1);
+  return (a.observedAt ?? 0) > (b.observedAt ?? 0);
+}
+
+/**
+ * The replica with the most reliable list of servers: the leader, then a connected replica, then the one with
+ * the longest log.
+ */
+function listSource(awake: readonly Replica[], leader: Replica | null): Replica | undefined {
+  const candidates = awake.filter((replica) => replica.servers.length > 0);
+  if (leader !== null && leader.servers.length > 0) return leader;
+  return candidates.sort(
+    (a, b) => Number(b.connected === true) - Number(a.connected === true) || (b.index ?? 0) - (a.index ?? 0),
+  )[0];
+}
+
+/**
+ * The replicas connected to the leader. Without a leader, the largest group of connected replicas, because the
+ * halves of a split cluster do not add up.
+ */
+function largestGroup(awake: readonly Replica[], leader: Replica | null, protocol: Protocol): readonly Replica[] {
+  const live = new Map(awake.map((replica) => [replica, livePeers(replica, protocol)]));
+  const around = (centre: Replica) =>
+    awake.filter((replica) => replica === centre || linked(replica, live.get(replica), centre, live.get(centre)));
+  if (leader !== null && awake.includes(leader))
+    // Right after an election, followers still report that they are not connected. A candidate does not follow
+    // the leader.
+    return around(leader).filter((replica) => replica.role !== 'candidate');
+  return awake.map(around).reduce<readonly Replica[]>((best, group) => (group.length > best.length ? group : best), []);
+}
+
+type Peers = ReadonlySet<string> | null | undefined;
+
+/** Ids of the servers that a replica is connected to. Null if unknown. */
+function livePeers(replica: Replica, protocol: Protocol): Peers {
+  if (protocol !== 'ovsdb-raft' || replica.servers.length === 0) return null;
+  return new Set(replica.connections.filter((token) => !token.startsWith('(')).map((token) => token.slice(2)));
+}
+
+/**
+ * Whether the replica's node is connected. The engine knows this immediately, while a server only notices it
+ * after its election timer.
+ */
+function reachable(replica: Replica): boolean {
+  return replica.cut !== true;
+}
+
+/** Whether two replicas are connected. They are asked at different times, so both must report a broken connection. */
+function linked(a: Replica, peersOfA: Peers, b: Replica, peersOfB: Peers): boolean {
+  if (!reachable(a) || !reachable(b)) return false;
+  if (!peersOfA || !peersOfB || a.serverId === null || b.serverId === null) return true;
+  return peersOfA.has(b.serverId) || peersOfB.has(a.serverId);
+}
+
+/** The replicas that name another leader. Without a leader, all that name one if they do not agree. */
+function dissenters(awake: readonly Replica[], leader: Replica | null): readonly Replica[] {
+  const naming = awake.filter((replica) => namedLeader(replica) !== null);
+  if (leader !== null) return naming.filter((replica) => namedLeader(replica) !== leader.node);
+  return new Set(naming.map(namedLeader)).size > 1 ? naming : [];
+}
+
+function namedLeader(replica: Replica): string | null {
+  return replica.leads === true ? replica.node : replica.leader;
+}
+
+function sentence(dissent: readonly Replica[], leader: Replica | null): string {
+  const parts = dissent.map((replica) => {
+    const term = replica.term === null ? '' : ` in term ${replica.term}`;
+    return replica.leads === true
+      ? `${replica.node} still claims to lead${term}`
+      : `${replica.node} names ${namedLeader(replica)}${term}`;
+  });
+  if (leader !== null) parts.push(`${leader.node} leads${leader.term === null ? '' : ` in term ${leader.term}`}`);
+  return `${parts.join('; ')}.`;
+}
+
+function nodes(replicas: readonly Replica[]): readonly string[] {
+  return replicas.map((replica) => replica.node);
+}

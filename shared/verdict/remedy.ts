@@ -1,0 +1,128 @@
+import { assertNever } from '../errors.ts';
+import type { Setting } from '../model/request.ts';
+
+const nodeRemedies = ['start', 'resume', 'restore', 'restart', 'kill'] as const;
+
+/** Something that helps a lab. The app shows it as a button, and the command line as a command. */
+export type Remedy =
+  | {
+      readonly do: (typeof nodeRemedies)[number];
+      readonly nodes: readonly string[];
+      /** What the user has to know before, in whole sentences. The app then asks first. */
+      readonly caution?: string;
+    }
+  | {
+      readonly do: 'flow';
+      readonly flow: string;
+      readonly node?: string;
+      readonly settings?: Readonly<Record<string, Setting>>;
+    }
+  /** A command of the product. Without a node, any member can run it. */
+  | { readonly do: 'type'; readonly command: string; readonly node?: string }
+  /** `from`: the action after the deploy to continue with, counted from 1. */
+  | { readonly do: 'finish'; readonly from?: number }
+  | { readonly do: 'add-member' }
+  | { readonly do: 'remove-member'; readonly node: string; readonly force?: true }
+  /** Lists the snapshots, or removes one. */
+  | { readonly do: 'snapshots'; readonly remove?: string };
+
+/** An action of the recipe with its default settings. */
+export const flowRemedy = (flow: string, node?: string): Remedy => ({
+  do: 'flow',
+  flow,
+  ...(node === undefined ? {} : { node }),
+});
+
+/** On the command line, `restore` could be taken for that of a snapshot. */
+const verbOf = (action: (typeof nodeRemedies)[number]) => (action === 'restore' ? 'reconnect' : action);
+
+/** The command line for a remedy, e.g. `quorate do pg rejoin node-1 --set how=copy`. */
+export function commandOf(lab: string, remedy: Remedy): string {
+  switch (remedy.do) {
+    case 'start':
+    case 'resume':
+    case 'restore':
+    case 'restart':
+    case 'kill':
+      return remedy.nodes.map((node) => `quorate ${verbOf(remedy.do)} ${lab} ${node}`).join(' && ');
+    case 'flow': {
+      const sets = Object.entries(remedy.settings ?? {}).map(([key, value]) => `--set ${key}=${String(value)}`);
+      return ['quorate do', lab, remedy.flow, ...(remedy.node === undefined ? [] : [remedy.node]), ...sets].join(' ');
+    }
+    case 'type':
+      return remedy.node === undefined ? remedy.command : `quorate exec ${lab} ${remedy.node} -- ${remedy.command}`;
+    case 'finish':
+      return `quorate finish ${lab}${remedy.from === undefined ? '' : ` --from ${remedy.from}`}`;
+    case 'add-member':
+      return `quorate member add ${lab}`;
+    case 'remove-member':
+      return `quorate member remove ${lab} ${remedy.node}${remedy.force === true ? ' --force' : ''}`;
+    case 'snapshots':
+      return `quorate snapshot ${remedy.remove === undefined ? `list ${lab}` : `remove ${lab} ${remedy.remove}`}`;
+    default:
+      return assertNever(remedy);
+  }
+}
+
+/** A remedy in a sentence: its command in backticks. The app shows a button in its place. */
+export const quoted = (lab: string, remedy: Remedy): string => `\`${commandOf(lab, remedy)}\``;
+
+/** The inverse of {@link commandOf}, for sentences. The values of settings are text. Null for any other command. */
+export function readRemedy(command: string): { readonly lab: string; readonly remedy: Remedy } | null {
+  const [program, verb = '', ...words] = command.split(' ');
+  const [sub = '', lab = '', ...rest] = verb === 'member' || verb === 'snapshot' ? words : ['', ...words];
+  const remedy = program === 'quorate' && lab !== '' ? remedyOf(`${verb} ${sub}`.trim(), rest) : null;
+  // A button must not do something else than the command, e.g. by leaving out an option.
+  return remedy !== null && commandOf(lab, remedy) === command ? { lab, remedy } : null;
+}
+
+function remedyOf(verb: string, words: readonly string[]): Remedy | null {
+  const [first = '', second] = words;
+  const onNode = nodeRemedies.find((one) => verbOf(one) === verb);
+  if (onNode !== undefined) return { do: onNode, nodes: [first] };
+  switch (verb) {
+    case 'do': {
+      const sets = words.filter((_, at) => words[at - 1] === '--set').map((set) => set.split(/=(.*)/s, 2));
+      return {
+        do: 'flow',
+        flow: first,
+        ...(second === undefined || second === '--set' ? {} : { node: second }),
+        ...(sets.length === 0 ? {} : { settings: Object.fromEntries(sets) as Record<string, string> }),
+      };
+    }
+    case 'exec':
+      return { do: 'type', node: first, command: words.slice(2).join(' ') };
+    case 'finish':
+      return { do: 'finish', ...(second === undefined ? {} : { from: Number(second) }) };
+    case 'member add':
+      return { do: 'add-member' };
+    case 'member remove':
+      return { do: 'remove-member', node: first, ...(second === undefined ? {} : { force: true }) };
+    case 'snapshot list':
+      return { do: 'snapshots' };
+    case 'snapshot remove':
+      return { do: 'snapshots', remove: first };
+    default:
+      return null;
+  }
+}
+
+/** How to solve a problem. Part of warnings and impairments. */
+export interface Advice {
+  /** Sentences. Commands are in backticks. */
+  readonly fix?: string;
+  /** What of it can be done right now, the one that loses least first. Later steps are only in `fix`. */
+  readonly remedies?: readonly Remedy[];
+}
+
+/** Advice that is one remedy, e.g. "Let it follow node-1: `quorate do …`". */
+export const advise = (lab: string, lead: string, remedy: Remedy): Required<Advice> => ({
+  fix: `${lead}${lead === '' ? '' : ': '}${quoted(lab, remedy)}`,
+  remedies: [remedy],
+});
+
+/** Advice that is a command of the product. @param remedy an action that does the same */
+export const adviseCommand = (command: string, remedy: Remedy = { do: 'type', command }): Required<Advice> => ({
+  fix: command,
+  remedies: [remedy],
+});

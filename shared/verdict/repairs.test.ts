@@ -1,0 +1,102 @@
+import { expect, test } from 'vitest';
+import type { DatabaseView, Replica } from '../model/database.ts';
+import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.ts';
+import { commandOf } from './remedy.ts';
+import { repairsOf } from './repairs.ts';
+import type { Judged } from './verdict.ts';
+
+type Condition = 'running' | 'stopped' | 'paused' | 'created' | 'cut' | 'removed';
+
+function lab(conditions: readonly Condition[], database: DatabaseView, more: Partial<Judged> = {}): Judged {
+  const nodes = conditions.map((condition, at): Judged['nodes'][number] => {
+    const name = `node-${at + 1}`;
+    if (condition === 'cut') return { name, state: 'running', cut: true };
+    return condition === 'removed' ? { name, state: 'stopped', outside: true } : { name, state: condition };
+  });
+  return { state: 'complete', nodes, databases: [database], ...more };
+}
+
+const changed = (database: DatabaseView, ...facts: readonly Partial<Replica>[]): DatabaseView => ({
+  ...database,
+  replicas: database.replicas.map((one, at) => ({ ...one, ...facts[at] })),
+});
+
+/** The commands, with a question mark if the user is warned first. */
+const offered = (judged: Judged, flows: Parameters<typeof repairsOf>[1] = []) =>
+  repairsOf(judged, flows).map(
+    (remedy) => `${commandOf('a', remedy).replaceAll('quorate ', '')}${'caution' in remedy ? '?' : ''}`,
+  );
+
+test('a healthy lab needs nothing, nor does one that a run is changing', () => {
+  expect(offered(lab(['running', 'running', 'running'], cluster(['up', 'up', 'up'])))).toEqual([]);
+  expect(offered(lab(['running', 'stopped'], cluster(['up', 'silent']), { state: 'forming' }))).toEqual([]);
+});
+
+test('brings back voters, the stopped ones together', () => {
+  const database = dqlite(['gone', 'gone', 'paused', 'cut', 'up']);
+  expect(offered(lab(['stopped', 'stopped', 'paused', 'cut', 'running'], database))).toEqual([
+    'start a node-1 && start a node-2',
+    'resume a node-3',
+    'reconnect a node-4',
+  ]);
+});
+
+test('does not start a node that was removed, which could form a second cluster', () => {
+  expect(offered(lab(['running', 'removed'], dqlite(['up'])))).toEqual([]);
+});
+
+test('finishes a lab with nodes that were never started', () => {
+  expect(offered(lab(['running', 'created'], dqlite(['up']), { state: 'incomplete' }))).toEqual(['finish a']);
+});
+
+test('starting the old primary comes before a promotion, because it loses nothing', () => {
+  const warnings = [
+    { code: 'database/no-active', message: '', remedies: [{ do: 'flow', flow: 'promote', node: 'node-2' }] },
+  ] as const;
+  const judged = lab(['stopped', 'running', 'running'], activeBackup(['dead', 'backup', 'backup']), { warnings });
+  expect(offered(judged)).toEqual(['start a node-1', 'do a promote node-2']);
+});
+
+test('warns before it brings back a primary that another has replaced', () => {
+  const replaced = activeBackup(['dead', 'active', 'backup'], 2);
+  expect(offered(lab(['stopped', 'running', 'running'], replaced))).toEqual(['start a node-1?']);
+  expect(offered(lab(['paused', 'running', 'running'], replaced))).toEqual(['resume a node-1?']);
+  const unknown = changed(replaced, { leads: null });
+  expect(offered(lab(['stopped', 'running', 'running'], unknown))).toEqual(['start a node-1?']);
+  const standby = changed(replaced, { leads: false });
+  expect(offered(lab(['stopped', 'running', 'running'], standby))).toEqual(['start a node-1']);
+});
+
+test('a start that would cause a split comes after the repairs that cannot', () => {
+  const judged = lab(['stopped', 'running', 'running'], activeBackup(['dead', 'active', 'stopped'], 2));
+  expect(offered(judged)).toEqual(['restart a node-3', 'start a node-1?']);
+});
+
+test('of two stopped primaries, starts the one that was promoted last', () => {
+  const states = ['stopped', 'stopped', 'running'] as const;
+  const followed = activeBackup(['dead', 'dead', 'backup'], 2);
+  expect(offered(lab(states, followed))).toEqual(['start a node-2', 'start a node-1?']);
+  // The standby has missed the promotion.
+  const timelines = changed(activeBackup(['dead', 'dead', 'backup'], 1), { term: 1 }, { term: 2 });
+  expect(offered(lab(states, timelines))).toEqual(['start a node-2', 'start a node-1?']);
+});
+
+test('with a manager, starts the old server as a backup, but does not join the sides of a split', () => {
+  const managed = { promotedBy: 'Pacemaker' };
+  expect(offered(lab(['stopped', 'running'], activeBackup(['dead', 'active'], 2, managed)))).toEqual([
+    'start a node-1',
+  ]);
+  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2, managed)))).toEqual([]);
+  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2)))).toEqual(['reconnect a node-1']);
+});
+
+test('starts a stopped server with the action of the recipe, or else restarts its node', () => {
+  const all = ['running', 'running', 'running'] as const;
+  const flows = [
+    { id: 'start-server', repairs: 'server' },
+    { id: 'rejoin', repairs: 'old primary' },
+  ] as const;
+  const silent = lab(all, dqlite(['up', 'up', 'silent']));
+  expect([offered(silent, flows), offered(silent)]).toEqual([['do a start-server node-3'], ['restart a node-3']]);
+  expect(offered(lab(all, activeBackup(['stopped', 'active', 'backup'], 2)), flows)).toEqual(['do a rejoin node-1']);
+});

@@ -1,0 +1,118 @@
+import { activeWords, activityWords, promotionOf } from './activity-words.ts';
+import { followers } from './activity.ts';
+import { copyWords } from './copy-words.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Millis } from '../model/lab.ts';
+import { quorumOf, type Quorum } from './quorum.ts';
+
+export type Ground = 'none' | 'warn' | 'danger';
+
+/** A cell of the strip. There is one for each database, in the same order. */
+export interface StripCell {
+  readonly id: string;
+  readonly short: string;
+  readonly title: string;
+  readonly protocol: DatabaseView['protocol'];
+  readonly quorum: Quorum;
+  /** See `DatabaseView.withoutQuorum`. */
+  readonly withoutQuorum: DatabaseView['withoutQuorum'];
+  /** E.g. `3 of 3 voting · can lose 1`, or without votes `1 active, 2 backups · promotion by hand`. */
+  readonly words: string;
+  /** Who promotes a copy in a database without votes, e.g. `promotion by hand`. Empty for others. */
+  readonly promotion: string;
+  /**
+   * The leader, e.g. `node-1 leads · term 3`, `node-1 is active`, or `no leader for 0.94 s · term 4`. Empty
+   * while unknown.
+   */
+  readonly leader: string;
+  readonly ground: Ground;
+}
+
+/** Whether every node responds and none has a copy, because the cluster was not formed. */
+export function hasNoCopies({ replicas }: DatabaseView): boolean {
+  return replicas.length > 0 && replicas.every(({ answers, kind }) => answers && kind === 'none');
+}
+
+/** Whether every voter votes, or without votes every copy responds. */
+export function isWhole({ quorum }: StripCell): boolean {
+  return quorum.answering === (quorum.votes ? quorum.voters : quorum.members.length);
+}
+
+/** @param isUnformed a run is still forming the database, so that its missing votes are not a problem */
+export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
+  const quorum = quorumOf(database);
+  const { id, short, title, protocol, withoutQuorum } = database;
+  return {
+    id,
+    short,
+    title,
+    protocol,
+    quorum,
+    withoutQuorum,
+    words: databaseWords(database),
+    promotion: promotionOf(database),
+    leader: leaderWords(database, quorum, now),
+    ground: isUnformed ? 'none' : cellGround(database, quorum),
+  };
+}
+
+function cellGround(database: DatabaseView, quorum: Quorum): Ground {
+  if (quorum.state === 'lost') return stopsWrites(database, quorum) ? 'danger' : 'warn';
+  if (database.outage !== undefined || quorum.state === 'split') return 'danger';
+  if (quorum.asking) return 'none';
+  if (quorum.state === 'no-leader') return 'danger';
+  if (!quorum.votes)
+    return quorum.state === 'quorum' && quorum.members.length > 1 && followers(database).length === 0 ? 'warn' : 'none';
+  return quorum.state === 'quorum' && quorum.canLose === 0 && quorum.voters > 1 ? 'warn' : 'none';
+}
+
+/** Whether clients cannot write because too few voters respond. */
+export function stopsWrites({ withoutQuorum }: Partial<Pick<StripCell, 'withoutQuorum'>>, { state }: Quorum): boolean {
+  return state === 'lost' && withoutQuorum === undefined;
+}
+
+/** Describes a database in two parts, e.g. `3 of 3 voting · can lose 1`, `1 active, 2 backups · promotion by hand`. */
+export function databaseWords(database: DatabaseView): string {
+  if (hasNoCopies(database)) return 'no members · not formed yet';
+  const quorum = quorumOf(database);
+  const reason = quorum.state === 'lost' ? waitsFor(database) : null;
+  if (reason !== null) return `waiting for ${reason}`;
+  return quorum.votes || quorum.state === 'unknown' ? quorumWords(quorum) : activityWords(database, quorum);
+}
+
+/**
+ * E.g. `3 of 3 voting · can lose 1`, `1 of 3 responding · needs 1 more`, `2 of 3 voting · checking`, `unknown ·
+ * no response`.
+ */
+export function quorumWords(quorum: Quorum): string {
+  const { state, voters, answering, needed, canLose, asking } = quorum;
+  if (state === 'unknown')
+    return `unknown · ${asking ? 'checking' : answering === 0 ? 'no response' : 'still checking'}`;
+  if (state === 'lost') return `${answering} of ${voters} responding · needs ${needed - answering} more`;
+  return `${answering} of ${voters} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
+}
+
+function leaderWords(database: DatabaseView, quorum: Quorum, now: Millis): string {
+  if (quorum.state === 'unknown') return '';
+  if (!quorum.votes && quorum.leaders.length > 0) return activeWords(database.protocol, quorum);
+  const term = quorum.term === null ? '' : ` · term ${quorum.term}`;
+  if (quorum.leader !== null) return `${quorum.leader} leads${term}`;
+  const since = database.leaderlessSince;
+  return `${quorum.votes ? 'no leader' : copyWords(database.protocol).none}${since === undefined ? '' : ` for ${seconds(now - since)}`}${term}`;
+}
+
+/** Formats a duration, e.g. `0.94 s`, `12 s`, `3 min`. */
+export function seconds(ms: number): string {
+  if (ms < 10_000) return `${(Math.max(0, ms) / 1000).toFixed(2)} s`;
+  return ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;
+}
+
+/** What a database waits for that would have a majority otherwise, e.g. `the upgrade of node-3`. Null if it lacks servers. */
+export function waitsFor(database: DatabaseView): string | null {
+  const reason = database.replicas.find(({ impaired }) => impaired?.waitsFor !== undefined)?.impaired?.waitsFor;
+  if (reason === undefined) return null;
+  const replicas = database.replicas.map(({ impaired, ...replica }) =>
+    impaired === undefined || impaired.waitsFor !== undefined ? replica : { ...replica, impaired },
+  );
+  return quorumOf({ ...database, replicas }).state === 'lost' ? null : reason;
+}

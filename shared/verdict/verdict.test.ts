@@ -1,0 +1,282 @@
+import { describe, expect, test } from 'vitest';
+import { activeBackup, cluster, database, dqlite, replica, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
+import { quorumOf } from './quorum.ts';
+import { quorumWords, seconds } from './strip-cell.ts';
+import { verdictOf, type Judged } from './verdict.ts';
+
+const up: VoterCondition[] = ['up', 'up', 'up'];
+
+function lab(databases: Judged['databases'], count: number, facts: Partial<Judged> = {}): Judged {
+  const nodes = Array.from({ length: count }, (_, i) => ({ name: `node-${i + 1}`, state: 'running' as const }));
+  return { state: 'complete', nodes, databases, ...facts };
+}
+
+describe('the verdict of a lab', () => {
+  test('can lose any node', () => {
+    const verdict = verdictOf(lab([cluster(up), cluster(up, true, { id: 'sb' })], 3), 0);
+    expect(verdict).toMatchObject({
+      text: 'Can lose any 1 node',
+      ground: 'none',
+      mark: 'ok',
+      expendable: ['node-1', 'node-2', 'node-3'],
+    });
+    expect(verdict.cells[0]).toMatchObject({
+      words: '3 of 3 voting · can lose 1',
+      leader: 'node-1 leads · term 3',
+      ground: 'none',
+    });
+    expect(verdictOf(lab([cluster([...up, 'up', 'up'])], 5), 0).text).toBe('Can lose any 2 nodes');
+  });
+
+  test('distinguishes a cluster that was not formed from one that does not respond', () => {
+    const fresh = [1, 2].map((n) => replica(n, { kind: 'none', votes: null, servers: [] }));
+    const verdict = verdictOf(lab([database(fresh, { protocol: 'dqlite' })], 2), 0);
+    expect(verdict).toMatchObject({
+      text: 'Not formed yet',
+      detail: 'No node is a member',
+      ground: 'none',
+      mark: 'todo',
+    });
+    expect(verdict.cells[0]?.words).toBe('no members · not formed yet');
+    const silent = fresh.map((one) => ({ ...one, answers: false }));
+    expect(verdictOf(lab([database(silent, { protocol: 'dqlite' })], 2), 0).text).toBe('No response');
+  });
+
+  test('can lose only some nodes', () => {
+    const cut = cluster(['silent', 'up', 'up']);
+    const spares = [4, 5].map((n) => replica(n, { votes: false, kind: 'spare' }));
+    const view = lab([{ ...cut, replicas: [...cut.replicas, ...spares] }], 5);
+    expect(verdictOf(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', ground: 'warn' });
+    expect(verdictOf(view, 0).cells[0]?.words).toBe('2 of 3 voting · can lose 0');
+    expect(verdictOf({ ...view, nodes: lab([], 9).nodes }, 0).text).toBe('Can lose only node-4, node-5 or 4 others');
+  });
+
+  test('cannot lose another node', () => {
+    const verdict = verdictOf(lab([cluster(up), cluster(['up', 'silent', 'up'])], 3), 0);
+    expect(verdict).toMatchObject({ text: 'Cannot lose another node', ground: 'warn', mark: 'warn', expendable: [] });
+    expect(verdict.cells.map((cell) => cell.words)).toEqual([
+      '3 of 3 voting · can lose 1',
+      '2 of 3 voting · can lose 0',
+    ]);
+  });
+
+  test('does not count a server that cannot write, and says why in the second line', () => {
+    const { replicas, ...rest } = cluster(up);
+    const impaired = { cause: 'cannot-write', message: 'node-2 cannot write: disk full' } as const;
+    const databases = [{ ...rest, replicas: replicas.map((one, i) => (i === 1 ? { ...one, impaired } : one)) }];
+    const verdict = verdictOf(lab(databases, 3), 0);
+    expect(verdict).toMatchObject({ expendable: [], ground: 'warn', detail: 'node-2 cannot write: disk full' });
+    expect(verdict.cells[0]?.words).toBe('2 of 3 voting · can lose 0');
+  });
+
+  test('has a majority but no leader', () => {
+    const verdict = verdictOf(lab([cluster(['silent', 'up', 'up'], false, { leaderlessSince: 1000 })], 3), 1940);
+    expect(verdict).toMatchObject({ text: 'Electing a leader', detail: 'OVN NB, term 3' });
+    expect(verdict.cells[0]).toMatchObject({ leader: 'no leader for 0.94 s · term 3', ground: 'danger' });
+    const leaderless = cluster(['silent', 'up', 'up'], false);
+    const both = verdictOf(lab([leaderless, { ...leaderless, short: 'OVN SB' }], 3), 0);
+    expect(both.detail).toBe('OVN NB and OVN SB');
+  });
+
+  test('has no majority', () => {
+    const lost = cluster(['silent', 'silent', 'up'], false);
+    const verdict = verdictOf(lab([lost, cluster(up, true, { short: 'OVN SB' })], 3), 0);
+    expect(verdict).toMatchObject({
+      text: 'OVN NB has no quorum',
+      ground: 'danger',
+      detail: '1 of 3 responds, 2 are needed',
+    });
+    expect(verdict.cells[0]).toMatchObject({ words: '1 of 3 responding · needs 1 more', ground: 'danger' });
+    const both = verdictOf(lab([lost, { ...lost, short: 'OVN SB' }], 3), 0);
+    expect(both.text).toBe('OVN NB and OVN SB have no quorum');
+  });
+
+  test('enough servers respond, but they wait for an upgrade', () => {
+    const impaired = { cause: 'blocked', message: 'node-1 waits', waitsFor: 'the upgrade of node-3' } as const;
+    const waiting = (states: Parameters<typeof dqlite>[0]) => {
+      const { replicas, ...rest } = dqlite(states);
+      return lab([{ ...rest, replicas: replicas.map((one) => (one.answers ? { ...one, impaired } : one)) }], 3);
+    };
+    const verdict = verdictOf(waiting(['up', 'up', 'gone']), 0);
+    expect(verdict).toMatchObject({ text: 'Waiting for the upgrade of node-3', ground: 'danger', expendable: [] });
+    expect(verdict.cells[0]).toMatchObject({ words: 'waiting for the upgrade of node-3', ground: 'danger' });
+    // Without a majority, no upgrade helps.
+    expect(verdictOf(waiting(['up', 'gone', 'gone']), 0).text).toBe('dqlite has no quorum');
+  });
+
+  test('has no response', () => {
+    const verdict = verdictOf(lab([cluster(['silent', 'silent', 'silent'], false)], 3), 0);
+    expect(verdict).toMatchObject({ text: 'No response', ground: 'none', mark: 'todo' });
+    expect(verdict.cells[0]).toMatchObject({ words: 'unknown · no response', leader: '', ground: 'none' });
+    expect(verdictOf(lab([], 3), 0)).toMatchObject({ text: 'Unknown', detail: 'Not observed yet' });
+    const stopped = lab([], 1, { nodes: [{ name: 'node-1', state: 'stopped' }] });
+    expect(verdictOf(stopped, 0)).toMatchObject({ text: 'Unknown', mark: 'stopped', detail: 'No node is running' });
+  });
+
+  test('waits for the first response of each server', () => {
+    const asked = [1, 2, 3].map((n) => replica(n, { answers: false, observedAt: null, votes: null, asking: true }));
+    const verdict = verdictOf(lab([database(asked)], 3), 0);
+    expect(verdict).toMatchObject({ text: 'Checking…', detail: 'Waiting for OVN NB', mark: 'run', ground: 'none' });
+    expect(verdict.cells[0]?.words).toBe('unknown · checking');
+    const two = cluster(['up', 'up', 'silent']);
+    const third = { ...two.replicas[2], observedAt: null, kind: 'unknown', serverId: null, asking: true } as const;
+    const view = lab([{ ...two, replicas: [...two.replicas.slice(0, 2), replica(3, third)] }], 3);
+    expect(verdictOf(view, 0)).toMatchObject({ text: 'Checking…', mark: 'run', expendable: [] });
+    expect(verdictOf(view, 0).cells[0]).toMatchObject({ words: '2 of 3 voting · checking', ground: 'none' });
+    const cut = {
+      ...two,
+      replicas: [...cluster(['cut', 'silent', 'silent'], false).replicas.slice(0, 2), replica(3, third)],
+    };
+    expect(verdictOf(lab([cut], 3), 0).text).toBe('OVN NB has no quorum');
+  });
+
+  test('shows no warning during a deploy until a database has formed', () => {
+    const forming = { state: 'forming' } as const;
+    const fresh = [1, 2].map((n) => replica(n, { kind: 'none', votes: null, servers: [] }));
+    const neutral = { text: 'Starting…', mark: 'run', ground: 'none' };
+    const detail = 'OVN NB has not formed yet';
+    expect(verdictOf(lab([database(fresh)], 3, forming), 0)).toMatchObject({ ...neutral, detail });
+    expect(verdictOf(lab([], 3, forming), 0)).toMatchObject({ text: 'Unknown', mark: 'run', ground: 'none' });
+    const electsItself = verdictOf(lab([cluster(['up'], false)], 3, forming), 0);
+    expect(electsItself).toMatchObject({ ...neutral, cells: [{ ground: 'none' }] });
+    const first = verdictOf(lab([cluster(['up'])], 3, forming), 0);
+    expect(first).toMatchObject({ text: 'Single node, no redundancy', ground: 'none', mark: 'ok' });
+    expect(first.cells[0]?.words).toBe('1 of 1 voting · can lose 0');
+    expect(verdictOf(lab([cluster(['up'])], 1), 0)).toMatchObject({ text: 'Single node, no redundancy', mark: 'ok' });
+  });
+
+  test('shows no warning during a deploy if only one database has formed', () => {
+    const promotedLater = activeBackup(['backup', 'backup'], 1, { id: 'nb', promotedBy: 'Pacemaker' });
+    const members = cluster(['up', 'up', 'up'], true, { id: 'membership', protocol: 'corosync' });
+    const verdict = verdictOf(lab([members, promotedLater], 3, { state: 'forming' }), 0);
+    expect(verdict).toMatchObject({
+      text: 'Starting…',
+      mark: 'run',
+      ground: 'none',
+      cells: [{ ground: 'none' }, { ground: 'none' }],
+    });
+  });
+
+  test('does not call a database unformed before its first response', () => {
+    const asked = [1, 2].map((n) => replica(n, { answers: false, observedAt: null, votes: null, asking: true }));
+    const verdict = verdictOf(lab([database(asked)], 2, { state: 'forming' }), 0);
+    expect(verdict).toMatchObject({ text: 'Checking…', detail: 'Waiting for OVN NB', mark: 'run' });
+  });
+
+  test('keeps all warnings during a run, e.g. a drill', () => {
+    const changing = { state: 'forming' } as const;
+    const colours = (view: Judged) => {
+      const { mark, ground, cells } = verdictOf(view, 2000);
+      return [mark, ground, ...cells.map((cell) => cell.ground)];
+    };
+    expect(colours(lab([cluster(['silent', 'up', 'up'])], 3, changing))).toEqual(['warn', 'warn', 'warn']);
+    const electing = cluster(['silent', 'up', 'up'], false, { leaderlessSince: 1000 });
+    expect(colours(lab([electing], 3, changing))).toEqual(['warn', 'none', 'danger']);
+    const lost = cluster(['silent', 'silent', 'up'], false);
+    expect(colours(lab([lost], 3, changing))).toEqual(['danger', 'danger', 'danger']);
+    const none = activeBackup(['dead', 'backup'], 1, { leaderlessSince: 1000 });
+    expect(colours(lab([none], 2, changing))).toEqual(['danger', 'danger', 'danger']);
+  });
+
+  test('names the stand-bys, which get the vote of a missing voter', () => {
+    const roles = ['voter', 'voter', 'voter', 'stand-by', 'stand-by', 'spare', 'spare'];
+    const all = dqlite(['up', 'up', 'up', 'up', 'up', 'up', 'up'], true, roles);
+    expect(verdictOf(lab([all], 7), 0)).toMatchObject({
+      text: 'Can lose any 1 node',
+      detail: 'node-4 and node-5 can replace a lost voter',
+    });
+    const fewer = dqlite(['up', 'gone', 'up', 'silent', 'up', 'up', 'up'], true, roles);
+    expect(verdictOf(lab([fewer], 7), 0).detail).toBe('node-5 can replace a lost voter');
+    expect(verdictOf(lab([dqlite(['up', 'up', 'up'])], 3), 0).detail).toBe('');
+    const relays = [replica(4, { votes: false, kind: 'standby', role: 'stand-by' })];
+    const ovn = cluster(up);
+    expect(verdictOf(lab([{ ...ovn, replicas: [...ovn.replicas, ...relays] }], 4), 0).detail).toBe(
+      'node-4 can replace a lost voter',
+    );
+  });
+
+  test('does not offer to lose a node that has not joined yet', () => {
+    const verdict = verdictOf(lab([cluster(['up', 'up'])], 3, { state: 'forming' }), 0);
+    expect([verdict.text, verdict.mark]).toEqual(['Cannot lose a node', 'warn']);
+  });
+
+  test.each([2, 3, 4, 5])(
+    'names exactly the nodes that every database can lose, for all combinations of %i nodes',
+    (size) => {
+      const states: VoterCondition[] = ['up', 'silent'];
+      const all = (n: number): VoterCondition[][] =>
+        n === 0 ? [[]] : all(n - 1).flatMap((rest) => states.map((s) => [...rest, s]));
+      for (const nb of all(size))
+        for (const sb of all(size)) {
+          const state = (conditions: VoterCondition[]) => quorumOf(cluster(conditions)).state;
+          const verdict = verdictOf(lab([cluster(nb), cluster(sb)], size), 0);
+          if (state(nb) !== 'quorum' || state(sb) !== 'quorum') {
+            expect(verdict.expendable).toEqual([]);
+            continue;
+          }
+          for (let node = 0; node < size; node++) {
+            if (nb[node] === 'silent' || sb[node] === 'silent') continue;
+            const without = (conditions: VoterCondition[]) =>
+              conditions.map((condition, i) => (i === node ? 'silent' : condition));
+            const survives = [nb, sb].every((conditions) => state(without(conditions)) === 'quorum');
+            expect(verdict.expendable.includes(`node-${node + 1}`), `${nb.join()} ${sb.join()}`).toBe(survives);
+          }
+        }
+    },
+  );
+});
+
+test('quorumWords uses singular and plural', () => {
+  expect(quorumWords(quorumOf(cluster(['up', 'silent'], false)))).toBe('1 of 2 responding · needs 1 more');
+});
+
+test('seconds formats a duration', () => {
+  expect([940, 9_999, 12_400, 200_000].map(seconds)).toEqual(['0.94 s', '10.00 s', '12 s', '3 min']);
+});
+
+describe('the verdict with a load balancer', () => {
+  const balancer = { name: 'balancer', aside: 'balancer', state: 'running' as const };
+  const verdictWith = (facts: object) => {
+    const members = lab([cluster(up)], 3);
+    return verdictOf({ ...members, nodes: [...members.nodes, { ...balancer, ...facts }] }, 0);
+  };
+
+  test('does not offer to lose the load balancer', () => {
+    expect(verdictWith({})).toMatchObject({
+      text: 'Can lose any 1 node',
+      detail: 'but not balancer: all clients connect through it',
+      expendable: ['node-1', 'node-2', 'node-3'],
+    });
+  });
+
+  test.each([
+    [{ state: 'stopped' }, 'balancer is not running'],
+    [{ state: 'paused' }, 'balancer is paused'],
+    [{ cut: true }, 'balancer is disconnected'],
+    [{ answers: { answers: false } }, 'balancer does not respond'],
+    [{ cut: true, answers: { answers: false } }, 'balancer is disconnected'],
+  ])('reports only the load balancer if it is not available (%j)', (facts, detail) => {
+    expect(verdictWith(facts)).toMatchObject({
+      text: 'Clients cannot reach the databases',
+      detail,
+      ground: 'danger',
+      expendable: [],
+    });
+  });
+
+  test('considers the load balancer available until it stops responding', () => {
+    for (const answers of [{ answers: true }, { answers: false, asking: true }])
+      expect(verdictWith({ answers }).text).toBe('Can lose any 1 node');
+    const nodes = [...lab([], 3).nodes, { ...balancer, answers: { answers: false } }];
+    expect(verdictOf(lab([cluster(up)], 3, { nodes, state: 'forming' }), 0).text).toBe('Can lose any 1 node');
+  });
+
+  test('ignores the load balancer if the engine does not respond, or if all nodes are stopped', () => {
+    expect(verdictWith({ state: 'unreachable' }).text).toBe('Can lose any 1 node');
+    const resting = [
+      { ...balancer, state: 'stopped' as const },
+      { name: 'node-1', state: 'stopped' as const },
+    ];
+    expect(verdictOf({ state: 'complete', nodes: resting, databases: [] }, 0).detail).toBe('No node is running');
+  });
+});

@@ -1,0 +1,61 @@
+import type { Privilege, RecipeInfo } from '../model/recipe.ts';
+import { hasMachines, type LabRequest } from '../model/request.ts';
+import { plural } from '../text/sentences.ts';
+import { labsOf, type LabNeeds, type Walkthrough } from './walkthrough.ts';
+
+/** A lab of a walkthrough, with every privilege that its recipe can grant. */
+export interface AskedLab {
+  readonly title: string;
+  readonly needs: LabNeeds;
+  readonly privileges: readonly Privilege[];
+}
+
+/** What the user is shown before a walkthrough of somebody else starts. */
+export interface Rights {
+  readonly labs: readonly {
+    /** E.g. `LXD, 1 node, instances=true`. */
+    readonly text: string;
+    readonly privileges: readonly string[];
+  }[];
+  /** Privileges that reach beyond the nodes. They need a confirmation of their own. */
+  readonly overHost: readonly string[];
+}
+
+/** The first lab of a walkthrough, and those that its commands deploy. */
+export function askedLabs(
+  walkthrough: Walkthrough,
+  recipes: ReadonlyMap<string, { readonly info: RecipeInfo }>,
+): readonly AskedLab[] {
+  return labsOf(walkthrough).map((needs) => {
+    const info = recipes.get(needs.recipe)?.info;
+    return { title: info?.title ?? needs.recipe, needs, privileges: info?.privileges ?? [] };
+  });
+}
+
+/** What decides the rights of a lab that exists. */
+export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
+
+/** @param existing the lab that is used instead of a new one. It can have more rights than the file asks for, and containers instead of machines */
+export function rightsOf(asked: readonly AskedLab[], existing: ExistingLab | null = null): Rights {
+  const overHost = new Set<string>();
+  const labs = asked.map(({ title, needs, privileges }, index) => {
+    const used = index === 0 ? existing : null;
+    const isVirtual = used === null ? needs.on === 'vm' : hasMachines(used);
+    const isOn = (key: string) => [needs, used].some((lab) => lab?.settings?.[key] === true);
+    const granted = privileges.filter((one) => !isVirtual && (one.with === undefined || isOn(one.with)));
+    for (const one of granted) if (one.overHost === true) overHost.add(one.text);
+    const parts = [
+      title,
+      `${needs.nodes} ${plural(needs.nodes, 'node', 'nodes')}`,
+      ...(isVirtual ? ['virtual machines'] : []),
+      ...(needs.memoryMiB === undefined ? [] : [`${needs.memoryMiB} MiB each`]),
+      ...pairs(needs.settings),
+      ...(needs.then ?? []).map((next) => ['then', next.do, next.on ?? [], pairs(next.with)].flat().join(' ')),
+    ];
+    return { text: parts.join(', '), privileges: granted.filter((one) => !one.overHost).map(({ text }) => text) };
+  });
+  return { labs, overHost: [...overHost] };
+}
+
+const pairs = (settings: LabNeeds['settings'] = {}) =>
+  Object.entries(settings).map(([key, value]) => `${key}=${value}`);

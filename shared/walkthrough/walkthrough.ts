@@ -1,0 +1,217 @@
+import type { DrillAsked } from '../model/drill.ts';
+import type { LabRequest, RequestInput } from '../model/request.ts';
+import type { NodeAction } from '../rpc/rpc.ts';
+import type { AskedLab } from './rights.ts';
+import { plural } from '../text/sentences.ts';
+
+/**
+ * A walkthrough: text that teaches something on a real lab, with commands to run and checks that see what was done. It is written as one
+ * Markdown file (`docs/walkthroughs.md`); these are its parts after parsing. They contain no HTML, only the types below.
+ */
+export interface Walkthrough {
+  readonly title: string;
+  /** One sentence for the card on Home. */
+  readonly summary: string;
+  /** How long it takes, in minutes. */
+  readonly minutes: number;
+  readonly needs: LabNeeds;
+  /** Names for nodes that are only known in a running lab, each with the field that names it, e.g. `databases.nb.quorum.leader` for `$leader`. */
+  readonly find?: Readonly<Record<string, string>>;
+  /** What it has taught, for the summary at its end. Sentences that can contain `code`. */
+  readonly learned?: readonly string[];
+  readonly steps: readonly WalkthroughStep[];
+}
+
+/** The lab that a walkthrough needs. The keys are those of lab files; settings that are not named can have any value. */
+export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then' | 'on'> & {
+  readonly nodes: number;
+};
+
+export interface WalkthroughStep {
+  /** Unique in the walkthrough. Made from the title as GitHub makes anchors, e.g. `join-node-2`. */
+  readonly id: string;
+  readonly title: string;
+  readonly blocks: readonly Block[];
+  /** The line of its heading in the file, counted from 1. */
+  readonly line: number;
+}
+
+/** Text inside a paragraph, list item or cell. */
+export type Inline =
+  | { readonly type: 'text'; readonly text: string }
+  | { readonly type: 'code'; readonly text: string }
+  | { readonly type: 'strong' | 'emphasis' | 'deleted'; readonly content: readonly Inline[] }
+  /** A web page (`https:` or `http:`). */
+  | { readonly type: 'link'; readonly url: string; readonly content: readonly Inline[] }
+  /** Words that stand for something on the screen, which is highlighted while they are hovered or focused. */
+  | { readonly type: 'pointer'; readonly to: Target; readonly content: readonly Inline[] };
+
+/** Something on the screen, by its meaning: `#node-2`, `#leader-nb` (the node that leads it now), `#database-nb`, `#verdict`. */
+export type Target =
+  | { readonly kind: 'node'; readonly node: string }
+  | { readonly kind: 'leader' | 'database'; readonly database: string }
+  | { readonly kind: 'verdict' };
+
+export type Block =
+  | { readonly type: 'paragraph' | 'heading'; readonly content: readonly Inline[] }
+  | {
+      readonly type: 'list';
+      readonly ordered: boolean;
+      /** The first number, if it is not 1. */ readonly start?: number;
+      readonly items: readonly (readonly Block[])[];
+    }
+  | { readonly type: 'quote'; readonly blocks: readonly Block[] }
+  | {
+      readonly type: 'table';
+      readonly head: readonly (readonly Inline[])[];
+      readonly rows: readonly (readonly (readonly Inline[])[])[];
+    }
+  /** Text that is only shown, e.g. the output of a command. */
+  | { readonly type: 'sample'; readonly text: string }
+  | CommandBlock
+  | { readonly type: 'checks'; readonly checks: readonly Check[] }
+  | QuestionBlock
+  /** Folded until the learner opens it. It has a title if its summary is more than `Hint` or `Solution`. */
+  | { readonly type: 'hint' | 'solution'; readonly title?: string; readonly blocks: readonly Block[] };
+
+export interface CommandBlock {
+  readonly type: 'command';
+  /** Unique in the walkthrough. */
+  readonly id: string;
+  /** The node it is typed on. Null for Quorate's own commands, which have an `action`. */
+  readonly node: string | null;
+  /** As written, e.g. `microovn cluster join $token`. It can have several lines. */
+  readonly text: string;
+  /** Its output is kept under this name, for `$NAME` in later commands. */
+  readonly save: string | null;
+  /** It is meant to fail. */
+  readonly fails: boolean;
+  /** Its effect is lost when the node restarts, so a snapshot cannot keep it. */
+  readonly volatile: boolean;
+  readonly action: LabAction | null;
+  readonly line: number;
+}
+
+/** What one of Quorate's own commands does with the lab. */
+export type LabAction =
+  /** Without a node it applies to all. */
+  | { readonly verb: 'node'; readonly action: NodeAction; readonly node: string | null }
+  | { readonly verb: 'add-member' }
+  | { readonly verb: 'remove-member'; readonly node: string; readonly force: boolean }
+  | {
+      readonly verb: 'flow';
+      readonly flow: string;
+      readonly node: string | null;
+      readonly settings: Readonly<Record<string, string>>;
+    }
+  | { readonly verb: 'drill'; readonly asked: DrillAsked }
+  /** Replaces the lab by a new one with the same name. */
+  | { readonly verb: 'deploy'; readonly needs: LabNeeds };
+
+export interface Check {
+  /** Unique in the walkthrough. */
+  readonly id: string;
+  /** What is to be reached, e.g. `node-2 is a member`. */
+  readonly content: readonly Inline[];
+  /** How it is checked, as written: `members.node-2.status = ONLINE`, or `node-1$ COMMAND`. */
+  readonly condition: string;
+  readonly line: number;
+}
+
+export interface QuestionBlock {
+  readonly type: 'question';
+  /** Unique in the walkthrough. */
+  readonly id: string;
+  readonly choices: readonly Choice[];
+}
+
+export interface Choice {
+  readonly content: readonly Inline[];
+  /** The reason why it is right or wrong, shown once the choice was made; null if there is none. */
+  readonly why: readonly Inline[] | null;
+  readonly right: boolean;
+}
+
+/** A mistake in the file of a walkthrough. */
+export interface Problem {
+  /** Counted from 1. */
+  readonly line: number;
+  readonly column: number;
+  readonly message: string;
+  readonly fix?: string;
+}
+
+/** A walkthrough on Home. */
+export interface WalkthroughCard {
+  /** How calls name it, e.g. `first-lab`. For a file of the user: its absolute path. */
+  readonly name: string;
+  readonly title: string;
+  readonly summary: string;
+  readonly minutes: number;
+  readonly needs: LabNeeds;
+  readonly recipeTitle: string;
+  /** Title of its part of the course. Missing for a file of the user. */
+  readonly group?: string;
+  /** Titles of the steps. */
+  readonly steps: readonly string[];
+  /** Whether it is part of Quorate. Others have to be confirmed before they start: see `WalkthroughFile`. */
+  readonly shipped: boolean;
+  /** Null if it was never started. */
+  readonly progress: CardProgress | null;
+}
+
+export interface CardProgress {
+  /** The lab it was last used in. Null if that no longer exists. */
+  readonly lab: string | null;
+  /** Number of steps that are done. */
+  readonly done: number;
+  /** Index of the step that was last shown. */
+  readonly at: number;
+}
+
+/** The file of a walkthrough as it is now, for a preview, and to ask before a walkthrough of somebody else is started. */
+export interface WalkthroughFile {
+  /** Null if it has mistakes. */
+  readonly walkthrough: Walkthrough | null;
+  readonly problems: readonly Problem[];
+  /** What may not be meant as it is read. It can be started all the same. */
+  readonly warnings?: readonly Problem[];
+  readonly shipped: boolean;
+  /** The labs that it deploys. Missing if it has mistakes. */
+  readonly labs?: readonly AskedLab[];
+  /** Every command that it offers, plus those that its checks run by themselves, in order. */
+  readonly commands: readonly { readonly on: string; readonly text: string; readonly byItself: boolean }[];
+}
+
+/** What was recorded in a lab, as the draft of a walkthrough. */
+export interface WalkthroughDraft {
+  readonly text: string;
+  /** Absolute path of the file that has it, too. */
+  readonly path: string;
+}
+
+/** The labs that a walkthrough uses, one after the other. Most have only one. */
+export function labsOf({ needs, steps }: Walkthrough): readonly LabNeeds[] {
+  return [needs, ...steps.flatMap((step) => replacementsIn(step))];
+}
+
+/** The labs that the commands of a step deploy in place of the current one. */
+export function replacementsIn({ blocks }: Pick<WalkthroughStep, 'blocks'>): readonly LabNeeds[] {
+  return blocks.flatMap((block) => {
+    if (block.type === 'hint' || block.type === 'solution') return replacementsIn(block);
+    return block.type === 'command' && block.action?.verb === 'deploy' ? [block.action.needs] : [];
+  });
+}
+
+/** Why a lab cannot be used for a walkthrough, e.g. `it has 3 nodes instead of 2`; null if it can. */
+export function whyUnfit(needs: LabNeeds, request: LabRequest): string | null {
+  if (request.recipe !== needs.recipe) return `its recipe is ${request.recipe} instead of ${needs.recipe}`;
+  if (request.nodes !== needs.nodes)
+    return `it was deployed with ${request.nodes} ${plural(request.nodes, 'node', 'nodes')} instead of ${needs.nodes}`;
+  const different = Object.entries(needs.settings ?? {}).find(
+    ([key, value]) => String(request.settings[key]) !== String(value),
+  );
+  if (different === undefined) return null;
+  const [key, value] = different;
+  return `its setting ${key} is ${request.settings[key] ?? 'not set'} instead of ${value}`;
+}
