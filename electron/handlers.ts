@@ -8,7 +8,7 @@ import type { EnginePlaces } from './engines/engine-places.ts';
 import type { Images } from './images/images.ts';
 import { watchImages } from './images/node-images.ts';
 import { readText } from './files/read-text-file.ts';
-import { fullCheck } from './requests/all-errors.ts';
+import { fullCheck } from './lib/all-errors.ts';
 import { checkFile } from './requests/check-file.ts';
 import type { Labs } from './labs/labs.ts';
 import { Networks } from './network/networks.ts';

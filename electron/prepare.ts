@@ -7,7 +7,7 @@ import { EngineWatch } from './engines/engine-watch.ts';
 import { Images } from './images/images.ts';
 import { slimBase } from './images/mmdebstrap.ts';
 import { makeImages, nodeImages } from './images/node-images.ts';
-import { packageRoot } from './package-root.ts';
+import { packageRoot } from './lib/package-root.ts';
 import { recipes } from './recipes/index.ts';
 
 /**

@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { toWireError } from '../shared/errors.ts';
 import { exitCodeOf } from './cli/exit-code.ts';
 import { errorLines } from './cli/cli.ts';
-import { interruptSignal } from './interrupt.ts';
+import { interruptSignal } from './lib/interrupt.ts';
 import { runServe } from './serve/run-serve.ts';
 
 /** Entry of the web server: `node dist/serve.js [--port N]`. */

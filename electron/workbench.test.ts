@@ -3,7 +3,7 @@ import type { EngineHealth } from '../shared/model/engine.ts';
 import { RpcClient } from '../shared/rpc/rpc-client.ts';
 import type { LabSummary } from '../shared/model/lab.ts';
 import { FakeEngine } from '../test/fakes/engines/fake-engine.ts';
-import { deferred } from './deferred.ts';
+import { deferred } from './lib/deferred.ts';
 import type { Detected } from './engines/place.ts';
 import { EngineWatch } from './engines/engine-watch.ts';
 import { memoryTransports } from './rpc/memory-transport.ts';

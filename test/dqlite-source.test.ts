@@ -4,7 +4,7 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DqliteSource, type DqliteStatus } from '../electron/observe/lxd/dqlite-source.ts';
 import { lxdSources } from '../electron/observe/lxd/sources.ts';
-import type { NodeSockets } from '../electron/observe/node-sockets.ts';
+import type { NodeSockets } from '../electron/nodes/node-sockets.ts';
 import { issueCertificate } from '../resources/images/microovn/src/daemon/x509.ts';
 import { recordedBytes } from './fakes/products/recorded-lxd.ts';
 

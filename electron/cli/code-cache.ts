@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 import zlib from 'node:zlib';
-import { cacheFolder } from '../user-folders.ts';
+import { cacheFolder } from '../lib/user-folders.ts';
 
 /** Bytes at the start of a file of compiled code: the checksum of the source and the code. V8 only compares the length of the source. */
 const sumBytes = 4;

@@ -2,7 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import { flowTitle } from '../../shared/text/action-title.ts';
 import type { FlowInfo } from '../../shared/model/recipe.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { requireConsent, needEngine, print, type Cli } from './cli.ts';
 import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';

@@ -3,9 +3,9 @@ import { LabError } from '../../shared/errors.ts';
 import type { EngineHealth, PlaceInfo } from '../../shared/model/engine.ts';
 import type { OldImage } from '../../shared/model/recipe.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
-import { thisHost } from '../engines/host.ts';
+import { thisHost } from '../lib/host.ts';
 import { damagedFiles, damagedWords } from '../state/damaged-files.ts';
-import { stateFolder } from '../user-folders.ts';
+import { stateFolder } from '../lib/user-folders.ts';
 import { note, print, type Cli } from './cli.ts';
 
 /**

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
-import { thisHost } from '../engines/host.ts';
+import { thisHost } from '../lib/host.ts';
 import { createIncusEngine } from '../engines/incus/incus.ts';
 import { Remotes, type Remote } from '../engines/incus/remotes.ts';
 import { addRemote, fingerprintOf, removeRemote } from '../engines/incus/trust.ts';
 import { KeptLabs } from '../engines/kept-labs.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
-import { stateFolder } from '../user-folders.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
+import { stateFolder } from '../lib/user-folders.ts';
 import { note, print, requireConsent, table, type Cli } from './cli.ts';
 
 /** `quorate remote add`: prepares an Incus cluster for labs, and says what is missing there. */

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 
 /** What other programs call a command. Those that exist at that level are suggested. */
 const synonyms: readonly (readonly [words: string, meant: string])[] = [

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { EnginePlaces } from '../engines/engine-places.ts';
-import { thisHost } from '../engines/host.ts';
+import { thisHost } from '../lib/host.ts';
 import { joinEngines } from '../engines/joined-engine.ts';
 import { KeptLabs } from '../engines/kept-labs.ts';
-import { stateFolder } from '../user-folders.ts';
+import { stateFolder } from '../lib/user-folders.ts';
 import type { EngineCli } from './cli.ts';
 
 /** Runs a command with the engines, but without the rest of the backend, which would load all recipes and list all labs. */

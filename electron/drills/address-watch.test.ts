@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeSockets } from '../observe/node-sockets.ts';
+import type { NodeSockets } from '../nodes/node-sockets.ts';
 import { watchAddress } from './address-watch.ts';
 import { AddressMessages } from './netlink-addresses.ts';
 

@@ -1,6 +1,6 @@
 import { AddressMessages } from './netlink-addresses.ts';
 import type { Millis } from '../../shared/model/lab.ts';
-import type { NodeSockets } from '../observe/node-sockets.ts';
+import type { NodeSockets } from '../nodes/node-sockets.ts';
 
 /**
  * Watches an address that moves between nodes, with messages from the kernels of the nodes.

@@ -2,7 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { Tables } from '../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
-import { nodeTimers } from '../observe/node-timers.ts';
+import { nodeTimers } from '../lib/node-timers.ts';
 import { Monitors } from '../observe/ovn/monitors.ts';
 import { readServerRow, serverRowRequest, type ServerRow } from '../observe/ovn/server-row.ts';
 import { resultsOf } from './canary-rows.ts';

@@ -1,6 +1,6 @@
 import type { PathView, Tick } from '../../shared/model/drill.ts';
 import type { LabView, LogicalPortView, Millis } from '../../shared/model/lab.ts';
-import type { NodeSockets } from '../observe/node-sockets.ts';
+import type { NodeSockets } from '../nodes/node-sockets.ts';
 import { gatewaysOn } from './gateways.ts';
 
 /** Two logical ports on two surviving nodes. */

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { DrillView, Outcome } from '../../shared/model/drill.ts';
 import type { LabView, Millis } from '../../shared/model/lab.ts';
-import type { Task } from '../flows/step.ts';
+import type { Task } from '../steps/step.ts';
 import { canaryPace } from './canary-connections.ts';
 import type { Canary } from './canary.ts';
 import { Changes } from './changes.ts';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { storedDrill, storedResult, maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/model/drill.ts';
 import { linesOf, parsed, StateFile } from '../state/state-file.ts';
-import { stateFolder } from '../user-folders.ts';
+import { stateFolder } from '../lib/user-folders.ts';
 
 /** The file with the results of this user's drills. They are not stored in the engine, because they outlive their labs. */
 export const drillsFile = (host: Parameters<typeof stateFolder>[0]): string => join(stateFolder(host), 'drills.jsonl');

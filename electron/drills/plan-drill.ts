@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import type { DrillAsked, DrillView } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import { actOnNode, type ActionDeps } from '../actions.ts';
+import { actOnNode, type ActionDeps } from '../engines/node-actions.ts';
 import type { Engine } from '../engines/engine.ts';
-import type { FlowDeps } from '../flows/flow.ts';
-import { commandLine } from '../flows/command-line.ts';
-import type { NodeCommand, Step, Task } from '../flows/step.ts';
+import type { FlowDeps } from '../steps/execution.ts';
+import { commandLine } from '../steps/command-line.ts';
+import type { NodeCommand, Step, Task } from '../steps/step.ts';
 import type { DrillRequest, Lab, Recipe } from '../recipes/recipe.ts';
 import { watchAddress } from './address-watch.ts';
 import { planFault, runIn } from './planned-fault.ts';

@@ -4,9 +4,9 @@ import { nodeLines } from '../../shared/node-lines.ts';
 import type { NodeAction } from '../../shared/rpc/rpc.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 import { refuseLacking } from '../engines/lacks.ts';
-import { commandLine } from '../flows/command-line.ts';
-import { ended } from '../flows/here-document.ts';
-import { known, type NodeCommand } from '../flows/step.ts';
+import { commandLine } from '../steps/command-line.ts';
+import { ended } from '../steps/here-document.ts';
+import { known, type NodeCommand } from '../steps/step.ts';
 
 /**
  * Time limits in ms. `kill`: for the command that kills a server. `typed`: for others; one waits for three

@@ -1,7 +1,7 @@
 import type { DrillView, LostWrite } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
-import type { Task } from '../flows/step.ts';
+import type { Task } from '../steps/step.ts';
 import type { Canary } from './canary.ts';
 import type { Changes } from './changes.ts';
 import { removeLeftovers } from './leftovers.ts';

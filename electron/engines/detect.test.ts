@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { containerPlace, detectEngine, notReady } from './detect.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 
 describe('detectEngine', () => {
   let home = '';

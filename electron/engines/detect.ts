@@ -3,7 +3,7 @@ import type { EngineHealth } from '../../shared/model/engine.ts';
 import { createDockerEngine } from './docker.ts';
 import { dockerCommand, proxyArguments } from './docker-contexts.ts';
 import { explainFailure } from './explain-failure.ts';
-import { hasProgram, thisHost, type Host } from './host.ts';
+import { hasProgram, thisHost, type Host } from '../lib/host.ts';
 import type { Detected, Place } from './place.ts';
 import { hasUsedPodman, startPodmanService } from './podman-service.ts';
 import { isLocal, probe, type Answer, type Failure } from './probe.ts';

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareNames } from '../../shared/text/name-order.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 
 /** A context of Docker's command line: a name for an engine. */
 export interface DockerContext {

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { DockerApi } from './docker-api.ts';
-import { firstTarFile, packTar } from './tar.ts';
+import { firstTarFile, packTar } from '../lib/tar.ts';
 
 /**
  * Writes files owned by root, and creates missing folders. Also works while the node is stopped.

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import { Pauses } from './docker-pauses.ts';
 
 const created = { Running: false, ExitCode: null, Pid: 0 };

@@ -1,12 +1,12 @@
 import { setTimeout } from 'node:timers/promises';
 import type { EngineHealth, EngineNote, PlaceInfo } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { notReady } from './detect.ts';
 import type { Engine, EngineTraits, Found } from './engine.ts';
 import { EngineWatch } from './engine-watch.ts';
 import { looking } from './explain-failure.ts';
-import { thisHost, type Host } from './host.ts';
+import { thisHost, type Host } from '../lib/host.ts';
 import type { KeptLabs } from './kept-labs.ts';
 import { Member } from './member.ts';
 import type { Detected, Place } from './place.ts';

@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import type { EngineHealth } from '../../shared/model/engine.ts';
-import { hasProgram, type Host } from './host.ts';
+import { hasProgram, type Host } from '../lib/host.ts';
 import type { Failure } from './probe.ts';
 
 const unknown = { engine: null, version: null, apiVersion: null, cores: null, memoryMiB: null };

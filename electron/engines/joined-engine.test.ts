@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import { EnginePlaces } from './engine-places.ts';
 import { EngineWatch } from './engine-watch.ts';
 import type { EngineEvent, JoinedEngine } from './engine.ts';

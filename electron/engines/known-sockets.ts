@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 
 /** Where an engine listens by default. */
 export interface KnownSocket {

@@ -1,6 +1,6 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { Engine } from './engine.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 
 /** Somewhere labs can run, e.g. Docker on this machine. */
 export interface Place {

@@ -1,6 +1,6 @@
 import { containerPlace } from './detect.ts';
 import { readContexts } from './docker-contexts.ts';
-import { hasProgram, type Host } from './host.ts';
+import { hasProgram, type Host } from '../lib/host.ts';
 import type { Place, PlaceSource } from './place.ts';
 import { vmPlace } from './vm/vm-place.ts';
 

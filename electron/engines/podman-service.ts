@@ -1,6 +1,6 @@
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 import { serveSocket, type SocketService } from './socket-service.ts';
 
 /**

@@ -2,7 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { DockerAddress } from './docker-address.ts';
 import { DockerApi } from './docker-api.ts';
 import { readEngine, type EngineFacts } from './docker-health.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 import type { Candidate } from './sockets.ts';
 import { askForSocket, openTunnel } from './ssh-tunnel.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import { accepts } from './accepts.ts';
-import { makeProcessFolder } from './process-folder.ts';
+import { makeProcessFolder } from '../lib/process-folder.ts';
 
 /** A socket that is served by a child of this process. */
 export interface SocketService {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { dockerCommand, proxyArguments } from './docker-contexts.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 import { findSockets, socketsAt } from './sockets.ts';
 
 describe('findSockets', () => {

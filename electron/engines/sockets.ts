@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { currentContext, readContexts } from './docker-contexts.ts';
 import { readEndpoint, withoutPassword, type Endpoint, type EndpointOptions } from './endpoint.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../lib/host.ts';
 import { knownSockets } from './known-sockets.ts';
 
 /** An address at which an engine might listen. */

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Engine } from '../engines/engine.ts';
-import { hasProgram, thisHost } from '../engines/host.ts';
+import { hasProgram, thisHost } from '../lib/host.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
 

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { firstTarFile } from '../engines/tar.ts';
+import { firstTarFile } from '../lib/tar.ts';
 import { hashContext, packContext, readContext } from './context.ts';
 
 describe('a build context', () => {

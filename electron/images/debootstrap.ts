@@ -3,7 +3,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { makeProcessFolder } from '../engines/process-folder.ts';
+import { makeProcessFolder } from '../lib/process-folder.ts';
 import { parentFolder, slimFiles, waitFor } from './bootstrap-parts.ts';
 
 const prefix = 'quorate-base-';

@@ -8,7 +8,7 @@ import { ensureBaseImage, findBaseImage, suiteOf, type BaseImageOptions, type Su
 import { withBuildFix } from './build-fix.ts';
 import { BuildOrder } from './build-order.ts';
 import { hashContext, packContext, readContext } from './context.ts';
-import { SharedWork } from './shared-work.ts';
+import { SharedWork } from '../lib/shared-work.ts';
 
 /** Tags of images that this class builds. */
 const builtTag = /^quorate\/[a-z0-9-]+:[0-9a-f]{8}$/;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import { deferred, type Deferred } from '../deferred.ts';
+import { deferred, type Deferred } from '../lib/deferred.ts';
 import { recipes } from '../recipes/index.ts';
 import { Images } from './images.ts';
 import { makeImages, nodeImages, watchImages } from './node-images.ts';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import type { Found } from '../engines/engine.ts';
 import { Inventory } from './inventory.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import { Labs } from './labs.ts';
 
 let lab: ScriptedLab;

@@ -13,7 +13,7 @@ import { listed, plural } from '../../shared/text/sentences.ts';
 import type { Endings } from './endings.ts';
 import type { Found, FoundNetwork, FoundNode, PlaceInUse } from '../engines/engine.ts';
 import { auxiliaryRole, label } from '../engines/labels.ts';
-import { detachedAddresses, labelledAddresses } from '../observe/addresses.ts';
+import { detachedAddresses, labelledAddresses } from '../nodes/addresses.ts';
 import type { Observations } from '../observe/observer.ts';
 import { memberNodes, nonMemberWarnings, outsideNodes } from './member-nodes.ts';
 

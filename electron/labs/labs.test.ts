@@ -3,7 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import type { Found } from '../engines/engine.ts';
 
 let lab: ScriptedLab;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import { NewestAnswers } from './newest-answers.ts';
 
 it('ignores responses that are older than the last one, or about removed objects', async () => {

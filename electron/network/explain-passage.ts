@@ -1,6 +1,6 @@
 import type { OwnedPort } from '../../shared/network/graph.ts';
 import { titleOf, type Acl, type LogicalNetwork, type LogicalRouter } from '../../shared/network/network.ts';
-import { contains, endpointOf, subnetOf } from './ip.ts';
+import { contains, endpointOf, subnetOf } from '../lib/ip.ts';
 import type { MatchedFlow, Passage } from './trace-output.ts';
 
 /** What a switch or router did with the packet. `text` has no full stop. */

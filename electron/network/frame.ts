@@ -1,4 +1,4 @@
-import { bytesOf, isIpv6 } from './ip.ts';
+import { bytesOf, isIpv6 } from '../lib/ip.ts';
 import type { Packet } from './probe.ts';
 
 const be16 = (value: number) => [value >> 8, value & 0xff];

@@ -9,7 +9,7 @@ import {
 } from '../../shared/network/network.ts';
 import type { Hop } from '../../shared/network/trace.ts';
 import { answersPing, explainPassage } from './explain-passage.ts';
-import { isIpv6 } from './ip.ts';
+import { isIpv6 } from '../lib/ip.ts';
 import type { Probe } from './probe.ts';
 import type { Passage } from './trace-output.ts';
 

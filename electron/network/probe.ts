@@ -9,7 +9,7 @@ import {
   type SwitchPort,
 } from '../../shared/network/network.ts';
 import type { TraceInput } from '../../shared/network/trace.ts';
-import { contains, endpointOf, isAddress, isIpv6 } from './ip.ts';
+import { contains, endpointOf, isAddress, isIpv6 } from '../lib/ip.ts';
 
 /** The packet that a workload would send. */
 export interface Probe {

@@ -1,7 +1,7 @@
 import { portsByName } from '../../shared/network/graph.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { Trace } from '../../shared/network/trace.ts';
-import { contains, endpointOf } from './ip.ts';
+import { contains, endpointOf } from '../lib/ip.ts';
 import { microflowOf, type Packet, type Probe } from './probe.ts';
 import { readTrace, type MatchedFlow, type Passage } from './trace-output.ts';
 

@@ -1,5 +1,5 @@
 import type { Millis } from '../../shared/model/lab.ts';
-import { nodeTimers } from './node-timers.ts';
+import { nodeTimers } from '../lib/node-timers.ts';
 
 /**
  * Remembers for how long problems have lasted, for warnings that should not appear because of a short interruption. Every round checks all of them,

@@ -1,6 +1,6 @@
 import type { Millis, NodeState } from '../../shared/model/lab.ts';
 import type { FoundNode } from '../engines/engine.ts';
-import { detachedAddresses } from './addresses.ts';
+import { detachedAddresses } from '../nodes/addresses.ts';
 
 /** A node as its sources need it. */
 export interface WatchedNode {

@@ -1,5 +1,5 @@
 import type { Millis } from '../../shared/model/lab.ts';
-import { nodeTimers } from './node-timers.ts';
+import { nodeTimers } from '../lib/node-timers.ts';
 
 /**
  * A source in a node that is polled, because it does not push everything it knows. There is one question at a time, and none while the node is paused

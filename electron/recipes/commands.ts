@@ -1,4 +1,4 @@
-import type { NodeCommand, StepOf, Word } from '../flows/step.ts';
+import type { NodeCommand, StepOf, Word } from '../steps/step.ts';
 
 /** A command in a node, e.g. `on('node-1', 'ovn-nbctl', 'show')`. */
 export const on = (node: string, ...words: readonly Word[]): NodeCommand => ({ node, words });

@@ -4,7 +4,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found, Need, NodeSpec } from '../engines/engine.ts';
 import { label, labLabels } from '../engines/labels.ts';
-import type { Step } from '../flows/step.ts';
+import type { Step } from '../steps/step.ts';
 import type { LabNow, NetworkRole, Subnets } from './recipe.ts';
 
 /** A node and its addresses. The last byte of each address is 10 + the number of the node. */

@@ -3,7 +3,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { Parameter } from '../../shared/model/request.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
-import type { Operator, Step } from '../flows/step.ts';
+import type { Operator, Step } from '../steps/step.ts';
 import { procedureStep } from './commands.ts';
 import type { FlowRequest } from './recipe.ts';
 

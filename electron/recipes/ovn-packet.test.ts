@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { LabView, TunnelView } from '../../shared/model/lab.ts';
-import type { Step } from '../flows/step.ts';
+import type { Step } from '../steps/step.ts';
 import { recipes } from './index.ts';
 import { joinedPacketStep } from './ovn-packet.ts';
 import { placeOf } from './lab-objects.ts';

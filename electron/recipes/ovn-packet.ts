@@ -1,5 +1,5 @@
 import type { LabView } from '../../shared/model/lab.ts';
-import type { NodeCommand, Step, StepOf } from '../flows/step.ts';
+import type { NodeCommand, Step, StepOf } from '../steps/step.ts';
 import { commandsStep, on } from './commands.ts';
 import type { OvnLab, OvnPlace } from './ovn-info.ts';
 

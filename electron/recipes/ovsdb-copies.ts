@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../shared/errors.ts';
-import type { Operator } from '../flows/step.ts';
+import type { Operator } from '../steps/step.ts';
 import { difference, rowWords } from '../observe/ovn/sync-behind.ts';
 import type { KnownRow, Rows } from '../observe/ovn/sync-rows.ts';
 import { on } from './commands.ts';

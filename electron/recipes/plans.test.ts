@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { hasVotes } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { ledger } from '../flows/ledger.ts';
+import { ledger } from '../steps/ledger.ts';
 import { emptyLab } from '../runs/read-lab.ts';
 import { recipes } from './index.ts';
 import { requestedNodes } from './lab-objects.ts';

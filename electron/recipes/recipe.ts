@@ -4,7 +4,7 @@ import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Remote } from '../drills/canary-link.ts';
 import type { Found } from '../engines/engine.ts';
-import type { NodeCommand, Step } from '../flows/step.ts';
+import type { NodeCommand, Step } from '../steps/step.ts';
 import type { LogFile } from '../logs/log-file.ts';
 import type { Observer, ObserveContext } from '../observe/observer.ts';
 

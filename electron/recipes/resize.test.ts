@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { StepOf } from '../flows/step.ts';
+import type { StepOf } from '../steps/step.ts';
 import { recipes } from './index.ts';
 import { found, labOf, node, typed, viewOf } from '../../test/fakes/products/plans.ts';
 import type { Recipe } from './recipe.ts';

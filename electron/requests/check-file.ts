@@ -4,7 +4,7 @@ import type { PlainText } from '../files/decode-text.ts';
 import { problemsOf } from '../files/mistakes.ts';
 import { notesOn, readWalkthrough } from '../walkthroughs/read-walkthrough.ts';
 import { sizeOf } from '../walkthroughs/tasks.ts';
-import { AllErrors } from './all-errors.ts';
+import { AllErrors } from '../lib/all-errors.ts';
 import { checkLabFile, readLabFile } from './lab-file.ts';
 import { readRequest, type RequestContext } from './request.ts';
 

@@ -4,8 +4,8 @@ import type { RequestInput } from '../../shared/model/request.ts';
 import { mistake, type Mistake } from '../files/mistakes.ts';
 import { otherFile } from '../files/other-files.ts';
 import { YamlText } from '../files/yaml-text.ts';
-import { AllErrors } from './all-errors.ts';
-import { didYouMean } from './did-you-mean.ts';
+import { AllErrors } from '../lib/all-errors.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { truthOf } from './read-settings.ts';
 import { readRequest, type RequestContext } from './request.ts';
 

@@ -9,8 +9,8 @@ import {
   type RequestInput,
   type Setting,
 } from '../../shared/model/request.ts';
-import { AllErrors } from './all-errors.ts';
-import { didYouMean } from './did-you-mean.ts';
+import { AllErrors } from '../lib/all-errors.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { readSettings, shorten } from './read-settings.ts';
 import type { Recipe, RecipeFlow } from '../recipes/recipe.ts';
 

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { plainLines } from '../files/decode-text.ts';
-import { AllErrors } from './all-errors.ts';
+import { AllErrors } from '../lib/all-errors.ts';
 
 export interface Bounds {
   readonly field: string;

@@ -3,7 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { microovn } from '../recipes/microovn/microovn.ts';
 import { ovnRaft } from '../recipes/ovn-raft/ovn-raft.ts';
-import { freeName } from './names.ts';
+import { freeName } from '../lib/names.ts';
 import { readRequest } from './request.ts';
 
 const context = {

@@ -8,9 +8,9 @@ import {
   type LabRequest,
   type RequestInput,
 } from '../../shared/model/request.ts';
-import { freeName, nextFree, suggestName, invalidNameReason } from './names.ts';
-import { AllErrors, joinErrors } from './all-errors.ts';
-import { didYouMean } from './did-you-mean.ts';
+import { freeName, nextFree, suggestName, invalidNameReason } from '../lib/names.ts';
+import { AllErrors, joinErrors } from '../lib/all-errors.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { collectSettings, readInteger, shorten } from './read-settings.ts';
 import { readFollowUps, type RecipeRules } from './read-next.ts';
 

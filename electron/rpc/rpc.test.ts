@@ -9,7 +9,7 @@ import type { LabEvent } from '../../shared/model/event.ts';
 import { terminalCredit } from '../../shared/rpc/rpc.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../shared/rpc/transport.ts';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import type { TerminalSink } from './door.ts';
 import { handlersWith, type Parts } from '../../test/fakes/rpc/handlers.ts';
 import { memoryTransports } from './memory-transport.ts';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { answering, RunsOnFake, secret } from '../../test/fakes/runs/runs-on-fake.ts';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 
 let fake: RunsOnFake;
 beforeEach(() => {

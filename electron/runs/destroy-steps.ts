@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Engine } from '../engines/engine.ts';
 import { recordVolume, snapshotNote } from '../engines/snapshot-names.ts';
-import { recordLine } from '../flows/snapshot-lines.ts';
-import type { Step } from '../flows/step.ts';
+import { recordLine } from '../steps/snapshot-lines.ts';
+import type { Step } from '../steps/step.ts';
 import type { Inventory } from './lab-inventory.ts';
 
 /** Milliseconds in which Docker ends the save of a node that was removed meanwhile. It has no call or event that says whether one is running. */

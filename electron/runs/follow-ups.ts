@@ -1,6 +1,6 @@
 import type { FollowUpState } from '../../shared/model/request.ts';
 import type { Engine } from '../engines/engine.ts';
-import type { Step } from '../flows/step.ts';
+import type { Step } from '../steps/step.ts';
 import { writeStates, type FollowUpList } from './recovery/follow-up-states.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { deferred } from '../deferred.ts';
+import { deferred } from '../lib/deferred.ts';
 import { stepStates, ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 let toy: ToyRuns;

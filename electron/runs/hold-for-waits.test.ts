@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { FlowRecord } from '../flows/flow-record.ts';
-import type { Step } from '../flows/step.ts';
+import { FlowRecord } from '../steps/execution-record.ts';
+import type { Step } from '../steps/step.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
 
 const commands: Step = { kind: 'commands', id: 'c', title: 'c', timeout: 1, chains: [] };

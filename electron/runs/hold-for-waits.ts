@@ -1,4 +1,4 @@
-import type { StepRecord } from '../flows/flow-record.ts';
+import type { StepRecord } from '../steps/execution-record.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { LiveRun } from './live-run.ts';
 

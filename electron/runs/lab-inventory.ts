@@ -1,6 +1,6 @@
 import type { Receipt } from '../../shared/model/run.ts';
 import type { Engine, Found } from '../engines/engine.ts';
-import type { FlowRecord } from '../flows/flow-record.ts';
+import type { FlowRecord } from '../steps/execution-record.ts';
 
 type Item = Receipt['removed'][number];
 

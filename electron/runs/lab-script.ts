@@ -1,7 +1,7 @@
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
-import type { Step } from '../flows/step.ts';
-import { toScript } from '../flows/to-script.ts';
+import type { Step } from '../steps/step.ts';
+import { toScript } from '../steps/to-script.ts';
 import { subnetsOf } from '../labs/subnets.ts';
 import { readRequest } from '../requests/request.ts';
 import type { RunsDeps } from './deps.ts';

@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Found } from '../engines/engine.ts';
-import type { FlowRecord, StepRecord } from '../flows/flow-record.ts';
-import type { FlowDeps } from '../flows/flow.ts';
-import { runFlow, undoFlow } from '../flows/run-flow.ts';
+import type { FlowRecord, StepRecord } from '../steps/execution-record.ts';
+import type { FlowDeps } from '../steps/execution.ts';
+import { runFlow, undoFlow } from '../steps/execute.ts';
 import type { RunPlan } from './run-plan.ts';
 
 /** How many subnets a run tries if they turn out to be in use. */

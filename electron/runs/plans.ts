@@ -6,7 +6,7 @@ import type { FollowUp, LabRequest, NextFlow } from '../../shared/model/request.
 import { finishRestoreTitle } from '../../shared/model/snapshot.ts';
 import { planDrill } from '../drills/plan-drill.ts';
 import { refuseLacking } from '../engines/lacks.ts';
-import type { Step } from '../flows/step.ts';
+import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { destroySteps } from './destroy-steps.ts';
 import { finishSteps, recreateMissing } from './recovery/finish.ts';

@@ -10,7 +10,7 @@ import { WebSocket, type ClientOptions } from 'ws';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { handlersWith } from '../../test/fakes/rpc/handlers.ts';
 import { websocketTransport } from '../rpc/websocket-transport.ts';
-import { contentSecurityPolicy } from '../security-policy.ts';
+import { contentSecurityPolicy } from '../lib/security-policy.ts';
 import { openBrowserDoor } from './browser-door.ts';
 
 let origin = '';

@@ -9,7 +9,7 @@ import { maxFrameBytes } from '../../shared/rpc/frames.ts';
 import type { Handlers } from '../rpc/door.ts';
 import { serveClient } from '../rpc/rpc-server.ts';
 import { websocketTransport } from '../rpc/websocket-transport.ts';
-import { contentSecurityPolicy } from '../security-policy.ts';
+import { contentSecurityPolicy } from '../lib/security-policy.ts';
 import { refuseRequest, refuseUpgrade, subProtocol } from './guard.ts';
 import { readStatic } from './static-files.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { thisHost } from '../engines/host.ts';
+import { thisHost } from '../lib/host.ts';
 import { knownSockets } from '../engines/known-sockets.ts';
 
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */

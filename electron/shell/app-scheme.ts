@@ -1,6 +1,6 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { extname, join, sep } from 'node:path';
-import { contentSecurityPolicy } from '../security-policy.ts';
+import { contentSecurityPolicy } from '../lib/security-policy.ts';
 
 /** A custom scheme instead of `file:`, so that the page has its own origin and cannot read other files. */
 export const appScheme = 'quorate-app';

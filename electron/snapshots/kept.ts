@@ -3,10 +3,10 @@ import { totalBytes } from '../../shared/text/disk-size.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import type { Engine, FoundSnapshot } from '../engines/engine.ts';
-import { allOf } from '../flows/flow.ts';
+import { allOf } from '../steps/execution.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
-import { freeName, suggestName, invalidNameReason } from '../requests/names.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
+import { freeName, suggestName, invalidNameReason } from '../lib/names.ts';
 import { parseRecord } from './record.ts';
 
 type SnapshotEngine = Pick<Engine, 'listSnapshots'>;

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RunsOnFake } from '../../test/fakes/runs/runs-on-fake.ts';
-import { actOnNode } from '../actions.ts';
+import { actOnNode } from '../engines/node-actions.ts';
 import type { RunView } from '../../shared/model/run.ts';
 
 let fake: RunsOnFake;

@@ -1,4 +1,4 @@
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import type { Add } from './problems.ts';
 import { looksLikeCommand } from './prompts.ts';
 import type { Reading } from './reading.ts';

@@ -1,5 +1,5 @@
 import { warningCodes } from '../../shared/model/warning-codes.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { readCondition, type ViewCondition } from './conditions.ts';
 import { isAside } from './node-names.ts';
 import type { Reading } from './reading.ts';

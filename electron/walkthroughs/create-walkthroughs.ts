@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
-import { stateFolder } from '../user-folders.ts';
+import { stateFolder } from '../lib/user-folders.ts';
 import type { Engine } from '../engines/engine.ts';
-import { thisHost } from '../engines/host.ts';
+import { thisHost } from '../lib/host.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';

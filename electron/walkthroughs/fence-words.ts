@@ -1,4 +1,4 @@
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import type { Add } from './problems.ts';
 
 /** What the first line of a fence says. */

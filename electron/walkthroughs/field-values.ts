@@ -2,7 +2,7 @@ import type { ReplicaKind } from '../../shared/model/database.ts';
 import type { LabState, NodeState, TunnelView } from '../../shared/model/lab.ts';
 import type { QuorumState } from '../../shared/verdict/quorum.ts';
 import { warningCodes } from '../../shared/model/warning-codes.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { allFields, unknownName, type Field, type Fields, type Lab } from './check-fields.ts';
 import type { Operator, ViewCondition } from './conditions.ts';
 import { isAside, whyNoNode } from './node-names.ts';

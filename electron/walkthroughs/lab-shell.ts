@@ -2,7 +2,7 @@ import { LabError, toWireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import type { Engine, ExecOptions, ExecResult, FoundNode } from '../engines/engine.ts';
-import { Secrets } from '../flows/secrets.ts';
+import { Secrets } from '../steps/secrets.ts';
 import type { IdleShell } from '../terminals/lab-shells.ts';
 import { brokenPipe, type CommandEnd } from '../terminals/shell-commands.ts';
 import { assignments } from '../terminals/shell-hooks.ts';

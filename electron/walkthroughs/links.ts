@@ -1,6 +1,6 @@
 import type { Place } from '../../shared/errors.ts';
 import type { Inline, Target } from '../../shared/walkthrough/walkthrough.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import type { Reading } from './reading.ts';
 
 const isWeb = (url: string) => /^https?:\/\//i.test(url);

@@ -1,4 +1,4 @@
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import type { Add, Why } from './problems.ts';
 import type { Reading } from './reading.ts';
 

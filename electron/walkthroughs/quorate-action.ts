@@ -4,7 +4,7 @@ import { drillInput, drillLimit, faults } from '../../shared/model/drill.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { nodeActions } from '../../shared/rpc/rpc.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
-import { didYouMean } from '../requests/did-you-mean.ts';
+import { didYouMean } from '../lib/did-you-mean.ts';
 import { shellWords } from './shell-text.ts';
 
 const verbs = [...nodeActions, 'reconnect', 'member', 'do', 'drill', 'deploy'] as const;

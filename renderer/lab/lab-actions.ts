@@ -4,7 +4,7 @@ import { keyLabel } from '../lib/keys.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import { dockWords } from './dock/words.ts';
-import type { FlowTasks } from './flows/flow-tasks.svelte.ts';
+import type { FlowTasks } from './actions/action-tasks.svelte.ts';
 import { layersOf } from './canvas/layers.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { labWords } from './words.ts';

@@ -13,7 +13,7 @@ import type { LabTasks } from '../lib/lab-tasks.ts';
 import type { MenuEntry, MenuItem } from '../parts/kinds.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DrillTasks } from './drill/drill-tasks.svelte.ts';
-import { isFor } from './flows/choices.ts';
+import { isFor } from './actions/choices.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { words as pageWords } from '../lib/words.ts';
 import type { RecordingState } from '../walkthrough/recording.svelte.ts';

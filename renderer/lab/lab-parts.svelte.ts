@@ -7,14 +7,14 @@ import { DockState } from './dock/dock-state.svelte.ts';
 import { TerminalOptions } from './dock/terminal-options.svelte.ts';
 import { DrillTasks } from './drill/drill-tasks.svelte.ts';
 import { FirstState } from './first/first-state.svelte.ts';
-import { FlowTasks } from './flows/flow-tasks.svelte.ts';
+import { FlowTasks } from './actions/action-tasks.svelte.ts';
 import { LabKeys } from './keys.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { Made } from './made.svelte.ts';
 import { NetworkState } from './network/network-state.svelte.ts';
 import { RecordingState } from '../walkthrough/recording.svelte.ts';
 import { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
-import { RepairTasks } from './flows/repair-tasks.svelte.ts';
+import { RepairTasks } from './actions/repair-tasks.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
 
 /** Everything that acts on the lab of a screen, connected with each other. */

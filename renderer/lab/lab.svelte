@@ -15,7 +15,7 @@
   import DrillPanel from './drill/drill-panel.svelte';
   import Ended from './ended.svelte';
   import FirstSteps from './first/first-steps.svelte';
-  import FlowDialog from './flows/flow-dialog.svelte';
+  import FlowDialog from './actions/action-dialog.svelte';
   import { labActions } from './lab-actions.ts';
   import LabBar from './lab-bar.svelte';
   import { labItems } from './lab-items.ts';

@@ -2,7 +2,7 @@
   import { untrack } from 'svelte';
   import type { WireError } from '../../shared/errors.ts';
   import type { RunView } from '../../shared/model/run.ts';
-  import { resultOf } from '../lab/flows/result.ts';
+  import { resultOf } from '../lab/actions/result.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

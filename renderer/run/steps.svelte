@@ -5,7 +5,7 @@
   import { progressOf } from '../lib/progress.ts';
   import { tenths } from '../lib/clock.svelte.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
-  import { resultOf } from '../lab/flows/result.ts';
+  import { resultOf } from '../lab/actions/result.ts';
   import { labWords } from '../lab/words.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

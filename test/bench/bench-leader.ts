@@ -2,7 +2,7 @@ import { chromiumPath } from '../chromium.ts';
 import { chromium, type Page } from '@playwright/test';
 import { StringDecoder } from 'node:string_decoder';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { nodeTimers } from '../../electron/observe/node-timers.ts';
+import { nodeTimers } from '../../electron/lib/node-timers.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
 import { startDoor } from './bench-backend.ts';
 import { limit, roundsOr, type Result } from './measure.ts';

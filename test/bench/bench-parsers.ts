@@ -4,7 +4,7 @@ import { Demux } from '../../electron/engines/docker-demux.ts';
 import { readShowStat } from '../../electron/observe/haproxy/show-stat.ts';
 import { readClusterStatus } from '../../electron/observe/ovn/cluster-status.ts';
 import { readCrmMon } from '../../electron/observe/pacemaker/crm-mon.ts';
-import { packageRoot } from '../../electron/package-root.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { bootstrapTemplate } from '../../electron/recipes/lxd/preseed.ts';
 import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { expect, test as base, type Page } from '@playwright/test';
-import { contentSecurityPolicy } from '../../electron/security-policy.ts';
+import { contentSecurityPolicy } from '../../electron/lib/security-policy.ts';
 import { lab, setScene } from './shell/stage.ts';
 
 /**

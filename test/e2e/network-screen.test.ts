@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, type Page } from '@playwright/test';
-import { contentSecurityPolicy } from '../../electron/security-policy.ts';
+import { contentSecurityPolicy } from '../../electron/lib/security-policy.ts';
 import { networkOf, projectsOf, switchOf } from '../fakes/shared/networks.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { expectAccessible } from './axe.ts';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
-import { makeProcessFolder } from '../../electron/engines/process-folder.ts';
+import { makeProcessFolder } from '../../electron/lib/process-folder.ts';
 import { parentFolder } from '../../electron/images/bootstrap-parts.ts';
 import { mmdebstrap } from '../../electron/images/mmdebstrap.ts';
 

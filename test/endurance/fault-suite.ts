@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { actOnNode } from '../../electron/actions.ts';
+import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { followers } from '../../shared/verdict/activity.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';

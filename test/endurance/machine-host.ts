@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { shellLine } from '../../shared/text/shell-line.ts';
-import { thisHost } from '../../electron/engines/host.ts';
-import { packTar } from '../../electron/engines/tar.ts';
+import { thisHost } from '../../electron/lib/host.ts';
+import { packTar } from '../../electron/lib/tar.ts';
 import { imageFolder, kitFolder, vmFolders } from '../../electron/engines/vm/folders.ts';
 import { ensureImageDisk } from '../../electron/engines/vm/image-disk.ts';
 import { Images } from '../../electron/images/images.ts';
-import { packageRoot } from '../../electron/package-root.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
 import { openEngine } from '../engine/open-engine.ts';
 import { until } from '../engine/until.ts';
 

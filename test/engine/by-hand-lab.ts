@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { actOnLab, actOnNode } from '../../electron/actions.ts';
+import { actOnLab, actOnNode } from '../../electron/engines/node-actions.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { followers } from '../../shared/verdict/activity.ts';
 import type { LabView } from '../../shared/model/lab.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/detect.ts';
-import { thisHost } from '../../electron/engines/host.ts';
+import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { eachSubject } from './each-subject.ts';

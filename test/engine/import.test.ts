@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { packTar } from '../../electron/engines/tar.ts';
+import { packTar } from '../../electron/lib/tar.ts';
 import { eachSubject } from './each-subject.ts';
 import { findSubjects } from './subjects.ts';
 

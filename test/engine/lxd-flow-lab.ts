@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect } from 'vitest';
-import { actOnNode } from '../../electron/actions.ts';
+import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import type { Dialect } from '../../electron/recipes/lxd/dialect.ts';
 import type { FlowInput } from '../../electron/requests/read-next.ts';

@@ -1,4 +1,4 @@
-import { actOnNode } from '../../electron/actions.ts';
+import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { promotedIn } from '../../electron/recipes/ovn-pacemaker/health.ts';
 import type { LabView } from '../../shared/model/lab.ts';

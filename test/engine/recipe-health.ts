@@ -1,5 +1,5 @@
 import type { Found } from '../../electron/engines/engine.ts';
-import type { Step, StepOf } from '../../electron/flows/step.ts';
+import type { Step, StepOf } from '../../electron/steps/step.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/labs/subnets.ts';
 import { LabError } from '../../shared/errors.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { actOnNode } from '../../electron/actions.ts';
+import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import type { LabView } from '../../shared/model/lab.ts';

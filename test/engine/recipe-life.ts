@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { actOnLab } from '../../electron/actions.ts';
+import { actOnLab } from '../../electron/engines/node-actions.ts';
 import { hasVotes } from '../../shared/model/database.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { RecipeLab } from './recipe-lab.ts';

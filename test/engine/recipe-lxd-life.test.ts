@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Step } from '../../electron/flows/step.ts';
+import type { Step } from '../../electron/steps/step.ts';
 import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
 import { lxd } from '../../electron/recipes/lxd/lxd.ts';
 import { bootstrapTemplate, joinTemplate } from '../../electron/recipes/lxd/preseed.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { actOnNode } from '../../electron/actions.ts';
+import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/recipes/index.ts';
 import { promotedIn, missingHealth } from '../../electron/recipes/ovn-pacemaker/health.ts';
 import type { LabView } from '../../shared/model/lab.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { detectEngine } from '../../electron/engines/detect.ts';
 import type { Engine, ExecResult } from '../../electron/engines/engine.ts';
-import { thisHost } from '../../electron/engines/host.ts';
+import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
 import { recipes as all } from '../../electron/recipes/index.ts';

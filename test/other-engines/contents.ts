@@ -10,7 +10,7 @@ import { removeNode } from '../../electron/engines/docker-nodes.ts';
 import { listSnapshots, removeSnapshot } from '../../electron/engines/docker-snapshots.ts';
 import { removeVolume } from '../../electron/engines/docker-volumes.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { Host } from '../../electron/engines/host.ts';
+import type { Host } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { createDockerEngine } from '../../electron/engines/docker.ts';
 import { DockerApi } from '../../electron/engines/docker-api.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { hasProgram, thisHost } from '../../electron/engines/host.ts';
+import { hasProgram, thisHost } from '../../electron/lib/host.ts';
 import { catalog, type OtherEngineName } from './catalog.ts';
 import { copyImages, emptyEngine } from './contents.ts';
 import { debianTree, Unavailable } from './debian-tree.ts';

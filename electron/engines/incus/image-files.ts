@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import { packageRoot } from '../../package-root.ts';
+import { packageRoot } from '../../lib/package-root.ts';
 import type { Engine, ImageFiles } from '../engine.ts';
-import { packTar } from '../tar.ts';
+import { packTar } from '../../lib/tar.ts';
 import { incusArchitecture } from './architecture.ts';
 
 /** The part of an OCI image configuration that says how to start its program. */

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { SharedWork } from '../../images/shared-work.ts';
+import { SharedWork } from '../../lib/shared-work.ts';
 import type { Engine, FoundImage, ImageSource } from '../engine.ts';
 import { refuseForeign } from './architecture.ts';
 import type { IncusApi } from './incus-api.ts';

@@ -1,4 +1,4 @@
-import type { Host } from '../host.ts';
+import type { Host } from '../../lib/host.ts';
 import type { Place, PlaceSource } from '../place.ts';
 import { createIncusEngine } from './incus.ts';
 import { Remotes, type Remote } from './remotes.ts';

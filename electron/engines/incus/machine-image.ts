@@ -5,9 +5,9 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
-import { allOf } from '../../flows/flow.ts';
+import { allOf } from '../../steps/execution.ts';
 import { hashContext, packContext, readContext } from '../../images/context.ts';
-import { packageRoot } from '../../package-root.ts';
+import { packageRoot } from '../../lib/package-root.ts';
 import type { Engine, ImageFiles } from '../engine.ts';
 import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';
 

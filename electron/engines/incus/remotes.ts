@@ -2,8 +2,8 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { StateFile } from '../../state/state-file.ts';
-import { stateFolder } from '../../user-folders.ts';
-import type { Host } from '../host.ts';
+import { stateFolder } from '../../lib/user-folders.ts';
+import type { Host } from '../../lib/host.ts';
 
 /** An Incus cluster that this user can run labs on. */
 export interface Remote {

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { invalidNameReason } from '../../requests/names.ts';
+import { invalidNameReason } from '../../lib/names.ts';
 import { makeCertificate } from './certificate.ts';
 import { readHealth } from './health.ts';
 import { listHosts } from './hosts.ts';

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheFolder, stateFolder } from '../../user-folders.ts';
-import type { Host } from '../host.ts';
-import { packageRoot } from '../../package-root.ts';
+import { cacheFolder, stateFolder } from '../../lib/user-folders.ts';
+import type { Host } from '../../lib/host.ts';
+import { packageRoot } from '../../lib/package-root.ts';
 
 /** Where virtual machines have their files. */
 export interface VmFolders {

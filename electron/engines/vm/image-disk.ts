@@ -3,7 +3,7 @@ import { copyFile, mkdir, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
-import { makeProcessFolder } from '../process-folder.ts';
+import { makeProcessFolder } from '../../lib/process-folder.ts';
 import { findAccelerator } from './accelerator.ts';
 import { imageFolder, imagesWithDisks, type VmFolders } from './folders.ts';
 import { ensureKit } from './kit.ts';

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
-import { makeProcessFolder } from '../process-folder.ts';
+import { makeProcessFolder } from '../../lib/process-folder.ts';
 import { kitFolder, kitSources, type VmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';
 

@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { shellLine } from '../../../shared/text/shell-line.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import { hasProgram, type Host } from '../host.ts';
+import { hasProgram, type Host } from '../../lib/host.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { kitFolder, vmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';

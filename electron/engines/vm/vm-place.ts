@@ -1,4 +1,4 @@
-import type { Host } from '../host.ts';
+import type { Host } from '../../lib/host.ts';
 import type { Place } from '../place.ts';
 import { lookForQemu } from './vm-health.ts';
 import { openVmEngine } from './vm.ts';

@@ -1,14 +1,14 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { SharedWork } from '../../images/shared-work.ts';
+import { SharedWork } from '../../lib/shared-work.ts';
 import { StateFile } from '../../state/state-file.ts';
 import { DockerApi } from '../docker-api.ts';
 import { listImages } from '../docker-images.ts';
 import { saveDisk } from '../docker-snapshots.ts';
 import { createDockerEngine } from '../docker.ts';
 import type { Engine, FoundImage } from '../engine.ts';
-import type { Host } from '../host.ts';
+import type { Host } from '../../lib/host.ts';
 import { hostsWithoutDns } from '../node-names.ts';
 import { savedImage } from '../snapshot-names.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
-import { askSocket } from '../ask-socket.ts';
-import type { NodeSockets } from '../node-sockets.ts';
+import { askSocket } from '../../nodes/ask-socket.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import { PolledSource } from '../polled-source.ts';
 import { readShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
 

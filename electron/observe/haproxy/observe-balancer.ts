@@ -2,8 +2,8 @@ import type { EntitiesView, Millis, Observed } from '../../../shared/model/lab.t
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
 import { auxiliaryRole } from '../../engines/labels.ts';
-import { detachedAddresses } from '../addresses.ts';
-import { NodeSockets } from '../node-sockets.ts';
+import { detachedAddresses } from '../../nodes/addresses.ts';
+import { NodeSockets } from '../../nodes/node-sockets.ts';
 import type { Observations, ObserveContext, Observer } from '../observer.ts';
 import { NodeSources, watchedNodes } from '../node-sources.ts';
 import { BalancerSource } from './balancer-source.ts';

@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeSockets } from '../node-sockets.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 
 export interface Question {
   readonly path: string;

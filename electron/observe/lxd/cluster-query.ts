@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis, Observed } from '../../../shared/model/lab.ts';
-import { nodeTimers } from '../node-timers.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 
 /** Milliseconds: between two questions, for a response, and after a failure until another node is asked. */
 export interface Pace {

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
-import { nodeTimers } from '../node-timers.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import { askDaemon, type Question } from './ask-daemon.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { ClusterQuery } from './cluster-query.ts';

@@ -1,7 +1,7 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Observed } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/engine.ts';
-import { detachedAddresses, hostOf, labelledAddresses } from '../addresses.ts';
+import { detachedAddresses, hostOf, labelledAddresses } from '../../nodes/addresses.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import type { LastingOrInitial } from './lasting-or-initial.ts';
 import type { RaftNode } from './raft-node.ts';

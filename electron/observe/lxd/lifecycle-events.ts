@@ -1,6 +1,6 @@
 import { WebSocket } from 'ws';
-import type { NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 
 /** Milliseconds: for a connection to open, and until the next attempt. */
 const limits = { connect: 5000, retry: 2000 };

@@ -1,9 +1,9 @@
 import type { EntitiesView, Observed } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
-import { detachedAddresses, labelledAddresses } from '../addresses.ts';
+import { detachedAddresses, labelledAddresses } from '../../nodes/addresses.ts';
 import { Leaderless } from '../leaderless.ts';
-import { NodeSockets } from '../node-sockets.ts';
+import { NodeSockets } from '../../nodes/node-sockets.ts';
 import type { Observations, ObserveContext, Observer } from '../observer.ts';
 import { askDaemon } from './ask-daemon.ts';
 import { assess, type Assessment } from './assessment.ts';

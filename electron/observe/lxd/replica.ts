@@ -1,6 +1,6 @@
 import type { Replica, ReplicaKind } from '../../../shared/model/database.ts';
 import type { Millis, NodeState } from '../../../shared/model/lab.ts';
-import { hostOf } from '../addresses.ts';
+import { hostOf } from '../../nodes/addresses.ts';
 import type { DqliteStatus } from './dqlite-source.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { RaftMetadata } from './raft-metadata.ts';

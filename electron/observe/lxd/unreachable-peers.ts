@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
-import type { NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 
 /**
  * Milliseconds: between two looks, after a look with a segment that was sent twice, and for a response. dqlite's leader sends something every

@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
-import { askSocket } from '../ask-socket.ts';
-import type { NodeSockets } from '../node-sockets.ts';
+import { askSocket } from '../../nodes/ask-socket.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import { PolledSource } from '../polled-source.ts';
 
 /** Milliseconds between two questions, and the time limit of an answer: the agent itself waits up to 5 s for the database. */

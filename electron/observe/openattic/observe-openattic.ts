@@ -1,6 +1,6 @@
 import type { FoundNode } from '../../engines/engine.ts';
-import { labelledAddresses } from '../addresses.ts';
-import { LabSockets } from '../lab-sockets.ts';
+import { labelledAddresses } from '../../nodes/addresses.ts';
+import { LabSockets } from '../../nodes/lab-sockets.ts';
 import { NodeSources, watchedNodes } from '../node-sources.ts';
 import type { Observations, ObserveContext, Observer } from '../observer.ts';
 import { observePostgres, type PostgresSubject } from '../postgres/observe-postgres.ts';

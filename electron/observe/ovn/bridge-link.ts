@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
-import type { NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import { countersRequest, decode, encode, messageType, packetOut, readCounter, type Message } from './openflow.ts';
 
 /** Milliseconds that ovs-vswitchd has for an answer. */

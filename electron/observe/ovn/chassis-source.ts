@@ -2,8 +2,8 @@ import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { JsonRpcSession } from '../../../shared/ovsdb/session.ts';
-import type { NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import { PolledSource } from '../polled-source.ts';
 import { BridgeLink } from './bridge-link.ts';
 

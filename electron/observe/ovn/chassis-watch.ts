@@ -1,8 +1,8 @@
 import { dirname } from 'node:path/posix';
 import type { Millis, TunnelView, Warning } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/engine.ts';
-import { detachedAddresses } from '../addresses.ts';
-import type { LabSockets } from '../lab-sockets.ts';
+import { detachedAddresses } from '../../nodes/addresses.ts';
+import type { LabSockets } from '../../nodes/lab-sockets.ts';
 import { NodeSources, type WatchedNode } from '../node-sources.ts';
 import { ChassisSource } from './chassis-source.ts';
 import { ChassisWarnings } from './chassis-warnings.ts';

@@ -1,5 +1,5 @@
-import type { NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 
 /**
  * Asks our MicroOVN daemon (resources/images/microovn/src/api.ts) with one HTTP/1.0 request, whose answer ends with the connection.

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { NodeSocket, NodeSockets } from '../node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../nodes/node-sockets.ts';
 import { DatabaseSource } from './database-source.ts';
 
 const database = {

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import type { Tables } from '../../../shared/ovsdb/rows.ts';
 import type { JsonRpcSession } from '../../../shared/ovsdb/session.ts';
-import { nodeTimers } from '../node-timers.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import { readClusterStatus, type ClusterStatus } from './cluster-status.ts';
 import { DatabaseServer, firstAnswer, type ServerOptions } from './database-server.ts';
 import type { Monitors } from './monitors.ts';

@@ -1,11 +1,11 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Millis, Warning } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import { hostOf } from '../addresses.ts';
+import { hostOf } from '../../nodes/addresses.ts';
 import { Leaderless } from '../leaderless.ts';
-import type { NodeSockets } from '../node-sockets.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import { NodeSources, type WatchedNode } from '../node-sources.ts';
-import { nodeTimers } from '../node-timers.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import type { OvnDatabase } from './database-server.ts';
 import { DatabaseSource, type SourceChange } from './database-source.ts';
 import { impairmentOf, rewrite } from './impairment.ts';

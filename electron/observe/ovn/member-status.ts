@@ -1,5 +1,5 @@
-import type { NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import { askDaemon } from './control-socket.ts';
 
 /** Milliseconds. `answer`: time limit, which is long because the daemon asks every member first. `again`: until the next question. */

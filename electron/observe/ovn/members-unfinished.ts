@@ -2,7 +2,7 @@ import type { LogicalView, Millis, Warning } from '../../../shared/model/lab.ts'
 import { advise } from '../../../shared/verdict/remedy.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundNode } from '../../engines/engine.ts';
-import { detachedAddresses } from '../addresses.ts';
+import { detachedAddresses } from '../../nodes/addresses.ts';
 import type { ObserveContext, Observer } from '../observer.ts';
 
 /** Milliseconds after its start in which a node may still be connecting its port. */

@@ -1,7 +1,7 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { LogicalRouter, Route, RouterPort } from '../../../shared/network/network.ts';
 import { flag, integer, stringMap, strings, text, type Row, type Tables } from '../../../shared/ovsdb/rows.ts';
-import { subnetOf } from '../../network/ip.ts';
+import { subnetOf } from '../../lib/ip.ts';
 import type { NetworkPlaces } from './network-places.ts';
 import { byName, byPriority, loadBalancersOf, referred } from './network-rows.ts';
 

@@ -7,7 +7,7 @@ import {
   type SwitchPort,
 } from '../../../shared/network/network.ts';
 import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../shared/ovsdb/rows.ts';
-import { isAddress, subnetOf } from '../../network/ip.ts';
+import { isAddress, subnetOf } from '../../lib/ip.ts';
 import type { Binding, NetworkPlaces } from './network-places.ts';
 import { byName, loadBalancersOf, referred } from './network-rows.ts';
 

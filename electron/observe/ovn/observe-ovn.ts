@@ -2,7 +2,7 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { ChassisView, Observed } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../engines/engine.ts';
-import { LabSockets } from '../lab-sockets.ts';
+import { LabSockets } from '../../nodes/lab-sockets.ts';
 import { NodeSources, watchedNodes, type WatchedNode } from '../node-sources.ts';
 import type { Observations, ObserveContext, Observer } from '../observer.ts';
 import { ChassisWatch, type ChassisPaths } from './chassis-watch.ts';

@@ -1,7 +1,7 @@
 import type { Millis } from '../../../shared/model/lab.ts';
 import { JsonRpcSession } from '../../../shared/ovsdb/session.ts';
-import type { NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 
 /** How to notice a process that keeps its socket open but hangs. In milliseconds. */
 export interface Probe {

@@ -1,5 +1,5 @@
 import type { Millis } from '../../../shared/model/lab.ts';
-import type { NodeSockets } from '../node-sockets.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import type { OvnDatabase } from './database-server.ts';
 import { readEnd, readLoggedError, type LoggedError } from './server-log.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeSockets } from '../node-sockets.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 
 /** Why an ovsdb-server does not work, as its log file says. */
 export interface LoggedError {

@@ -3,7 +3,7 @@ import type { Millis } from '../../../shared/model/lab.ts';
 import type { Tables } from '../../../shared/ovsdb/rows.ts';
 import type { JsonRpcSession } from '../../../shared/ovsdb/session.ts';
 import { Monitors } from './monitors.ts';
-import type { NodeSockets } from '../node-sockets.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import { OvsdbConnection } from './ovsdb-connection.ts';
 import { hasRemote, readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { NodeSocket, NodeSockets } from '../node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../nodes/node-sockets.ts';
 import { SyncSource } from './sync-source.ts';
 
 const database = {

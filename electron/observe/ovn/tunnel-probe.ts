@@ -1,5 +1,5 @@
 import type { Millis } from '../../../shared/model/lab.ts';
-import { nodeTimers } from '../node-timers.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import type { Bridge } from './bridge-link.ts';
 
 /** One end of a tunnel: the OpenFlow port of a node's bridge. */

@@ -1,8 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
-import { askSocket } from '../ask-socket.ts';
-import type { NodeSocket, NodeSockets } from '../node-sockets.ts';
-import { nodeTimers } from '../node-timers.ts';
+import { askSocket } from '../../nodes/ask-socket.ts';
+import type { NodeSocket, NodeSockets } from '../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import { PolledSource } from '../polled-source.ts';
 import { readOpinion, readReasons, type Opinion, type Reasons } from './opinion.ts';
 

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import pg from 'pg';
 import { LabError } from '../../../shared/errors.ts';
-import { nodeTimers } from '../node-timers.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 
 export interface PostgresLogin {
   readonly user: string;

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
-import type { NodeSockets } from '../node-sockets.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import { PolledSource } from '../polled-source.ts';
 import { PostgresClient } from './postgres-client.ts';
 import { readReport, reportQuery, type ServerReport } from './report.ts';

@@ -1,6 +1,6 @@
 import { isMap } from 'yaml';
 import type { WireError } from '../../../shared/errors.ts';
-import { didYouMean } from '../../requests/did-you-mean.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
 import { checkObjects } from './check-preseed-objects.ts';
 import type { Dialect } from './dialect.ts';
 import { PreseedText, type PreseedKey } from './preseed-text.ts';

@@ -1,4 +1,4 @@
-import type { NodeCommand, Word } from '../../flows/step.ts';
+import type { NodeCommand, Word } from '../../steps/step.ts';
 import { on } from '../commands.ts';
 import type { Dialect } from './dialect.ts';
 import { clusterAddress, type LxdPlace } from './nodes.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../lab-objects.ts';
 import type { Lab, LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';

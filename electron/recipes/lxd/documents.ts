@@ -1,6 +1,6 @@
 import type { LabDocument } from '../../../shared/model/recipe.ts';
 import { label } from '../../engines/labels.ts';
-import { ended } from '../../flows/here-document.ts';
+import { ended } from '../../steps/here-document.ts';
 import { placeOf } from '../lab-objects.ts';
 import type { Lab } from '../recipe.ts';
 import type { Dialect } from './dialect.ts';

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { Step, StepOf } from '../../flows/step.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
 import { missingJoin, missingLeader, missingMembership, missingStatus } from '../database-health.ts';
 import { client } from './commands.ts';
 import type { Dialect } from './dialect.ts';

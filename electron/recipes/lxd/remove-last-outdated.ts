@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { clusterAddress, type LxdPlace } from './nodes.ts';
 import { apiPort, removeServer, waitReady } from './commands.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { label } from '../../engines/labels.ts';
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import { refuseQuorumLoss, missingVoteRemoval } from '../database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';
 import type { Lab, LabNow } from '../recipe.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Setting } from '../../../shared/model/request.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import type { Recipe } from '../recipe.ts';
 import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';

@@ -1,4 +1,4 @@
-import type { NodeCommand, StepOf } from '../../flows/step.ts';
+import type { NodeCommand, StepOf } from '../../steps/step.ts';
 import { on } from '../commands.ts';
 import { addMember, cleanUpJoin, resetNode, setConfig } from './commands.ts';
 import type { Dialect } from './dialect.ts';

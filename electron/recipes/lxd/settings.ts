@@ -3,7 +3,7 @@ import type { LabRequest } from '../../../shared/model/request.ts';
 import { isPreseed } from '../../files/other-files.ts';
 import { tidyYaml } from '../../files/tidy-yaml.ts';
 import { clusterDefaults } from '../../observe/lxd/cluster-config.ts';
-import { AllErrors } from '../../requests/all-errors.ts';
+import { AllErrors } from '../../lib/all-errors.ts';
 import { checkPreseed } from './check-preseed.ts';
 import type { Dialect } from './dialect.ts';
 import { PreseedText, type PreseedKey } from './preseed-text.ts';

@@ -1,4 +1,4 @@
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { on, procedureStep } from '../commands.ts';
 import { acceptLosses, consentToRemove, giveUpStored } from '../losses.ts';

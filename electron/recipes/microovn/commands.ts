@@ -1,4 +1,4 @@
-import type { NodeCommand } from '../../flows/step.ts';
+import type { NodeCommand } from '../../steps/step.ts';
 import type { DatapathType } from '../ovn-datapath.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { on } from '../commands.ts';

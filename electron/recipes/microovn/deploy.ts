@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../lab-objects.ts';
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { hasNoLeader } from '../ovn-health.ts';

@@ -1,5 +1,5 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Step, StepOf } from '../../flows/step.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { missingJoin, missingMembership, missingStatus } from '../database-health.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../ovn-health.ts';

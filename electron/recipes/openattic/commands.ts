@@ -1,4 +1,4 @@
-import type { NodeCommand } from '../../flows/step.ts';
+import type { NodeCommand } from '../../steps/step.ts';
 import { on } from '../commands.ts';
 import { settingsFolder } from '../postgres/commands.ts';
 import { hostNameOf } from './hosts.ts';

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { Step, StepOf } from '../../flows/step.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes } from '../lab-objects.ts';
 import type { Lab } from '../recipe.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { nodesStep } from '../lab-objects.ts';
 import { consentToRemove, giveUpStored } from '../losses.ts';

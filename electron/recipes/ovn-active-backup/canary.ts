@@ -1,6 +1,6 @@
 import { followers } from '../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeCommand } from '../../flows/step.ts';
+import type { NodeCommand } from '../../steps/step.ts';
 import { placeOf } from '../lab-objects.ts';
 import type { Canary, DrillRequest } from '../recipe.ts';
 import { on } from '../commands.ts';

@@ -1,4 +1,4 @@
-import type { NodeCommand } from '../../flows/step.ts';
+import type { NodeCommand } from '../../steps/step.ts';
 import type { NodePlace } from '../lab-objects.ts';
 import { on } from '../commands.ts';
 

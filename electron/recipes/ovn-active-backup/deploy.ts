@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../lab-objects.ts';
 import type { Lab, LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';

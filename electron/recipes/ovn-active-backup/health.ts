@@ -3,7 +3,7 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { NodeCommand, StepOf } from '../../flows/step.ts';
+import type { NodeCommand, StepOf } from '../../steps/step.ts';
 import { appctl, databases, type Place } from './commands.ts';
 
 /** What is missing until one of these nodes is active for a database and all others have its rows. Null if nothing is. */

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { nodesStep } from '../lab-objects.ts';
 import type { Lab, Subnets } from '../recipe.ts';
 import { commandsStep, procedureStep } from '../commands.ts';

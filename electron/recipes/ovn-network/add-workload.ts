@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { FlowInfo } from '../../../shared/model/recipe.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { hasNoLeader, missingChassis } from '../ovn-health.ts';
 import type { FlowRequest, RecipeFlow } from '../recipe.ts';

@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LogicalPortView, LogicalView } from '../../../shared/model/lab.ts';
 import { macOf } from '../../../shared/network/mac-address.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import { contains, hostsOf, isAddress, isIpv6, subnetOf } from '../../network/ip.ts';
+import { contains, hostsOf, isAddress, isIpv6, subnetOf } from '../../lib/ip.ts';
 import type { Workload } from './workload.ts';
 
 /** The settings of the action. Empty: choose one. */

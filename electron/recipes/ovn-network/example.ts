@@ -1,7 +1,7 @@
 import { withoutLength } from '../../../shared/network/network.ts';
 import { macOf } from '../../../shared/network/mac-address.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { hasNoLeader } from '../ovn-health.ts';
 import type { OvnLab, OvnPlace } from '../ovn-info.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { withoutLength } from '../../../shared/network/network.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { NodeCommand } from '../../flows/step.ts';
-import { subnetOf } from '../../network/ip.ts';
+import type { NodeCommand } from '../../steps/step.ts';
+import { subnetOf } from '../../lib/ip.ts';
 import { on } from '../commands.ts';
 import { datapathOf } from '../ovn-datapath.ts';
 

@@ -4,7 +4,7 @@ import type { LabDocument } from '../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Found, FoundNode, NodeSpec } from '../../engines/engine.ts';
 import { auxiliaryRole, label } from '../../engines/labels.ts';
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import type { Backend } from '../../observe/haproxy/facts.ts';
 import { nodeSpec, placeOf, type NodeKind } from '../lab-objects.ts';
 import { ovnNetworks, northbound, southbound, type OvnLab, type OvnSubnets } from '../ovn-info.ts';

@@ -1,5 +1,5 @@
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import type { LabNow } from '../recipe.ts';
 import { commandsStep, on } from '../commands.ts';

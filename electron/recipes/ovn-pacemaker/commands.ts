@@ -1,4 +1,4 @@
-import type { NodeCommand, Word } from '../../flows/step.ts';
+import type { NodeCommand, Word } from '../../steps/step.ts';
 import type { OvnPlace, OvnSubnets } from '../ovn-info.ts';
 import { workloadPort } from '../ovn-raft/commands.ts';
 import { on } from '../commands.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import { imageAndNetworkSteps, nodeSpec, requestedNodes, placeOf } from '../lab-objects.ts';
 import type { OvnLab, OvnPlace } from '../ovn-info.ts';
 import { packetSteps } from '../ovn-packet.ts';

@@ -1,6 +1,6 @@
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Step, StepOf } from '../../flows/step.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
 import { missingMembership, missingStatus } from '../database-health.ts';
 import { missingChassis, missingPorts } from '../ovn-health.ts';
 import { commandsStep, on } from '../commands.ts';

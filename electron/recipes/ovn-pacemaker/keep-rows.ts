@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
 import { acceptLosses, type Consent } from '../losses.ts';
 import { notCopied } from '../ovsdb-copies.ts';

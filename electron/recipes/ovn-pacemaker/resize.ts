@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { membership } from '../../observe/pacemaker/membership.ts';
 import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';

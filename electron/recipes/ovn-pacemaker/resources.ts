@@ -1,5 +1,5 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { commandsStep, on } from '../commands.ts';
 import { clone, pcs, resource, virtualIp } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';

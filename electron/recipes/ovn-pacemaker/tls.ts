@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { authority, certificateSteps } from '../ovn-raft/tls.ts';
 import type { Tls } from '../recipe.ts';

@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { NodeCommand, Step, StepOf } from '../../flows/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../lab-objects.ts';
 import { datapathEnvironment, datapathOf } from '../ovn-datapath.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../ovn-info.ts';

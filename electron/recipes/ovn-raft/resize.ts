@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import { nodesStep, placeOf, viewOf } from '../lab-objects.ts';
 import type { OvnPlace, OvnSubnets, OvnLab } from '../ovn-info.ts';
 import { refuseQuorumLoss, serversOn } from '../database-health.ts';

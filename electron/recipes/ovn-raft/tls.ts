@@ -1,4 +1,4 @@
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import type { OvnPlace } from '../ovn-info.ts';
 import { commandsStep, on } from '../commands.ts';
 

@@ -1,6 +1,6 @@
 import { followers } from '../../../shared/verdict/activity.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { NodeCommand } from '../../flows/step.ts';
+import type { NodeCommand } from '../../steps/step.ts';
 import type { Canary, DrillRequest } from '../recipe.ts';
 import {
   anyStandby,

@@ -1,4 +1,4 @@
-import type { NodeCommand, Word } from '../../flows/step.ts';
+import type { NodeCommand, Word } from '../../steps/step.ts';
 import { on } from '../commands.ts';
 import type { NodePlace } from '../lab-objects.ts';
 import { serverLog } from './logs.ts';

@@ -3,7 +3,7 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../flows/step.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
 import { commandsStep } from '../commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../lab-objects.ts';
 import type { Lab } from '../recipe.ts';

@@ -2,7 +2,7 @@ import { followingOf } from '../../../shared/verdict/activity.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { StepOf } from '../../flows/step.ts';
+import type { StepOf } from '../../steps/step.ts';
 import { sql } from './commands.ts';
 import { replicaOn } from './present.ts';
 

@@ -2,7 +2,7 @@ import { inSync } from '../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { Operator, Step } from '../../flows/step.ts';
+import type { Operator, Step } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
 import { nodesStep } from '../lab-objects.ts';
 import { acceptLosses, consentToRemove, fileIfReadable } from '../losses.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { maxHistoryEntries, type HistoryEntry, type LabHistory } from '../../../shared/model/history.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import { damagedFiles } from '../../state/damaged-files.ts';
 import { LiveRun } from '../live-run.ts';
 import type { RunPlan } from '../run-plan.ts';

@@ -4,9 +4,9 @@ import type { HistoryEntry, HistoryRow } from '../../../shared/model/history.ts'
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
 import type { CallInput, NodeAction } from '../../../shared/rpc/rpc.ts';
-import { actOnLab, actOnNode, type ActionDeps } from '../../actions.ts';
+import { actOnLab, actOnNode, type ActionDeps } from '../../engines/node-actions.ts';
 import type { JoinedEngine } from '../../engines/engine.ts';
-import { setLink } from '../../set-link.ts';
+import { setLink } from '../../engines/set-link.ts';
 import type { History } from './history.ts';
 
 /** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */

@@ -2,7 +2,7 @@ import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/mod
 import type { CommandView, RunState, RunView, StepView } from '../../../shared/model/run.ts';
 import { snapshotOfRun, stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import type { LiveRun } from '../live-run.ts';
 import type { History } from './history.ts';
 

@@ -1,7 +1,7 @@
 import { nodeLimits, type LabRequest } from '../../../shared/model/request.ts';
 import type { Engine, Found, NodeSpec } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
-import type { Step } from '../../flows/step.ts';
+import type { Step } from '../../steps/step.ts';
 import type { Images } from '../../images/images.ts';
 import { prepareImage } from '../../images/prepare-image.ts';
 import type { Recipe, Subnets } from '../../recipes/recipe.ts';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { deferred } from '../../deferred.ts';
+import { deferred } from '../../lib/deferred.ts';
 import type { ExecResult } from '../../engines/engine.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../recipes/lab-objects.ts';
 import { microovn } from '../../recipes/microovn/microovn.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine, Found } from '../../engines/engine.ts';
 import { auxiliaryRole } from '../../engines/labels.ts';
-import { known, type StepOf } from '../../flows/step.ts';
+import { known, type StepOf } from '../../steps/step.ts';
 import { labelledRequest } from '../../labs/lab-view.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunPlan } from '../run-plan.ts';

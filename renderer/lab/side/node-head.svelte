@@ -9,7 +9,7 @@
   import Menu from '../../parts/menu.svelte';
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
-  import type { FlowTasks } from '../flows/flow-tasks.svelte.ts';
+  import type { FlowTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import PanelHead from './panel-head.svelte';

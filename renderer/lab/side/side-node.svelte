@@ -2,7 +2,7 @@
   import type { NodeView, Warning } from '../../../shared/model/lab.ts';
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
-  import type { FlowTasks } from '../flows/flow-tasks.svelte.ts';
+  import type { FlowTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import type { Made } from '../made.svelte.ts';
   import { labWords } from '../words.ts';

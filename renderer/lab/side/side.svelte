@@ -3,7 +3,7 @@
   import { forecast } from '../breaking/expect.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { tunnelKey } from '../canvas/wires.ts';
-  import type { FlowTasks } from '../flows/flow-tasks.svelte.ts';
+  import type { FlowTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import type { Made } from '../made.svelte.ts';
   import ObjectPanel from '../network/side/object-panel.svelte';

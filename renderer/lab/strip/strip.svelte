@@ -3,7 +3,7 @@
   import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
   import { severityOf, verdictOf, type Verdict as LabVerdict } from '../../../shared/verdict/verdict.ts';
   import { words } from '../../lib/words.ts';
-  import type { RepairTasks } from '../flows/repair-tasks.svelte.ts';
+  import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Cell from './cell.svelte';

@@ -2,7 +2,7 @@ import { expect, vi } from 'vitest';
 import type { Fault } from '../../../shared/model/drill.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../shared/replicas.ts';
-import type { Task } from '../../../electron/flows/step.ts';
+import type { Task } from '../../../electron/steps/step.ts';
 import { Canary } from '../../../electron/drills/canary.ts';
 import { ovsdbProtocol } from '../../../electron/drills/canary-protocol.ts';
 import { Drill } from '../../../electron/drills/drill.ts';

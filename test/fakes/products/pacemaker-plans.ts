@@ -2,8 +2,8 @@ import { database, replica } from '../shared/replicas.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
-import { ledger } from '../../../electron/flows/ledger.ts';
-import type { Step } from '../../../electron/flows/step.ts';
+import { ledger } from '../../../electron/steps/ledger.ts';
+import type { Step } from '../../../electron/steps/step.ts';
 import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
 import { ovnPacemaker } from '../../../electron/recipes/ovn-pacemaker/ovn-pacemaker.ts';
 

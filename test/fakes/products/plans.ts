@@ -1,8 +1,8 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
-import { ledger } from '../../../electron/flows/ledger.ts';
-import type { Step } from '../../../electron/flows/step.ts';
+import { ledger } from '../../../electron/steps/ledger.ts';
+import type { Step } from '../../../electron/steps/step.ts';
 import { recipes } from '../../../electron/recipes/index.ts';
 import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
 

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { FlowInfo } from '../../../shared/model/recipe.ts';
-import type { NodeCommand, Step } from '../../../electron/flows/step.ts';
+import type { NodeCommand, Step } from '../../../electron/steps/step.ts';
 import { commandsStep, on, procedureStep } from '../../../electron/recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../../electron/recipes/lab-objects.ts';
 import { defineRecipe, type FlowRequest, type RecipeFlow } from '../../../electron/recipes/recipe.ts';

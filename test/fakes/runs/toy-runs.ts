@@ -4,7 +4,7 @@ import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { deferred } from '../../../electron/deferred.ts';
+import { deferred } from '../../../electron/lib/deferred.ts';
 import type { ExecResult } from '../../../electron/engines/engine.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { Runs } from '../../../electron/runs/runs.ts';

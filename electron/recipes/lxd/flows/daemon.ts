@@ -1,4 +1,4 @@
-import type { NodeCommand } from '../../../flows/step.ts';
+import type { NodeCommand } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { waitReady } from '../commands.ts';

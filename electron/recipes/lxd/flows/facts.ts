@@ -3,7 +3,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { EntityView, LabView, MemberView } from '../../../../shared/model/lab.ts';
 import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
-import type { NodeCommand, StepOf } from '../../../flows/step.ts';
+import type { NodeCommand, StepOf } from '../../../steps/step.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { admin } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { StepOf } from '../../../flows/step.ts';
+import type { StepOf } from '../../../steps/step.ts';
 import { incusDialect } from '../dialect.ts';
 import { address, lines, plan, refusal, three, typed, viewOf, waitOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
 

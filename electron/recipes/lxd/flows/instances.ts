@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import type { NodeCommand, Step } from '../../../flows/step.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { client } from '../commands.ts';

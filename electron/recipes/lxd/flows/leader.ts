@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { NodeCommand, Step, StepOf } from '../../../flows/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { client } from '../commands.ts';

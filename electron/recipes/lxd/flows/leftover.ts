@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step } from '../../../flows/step.ts';
+import type { Step } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
 import { consentTo, forceParameter, giveUpStored } from '../../losses.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { StepOf } from '../../../flows/step.ts';
+import type { StepOf } from '../../../steps/step.ts';
 import { plan, refusal, three, typed, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
 
 describe('storage pools and networks', () => {

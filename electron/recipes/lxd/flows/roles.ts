@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { NodeCommand, StepOf } from '../../../flows/step.ts';
+import type { NodeCommand, StepOf } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { client } from '../commands.ts';

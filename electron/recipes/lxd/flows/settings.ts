@@ -1,4 +1,4 @@
-import type { Explanation } from '../../../flows/step.ts';
+import type { Explanation } from '../../../steps/step.ts';
 import { clusterDefaults } from '../../../observe/lxd/cluster-config.ts';
 import type { RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
-import type { NodeCommand, Step } from '../../../flows/step.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodeSpec, nodesStep, placeOf } from '../../lab-objects.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';

@@ -1,5 +1,5 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { NodeCommand } from '../../../flows/step.ts';
+import type { NodeCommand } from '../../../steps/step.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { on } from '../../commands.ts';
 import {

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Step } from '../../../flows/step.ts';
+import type { Step } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { appctl, databases } from '../commands.ts';

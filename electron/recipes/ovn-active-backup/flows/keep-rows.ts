@@ -1,6 +1,6 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../../flows/step.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { difference, rowWords } from '../../../observe/ovn/sync-behind.ts';
 import { commandsStep, on, procedureStep } from '../../commands.ts';
 import { acceptLosses, type Consent } from '../../losses.ts';

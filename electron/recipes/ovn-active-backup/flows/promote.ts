@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { Step } from '../../../flows/step.ts';
+import type { Step } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
 import { consentTo, forceParameter } from '../../losses.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { Step } from '../../../flows/step.ts';
+import type { Step } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep } from '../../commands.ts';
 import { appctl, databases, keepFile, startWithSavedOptions, startNorthd } from '../commands.ts';

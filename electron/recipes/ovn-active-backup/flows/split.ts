@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { Step, StepOf } from '../../../flows/step.ts';
+import type { Step, StepOf } from '../../../steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';
 import { databases, insecure, ovnCtl, type OvnDatabase } from '../commands.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { StepOf } from '../../../flows/step.ts';
+import type { StepOf } from '../../../steps/step.ts';
 import type { FlowRequest } from '../../recipe.ts';
 import { on } from '../../commands.ts';
 import { balancer } from '../balancer.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../../flows/step.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
 import type { OvnSubnets } from '../../ovn-info.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';
 import { commandsStep, on } from '../../commands.ts';

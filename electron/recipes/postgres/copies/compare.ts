@@ -1,6 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Operator } from '../../../flows/step.ts';
+import type { Operator } from '../../../steps/step.ts';
 import { responds } from '../present.ts';
 import type { Copy } from './history.ts';
 import { onlyOn } from './only-on.ts';

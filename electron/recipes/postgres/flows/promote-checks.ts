@@ -1,7 +1,7 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { Operator, Step } from '../../../flows/step.ts';
+import type { Operator, Step } from '../../../steps/step.ts';
 import { positionText } from '../../../observe/postgres/wal-position.ts';
 import { on, procedureStep } from '../../commands.ts';
 import { acceptLosses, consentTo } from '../../losses.ts';

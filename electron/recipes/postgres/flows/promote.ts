@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step } from '../../../flows/step.ts';
+import type { Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../commands.ts';
 import { forceParameter } from '../../losses.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { quoted } from '../../../../shared/verdict/remedy.ts';
-import type { Operator, Step } from '../../../flows/step.ts';
+import type { Operator, Step } from '../../../steps/step.ts';
 import { procedureStep } from '../../commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../losses.ts';
 import type { FlowRequest, RecipeFlow } from '../../recipe.ts';

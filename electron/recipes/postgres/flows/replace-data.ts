@@ -1,4 +1,4 @@
-import type { Operator, Step } from '../../../flows/step.ts';
+import type { Operator, Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../commands.ts';
 import { asPostgres, copyFrom, dataFolder, programs, rewindTo, startServer } from '../commands.ts';
 import { findFork } from '../copies/find-fork.ts';

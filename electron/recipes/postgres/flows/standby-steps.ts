@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { NodeCommand, Operator, StepOf } from '../../../flows/step.ts';
+import type { NodeCommand, Operator, StepOf } from '../../../steps/step.ts';
 import { commandsStep } from '../../commands.ts';
 import { asPostgres, connectionTo, query, restartServer, stopServer } from '../commands.ts';
 

@@ -3,7 +3,7 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { titleOf } from '../../../../shared/network/network.ts';
   import Button from '../../../parts/button.svelte';
-  import type { FlowTasks } from '../../flows/flow-tasks.svelte.ts';
+  import type { FlowTasks } from '../../actions/action-tasks.svelte.ts';
   import { getLab } from '../../lab-state.svelte.ts';
   import Facts from '../../side/facts.svelte';
   import PanelHead from '../../side/panel-head.svelte';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import type { ExecResult } from '../engines/engine.ts';
-import { FlowRecord } from './flow-record.ts';
-import { runFlow } from './run-flow.ts';
+import { FlowRecord } from './execution-record.ts';
+import { runFlow } from './execute.ts';
 import type { NodeCommand, Step } from './step.ts';
 
 const token = `eyJzZXJ2ZXJfbmFtZSI6${'ImU4ZTgxMGZhNmVkYTFk'.repeat(3)}`;

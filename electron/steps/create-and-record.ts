@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import type { StepRecord } from './flow-record.ts';
-import type { Flow } from './flow.ts';
+import type { StepRecord } from './execution-record.ts';
+import type { Flow } from './execution.ts';
 import { lateAbort } from './late-abort.ts';
 
 /** Milliseconds that a cancelled run waits for the engine's response. */

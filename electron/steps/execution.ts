@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { Deferred } from '../deferred.ts';
+import type { Deferred } from '../lib/deferred.ts';
 import type { Engine } from '../engines/engine.ts';
-import type { FlowRecord } from './flow-record.ts';
+import type { FlowRecord } from './execution-record.ts';
 
 /** The parts of the backend that a flow uses. */
 export interface FlowDeps {

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { NodeSockets } from './node-sockets.ts';
-import { nodeTimers } from './node-timers.ts';
+import { nodeTimers } from '../lib/node-timers.ts';
 
 /** Characters of a response, e.g. with the output of `crm_mon` or `show stat`. */
 const responseLimit = 4 * 1024 * 1024;

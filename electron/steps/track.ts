@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import { addOutput, begin, end, type CommandRecord } from './flow-record.ts';
-import type { Flow } from './flow.ts';
+import { addOutput, begin, end, type CommandRecord } from './execution-record.ts';
+import type { Flow } from './execution.ts';
 
 /** Runs the work of one command, and records its times, result and output. */
 export async function track(

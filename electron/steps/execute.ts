@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import type { Found } from '../engines/engine.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import { deferred } from '../deferred.ts';
-import { begin, end, type FlowRecord, type StepRecord } from './flow-record.ts';
-import { allOf, type Flow, type FlowDeps } from './flow.ts';
+import { deferred } from '../lib/deferred.ts';
+import { begin, end, type FlowRecord, type StepRecord } from './execution-record.ts';
+import { allOf, type Flow, type FlowDeps } from './execution.ts';
 import { runStep } from './run-step.ts';
 import type { Step } from './step.ts';
 import { succeeds, undoStep } from './undo-step.ts';

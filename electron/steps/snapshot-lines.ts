@@ -1,7 +1,7 @@
 import type { SnapshotId } from '../engines/engine.ts';
 import { savedInstance } from '../engines/incus/saved-instance.ts';
 import { savedImage, savedVolume } from '../engines/snapshot-names.ts';
-import { engineLine } from './shell-words.ts';
+import { engineLine } from '../lib/shell-words.ts';
 
 /** Creates or removes the record of a snapshot: a volume, or a profile on an Incus cluster. */
 export const recordLine = (cli: string, change: 'create' | 'remove', name: string): string =>

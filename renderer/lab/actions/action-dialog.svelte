@@ -11,7 +11,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { valuesOf } from './choices.ts';
-  import type { AskedFlow, FlowTasks } from './flow-tasks.svelte.ts';
+  import type { AskedFlow, FlowTasks } from './action-tasks.svelte.ts';
 
   interface Props {
     asked: AskedFlow;

@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import { label } from '../engines/labels.ts';
 import { currentOwner } from '../engines/owner.ts';
-import type { StepRecord } from './flow-record.ts';
-import type { Flow } from './flow.ts';
+import type { StepRecord } from './execution-record.ts';
+import type { Flow } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';

@@ -1,7 +1,7 @@
 import type { NodeSpec } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
-import type { StepRecord } from './flow-record.ts';
-import { allOf, idOf, type Flow } from './flow.ts';
+import type { StepRecord } from './execution-record.ts';
+import { allOf, idOf, type Flow } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';

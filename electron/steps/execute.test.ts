@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import { deferred } from '../deferred.ts';
-import { FlowRecord } from './flow-record.ts';
-import { runFlow } from './run-flow.ts';
+import { deferred } from '../lib/deferred.ts';
+import { FlowRecord } from './execution-record.ts';
+import { runFlow } from './execute.ts';
 import type { Step } from './step.ts';
 
 const step = (id: string, beside?: true): Step => ({

@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import { commandFailure } from './command-failure.ts';
 import { commandLine } from './command-line.ts';
-import { addOutput, begin, end, freshCommand, type StepRecord } from './flow-record.ts';
-import { idOf, type Flow } from './flow.ts';
+import { addOutput, begin, end, freshCommand, type StepRecord } from './execution-record.ts';
+import { idOf, type Flow } from './execution.ts';
 import { ended } from './here-document.ts';
 import { known, type NodeCommand, type Printed, type StepOf } from './step.ts';
 

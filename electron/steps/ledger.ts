@@ -8,7 +8,7 @@ import { assertNever } from '../../shared/errors.ts';
 import { poolWord } from '../../shared/incus-lines.ts';
 import { commandLine } from './command-line.ts';
 import { incusLedger } from './incus-ledger.ts';
-import { engineLine } from './shell-words.ts';
+import { engineLine } from '../lib/shell-words.ts';
 import type { Step } from './step.ts';
 
 /** A planned command. */

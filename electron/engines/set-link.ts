@@ -1,7 +1,7 @@
-import { LabError } from '../shared/errors.ts';
-import type { CallInput } from '../shared/rpc/rpc.ts';
-import type { Engine, Found } from './engines/engine.ts';
-import { label } from './engines/labels.ts';
+import { LabError } from '../../shared/errors.ts';
+import type { CallInput } from '../../shared/rpc/rpc.ts';
+import type { Engine, Found } from './engine.ts';
+import { label } from './labels.ts';
 
 export interface LinkDeps {
   readonly engine: Pick<Engine, 'setLink'>;

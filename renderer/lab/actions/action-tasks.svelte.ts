@@ -7,7 +7,7 @@ import type { MenuEntry, MenuHead, MenuItem } from '../../parts/kinds.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { flowsWith, groupsOf } from './choices.ts';
-import { PossibleFlows } from './possible-flows.svelte.ts';
+import { PossibleFlows } from './possible-actions.svelte.ts';
 import type { RepairTasks } from './repair-tasks.svelte.ts';
 
 const words = labWords.flows;

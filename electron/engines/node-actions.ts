@@ -1,9 +1,9 @@
-import { assertNever, LabError } from '../shared/errors.ts';
-import { graceSeconds } from '../shared/node-lines.ts';
-import { quoted } from '../shared/verdict/remedy.ts';
-import type { NodeAction } from '../shared/rpc/rpc.ts';
-import type { Engine, Found, FoundNode } from './engines/engine.ts';
-import { label } from './engines/labels.ts';
+import { assertNever, LabError } from '../../shared/errors.ts';
+import { graceSeconds } from '../../shared/node-lines.ts';
+import { quoted } from '../../shared/verdict/remedy.ts';
+import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { Engine, Found, FoundNode } from './engine.ts';
+import { label } from './labels.ts';
 
 export interface ActionDeps {
   readonly engine: Pick<

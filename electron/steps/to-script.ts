@@ -3,7 +3,7 @@ import { assertNever, LabError } from '../../shared/errors.ts';
 import type { Lack } from '../engines/lacks.ts';
 import { commandParts, variableName } from './command-line.ts';
 import { createLines, ledger } from './ledger.ts';
-import { engineLine } from './shell-words.ts';
+import { engineLine } from '../lib/shell-words.ts';
 import type { NodeCommand, Step, StepOf } from './step.ts';
 
 export interface ScriptOptions {

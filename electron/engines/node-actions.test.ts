@@ -1,9 +1,9 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { NodeState } from '../shared/model/lab.ts';
-import type { NodeAction } from '../shared/rpc/rpc.ts';
-import { actOnLab, actOnNode, type ActionDeps } from './actions.ts';
-import type { FoundNode, FoundSnapshot } from './engines/engine.ts';
-import { label } from './engines/labels.ts';
+import type { NodeState } from '../../shared/model/lab.ts';
+import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import { actOnLab, actOnNode, type ActionDeps } from './node-actions.ts';
+import type { FoundNode, FoundSnapshot } from './engine.ts';
+import { label } from './labels.ts';
 
 let calls: string[] = [];
 let snapshots: FoundSnapshot[] = [];

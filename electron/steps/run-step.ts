@@ -1,7 +1,7 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { prepareImage } from '../images/prepare-image.ts';
-import { allOf, idOf, type Flow } from './flow.ts';
-import { addOutput, begin, end, type StepRecord } from './flow-record.ts';
+import { allOf, idOf, type Flow } from './execution.ts';
+import { addOutput, begin, end, type StepRecord } from './execution-record.ts';
 import { makeNetworks } from './make-networks.ts';
 import { makeNodes } from './make-nodes.ts';
 import { runChains } from './run-chains.ts';

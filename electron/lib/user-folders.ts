@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Host } from './engines/host.ts';
+import type { Host } from './host.ts';
 
 /**
  * The folder for what Quorate stores about this user outside the engines. On Linux it is `$XDG_STATE_HOME/quorate`, the place for histories in

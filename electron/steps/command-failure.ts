@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { CommandRecord } from './flow-record.ts';
+import type { CommandRecord } from './execution-record.ts';
 import type { NodeCommand, StepOf } from './step.ts';
 
 const killed = 137;

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { NodeSpec } from '../engines/engine.ts';
-import type { StepRecord } from './flow-record.ts';
-import { idOf, type Flow } from './flow.ts';
+import type { StepRecord } from './execution-record.ts';
+import { idOf, type Flow } from './execution.ts';
 import { ended } from './here-document.ts';
 import { known, type NodeCommand } from './step.ts';
 

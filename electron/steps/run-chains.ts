@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { LabError } from '../../shared/errors.ts';
 import { ChainOutput, chainCommand } from './chain-script.ts';
-import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './flow-record.ts';
-import { allOf, idOf, type Flow } from './flow.ts';
+import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './execution-record.ts';
+import { allOf, idOf, type Flow } from './execution.ts';
 import { commandFailure, isRefusal } from './command-failure.ts';
 import { commandLine } from './command-line.ts';
 import { ended } from './here-document.ts';
