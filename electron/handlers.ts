@@ -11,7 +11,7 @@ import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './lib/all-errors.ts';
 import { checkFile } from './requests/check-file.ts';
 import type { Labs } from './labs/labs.ts';
-import { Networks } from './network/networks.ts';
+import { Networks } from './products/ovn/trace/networks.ts';
 import { watchLogs } from './logs/watch-logs.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { readRequest } from './requests/request.ts';

@@ -8,7 +8,7 @@ import { Images } from './images/images.ts';
 import { slimBase } from './images/mmdebstrap.ts';
 import { makeImages, nodeImages } from './images/node-images.ts';
 import { packageRoot } from './lib/package-root.ts';
-import { recipes } from './recipes/index.ts';
+import { recipes } from './products/index.ts';
 
 /**
  * The last step of the setup: builds the missing node images, or those that are named, so that the first deploy does not have to. In a terminal,

@@ -11,7 +11,7 @@ import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './images/node-images.ts';
 import { Labs } from './labs/labs.ts';
 import { packageRoot } from './lib/package-root.ts';
-import { recipes } from './recipes/index.ts';
+import { recipes } from './products/index.ts';
 import { directClient } from './rpc/direct-client.ts';
 import type { Handlers } from './rpc/door.ts';
 import { History } from './runs/history/history.ts';

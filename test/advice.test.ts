@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { recipes } from '../electron/recipes/index.ts';
+import { recipes } from '../electron/products/index.ts';
 import { readRemedy } from '../shared/verdict/remedy.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));

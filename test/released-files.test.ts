@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { recipes } from '../electron/recipes/index.ts';
+import { recipes } from '../electron/products/index.ts';
 import { checkFile } from '../electron/requests/check-file.ts';
 import { readWalkthrough } from '../electron/walkthroughs/read-walkthrough.ts';
 

@@ -2,7 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { errorOf, type Mistake } from '../files/mistakes.ts';
 import { readTextFile } from '../files/read-text-file.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { allOf } from '../lib/all-errors.ts';
 import { checkLabFile, readLabFile } from '../requests/lab-file.ts';
 import { note, type Cli } from './cli.ts';

@@ -2,7 +2,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { commandOf, type Remedy } from '../../shared/verdict/remedy.ts';
 import { stripRepairs } from '../../shared/verdict/strip-repairs.ts';
 import { verdictOf, type Verdict } from '../../shared/verdict/verdict.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 
 /** What the strip of the app shows. `inspect --json` prints these keys. */
 export interface Headline {

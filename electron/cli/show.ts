@@ -1,7 +1,7 @@
 import type { RecipeCard } from '../../shared/rpc/rpc.ts';
 import type { FlowInfo } from '../../shared/model/recipe.ts';
 import type { Parameter } from '../../shared/model/request.ts';
-import { recipes as known } from '../recipes/index.ts';
+import { recipes as known } from '../products/index.ts';
 import { findRecipe } from '../requests/request.ts';
 import { needEngine, print, type Cli } from './cli.ts';
 

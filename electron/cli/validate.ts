@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { CheckedFile } from '../../shared/model/checked-file.ts';
 import { plural } from '../../shared/text/sentences.ts';
 import { readTextFile } from '../files/read-text-file.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { checkFile } from '../requests/check-file.ts';
 import { problemLines } from '../walkthroughs/problems.ts';
 import { pathOf, shippedNames } from '../walkthroughs/shipped.ts';

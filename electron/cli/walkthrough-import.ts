@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { LabError } from '../../shared/errors.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { findRecipe } from '../requests/request.ts';
 import { importKillercoda } from '../walkthroughs/killercoda.ts';
 import { problemLines } from '../walkthroughs/problems.ts';

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { Recorder } from '../walkthroughs/record/recorder.ts';
 import { needEngine, note, type Cli } from './cli.ts';
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { toyRecipe } from '../../test/fakes/runs/toy-recipe.ts';
 import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';

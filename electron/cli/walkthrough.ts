@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { plural } from '../../shared/text/sentences.ts';
 import { askedLabs } from '../../shared/walkthrough/rights.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { problemLines } from '../walkthroughs/problems.ts';
 import { notesOn, readWalkthrough } from '../walkthroughs/read-walkthrough.ts';
 import { runWalkthrough, type StepReport } from '../walkthroughs/run-walkthrough.ts';

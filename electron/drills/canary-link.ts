@@ -3,8 +3,8 @@ import type { Millis } from '../../shared/model/lab.ts';
 import type { Tables } from '../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
-import { Monitors } from '../observe/ovn/monitors.ts';
-import { readServerRow, serverRowRequest, type ServerRow } from '../observe/ovn/server-row.ts';
+import { Monitors } from '../products/ovn/observe/ovsdb/monitors.ts';
+import { readServerRow, serverRowRequest, type ServerRow } from '../products/ovn/observe/ovsdb/server-row.ts';
 import { resultsOf } from './canary-rows.ts';
 import { withArrivalTimes, type TimedStream } from './timed-stream.ts';
 

@@ -5,7 +5,7 @@ import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts'
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { FoundNode } from '../engines/engine.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import type { Canary, Recipe } from '../recipes/recipe.ts';
 import { choosePingEndpoints } from './data-path.ts';
 import { finish } from '../../test/fakes/drills/drill.ts';

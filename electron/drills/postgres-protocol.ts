@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { LabError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
-import { PostgresClient, type PostgresLogin } from '../observe/postgres/postgres-client.ts';
+import { PostgresClient, type PostgresLogin } from '../products/postgres/observe/postgres-client.ts';
 import type { Answer, Remote } from './canary-link.ts';
 import type { CanaryProtocol, Connection, ConnectionHooks } from './canary-protocol.ts';
 

@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred, type Deferred } from '../lib/deferred.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { Images } from './images.ts';
 import { makeImages, nodeImages, watchImages } from './node-images.ts';
 

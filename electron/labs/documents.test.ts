@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Found } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import { labDocuments } from './documents.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { readRequest } from '../requests/request.ts';
 
 /** A lab with one node, described only by its labels. */

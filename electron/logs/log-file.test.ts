@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { readLines } from './log-file.ts';
 
 const changedAt = Date.parse('2027-01-01T00:00:05Z');

@@ -3,7 +3,7 @@ import { LabError, type WireError } from '../../shared/errors.ts';
 import type { LogBatch } from '../../shared/model/logs.ts';
 import type { Found } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { watchLogs } from './watch-logs.ts';
 
 /** Watches a lab of one node without logs until it ends. @param looks what each look meets; then the lab is gone */

@@ -5,7 +5,7 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { CallInput, CallName } from '../../shared/rpc/rpc.ts';
 import { labLabels } from '../engines/labels.ts';
 import { EngineWatch } from '../engines/engine-watch.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { memoryTransports } from '../rpc/memory-transport.ts';
 import { serveClient } from '../rpc/rpc-server.ts';
 import { createWorkbench, type Workbench } from '../workbench.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { checkFile } from './check-file.ts';
 
 const check = (text: string, name = 'a.yaml') => checkFile({ text, note: null }, name, recipes);

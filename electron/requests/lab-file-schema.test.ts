@@ -3,7 +3,7 @@ import { format, resolveConfig } from 'prettier';
 import { expect, it } from 'vitest';
 import { labFileSchema, labFileSchemaPath } from './lab-file-schema.ts';
 import { packageRoot } from '../lib/package-root.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 
 it('the schema file is up to date (`vitest -u` writes it)', async () => {
   const path = join(packageRoot, labFileSchemaPath);

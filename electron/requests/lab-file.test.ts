@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { problemsOf } from '../files/mistakes.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { checkLabFile, readLabFile } from './lab-file.ts';
 
 /** Place, message and fix of each mistake. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
-import { microovn } from '../recipes/microovn/microovn.ts';
-import { ovnRaft } from '../recipes/ovn-raft/ovn-raft.ts';
+import { microovn } from '../products/ovn/microovn/microovn.ts';
+import { ovnRaft } from '../products/ovn/raft/ovn-raft.ts';
 import { freeName } from '../lib/names.ts';
 import { readRequest } from './request.ts';
 

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import { RunsOnFake, secret } from '../../test/fakes/runs/runs-on-fake.ts';
 import { deferred } from '../lib/deferred.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 
 let fake: RunsOnFake;
 beforeEach(() => {

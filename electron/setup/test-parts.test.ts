@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 
 interface Part {
   readonly name: string;

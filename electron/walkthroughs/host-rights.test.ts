@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { askedLabs } from '../../shared/walkthrough/rights.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';
 import { readStep } from '../../test/fakes/walkthroughs/read.ts';
 

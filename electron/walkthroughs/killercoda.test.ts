@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { importKillercoda } from './killercoda.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
 import { checksOf, commandsOf } from './tasks.ts';

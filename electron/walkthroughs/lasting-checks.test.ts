@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { lastingChecks } from './lasting-checks.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
 import { pathOf, textOf } from './shipped.ts';

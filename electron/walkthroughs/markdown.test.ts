@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { wordsOf } from './inline.ts';
 import { readStep } from '../../test/fakes/walkthroughs/read.ts';
 import { notesOn, readWalkthrough } from './read-walkthrough.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { problemLine } from './problems.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
 

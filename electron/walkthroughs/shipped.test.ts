@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Walkthrough } from '../../shared/walkthrough/walkthrough.ts';
-import { recipes } from '../recipes/index.ts';
+import { recipes } from '../products/index.ts';
 import { readCondition } from './conditions.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
 import { currentProgress } from './shipped-progress.ts';

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { shellLine } from '../../shared/text/shell-line.ts';
 import { machineProcess, usageOf } from '../../electron/engines/vm/owner/machine-process.ts';
 import type { NodeCommand } from '../../electron/steps/step.ts';
-import { ovnRaft } from '../../electron/recipes/ovn-raft/ovn-raft.ts';
+import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
 import { Images } from '../../electron/images/images.ts';
 import { emptyLab } from '../../electron/runs/read-lab.ts';
 import { frozenFor } from './bench-snapshots.ts';

@@ -2,9 +2,9 @@ import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { nodeBody } from '../../electron/engines/docker-nodes.ts';
-import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
-import { lxdNode } from '../../electron/recipes/lxd/nodes.ts';
-import { bootstrapTemplate, fill, joinTemplate } from '../../electron/recipes/lxd/preseed.ts';
+import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
+import { lxdNode } from '../../electron/products/lxd/nodes.ts';
+import { bootstrapTemplate, fill, joinTemplate } from '../../electron/products/lxd/preseed.ts';
 import { memoryLimits } from '../../shared/model/request.ts';
 
 /** Names and addresses of one reference lab, e.g. `bench-raw` on `172.27.103`. */

@@ -1,7 +1,7 @@
 import { expect } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { withBuildFix } from '../../electron/images/build-fix.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { RecipeCard } from '../../shared/rpc/rpc.ts';
 import { expectAccessible } from './axe.ts';

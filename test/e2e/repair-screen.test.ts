@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { ServerFacts } from '../../electron/observe/postgres/database-view.ts';
+import type { ServerFacts } from '../../electron/products/postgres/observe/database-view.ts';
 import { primary, standby } from '../fakes/products/postgres-servers.ts';
-import { PostgresWarnings } from '../../electron/observe/postgres/warnings.ts';
-import { postgres } from '../../electron/recipes/postgres/postgres.ts';
+import { PostgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
+import { postgres } from '../../electron/products/postgres/postgres.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts';
 import { pathOf, textOf } from '../../electron/walkthroughs/shipped.ts';
 import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import type { Page } from '@playwright/test';
 import { expect, test, useApp } from './app.ts';

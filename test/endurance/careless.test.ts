@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts';
 import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/shipped.ts';
 import { tasksOf } from '../../electron/walkthroughs/tasks.ts';

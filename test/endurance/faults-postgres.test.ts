@@ -1,4 +1,4 @@
-import { pidFile } from '../../electron/recipes/postgres/commands.ts';
+import { pidFile } from '../../electron/products/postgres/commands.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
 
 /** Root in these nodes cannot send signals to other users. */

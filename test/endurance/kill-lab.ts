@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { currentEngine } from '../../electron/engines/current-engine.ts';
 import { EngineWatch } from '../../electron/engines/engine-watch.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { expectNobodyInside } from '../engine/killed-backend.ts';

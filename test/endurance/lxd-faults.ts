@@ -1,4 +1,4 @@
-import type { Dialect } from '../../electron/recipes/lxd/dialect.ts';
+import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
 
 /** Breaks the daemon, the node or the network of the leader or a follower, with LXD or Incus. */

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll } from 'vitest';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { IncusCluster } from '../engine/incus-cluster.ts';
 import { buildCli, quorate } from '../engine/quorate.ts';
 import { run, testLabsOn } from './place-suite.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
 import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts';

@@ -1,6 +1,6 @@
-import { healthStep } from '../../electron/recipes/ovn-active-backup/health.ts';
-import { ovnActiveBackup } from '../../electron/recipes/ovn-active-backup/ovn-active-backup.ts';
-import { places } from '../../electron/recipes/ovn-active-backup/present.ts';
+import { healthStep } from '../../electron/products/ovn/active-backup/health.ts';
+import { ovnActiveBackup } from '../../electron/products/ovn/active-backup/ovn-active-backup.ts';
+import { places } from '../../electron/products/ovn/active-backup/present.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 
 export const kind = 'ovn-active-backup';

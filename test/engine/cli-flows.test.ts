@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import type { FlowInfo } from '../../shared/model/recipe.ts';
 import type { Receipt, RunView } from '../../shared/model/run.ts';
 import { labObjects, removeLabObjects } from './lab-objects.ts';

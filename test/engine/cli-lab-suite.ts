@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import type { Receipt } from '../../shared/model/run.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { LabLogs } from '../../electron/logs/watch-logs.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { incusDialect } from '../../electron/recipes/lxd/dialect.ts';
+import { incusDialect } from '../../electron/products/lxd/dialect.ts';
 import { lxdFlowSuite } from './lxd-flow-suite.ts';
 
 lxdFlowSuite(incusDialect, true);

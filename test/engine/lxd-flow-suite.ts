@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import type { Dialect } from '../../electron/recipes/lxd/dialect.ts';
+import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import { failureFlows } from './lxd-failure-flows.ts';
 import { LxdFlowLab } from './lxd-flow-lab.ts';
 import { resourceFlows } from './lxd-resource-flows.ts';

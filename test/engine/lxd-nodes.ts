@@ -5,7 +5,7 @@ import type { Engine, ExecResult, Need } from '../../electron/engines/engine.ts'
 import { label } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/images/images.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
-import { incusDialect, lxdDialect, type Dialect } from '../../electron/recipes/lxd/dialect.ts';
+import { incusDialect, lxdDialect, type Dialect } from '../../electron/products/lxd/dialect.ts';
 
 /** The products whose images are tested. */
 const dialects = { lxd: lxdDialect, incus: incusDialect } as const;

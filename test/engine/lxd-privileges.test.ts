@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Need } from '../../electron/engines/engine.ts';
-import { lxdNode } from '../../electron/recipes/lxd/nodes.ts';
+import { lxdNode } from '../../electron/products/lxd/nodes.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 
 const clustering: readonly Need[] = ['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
-import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
+import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { failureOf } from './failure-of.ts';
 import { LxdFlowLab } from './lxd-flow-lab.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { Dialect } from '../../electron/recipes/lxd/dialect.ts';
+import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
 

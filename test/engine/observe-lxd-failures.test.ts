@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Labs } from '../../electron/labs/labs.ts';
-import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
+import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { observedLxd } from './observed-lxd.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Attached } from '../../electron/engines/engine.ts';
-import { incusDialect, lxdDialect, type Dialect } from '../../electron/recipes/lxd/dialect.ts';
+import { incusDialect, lxdDialect, type Dialect } from '../../electron/products/lxd/dialect.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';

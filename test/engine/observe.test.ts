@@ -7,7 +7,7 @@ import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
 import { detachedAddresses, labelledAddresses } from '../../electron/nodes/addresses.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { Runs } from '../../electron/runs/runs.ts';
 import type { DatabaseView, Replica } from '../../shared/model/database.ts';
 import type { LabEvent } from '../../shared/model/event.ts';

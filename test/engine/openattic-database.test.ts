@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { healthStep } from '../../electron/recipes/openattic/deploy.ts';
-import { openattic } from '../../electron/recipes/openattic/openattic.ts';
+import { healthStep } from '../../electron/products/openattic/deploy.ts';
+import { openattic } from '../../electron/products/openattic/openattic.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 
 const first = 'openattic01.yourdomain.com';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Networks } from '../../electron/network/networks.ts';
-import { recipes } from '../../electron/recipes/index.ts';
-import { ovnRaft } from '../../electron/recipes/ovn-raft/ovn-raft.ts';
+import { Networks } from '../../electron/products/ovn/trace/networks.ts';
+import { recipes } from '../../electron/products/index.ts';
+import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 
 const name = `network-${process.pid}`;

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { commandsStep, on } from '../../electron/recipes/commands.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { placeOf } from '../../electron/recipes/lab-objects.ts';
-import { joinedPacketStep } from '../../electron/recipes/ovn-packet.ts';
+import { joinedPacketStep } from '../../electron/products/ovn/packet.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/labs/subnets.ts';
 import type { LabView } from '../../shared/model/lab.ts';

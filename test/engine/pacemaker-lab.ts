@@ -1,6 +1,6 @@
 import { actOnNode } from '../../electron/engines/node-actions.ts';
-import { recipes } from '../../electron/recipes/index.ts';
-import { promotedIn } from '../../electron/recipes/ovn-pacemaker/health.ts';
+import { recipes } from '../../electron/products/index.ts';
+import { promotedIn } from '../../electron/products/ovn/pacemaker/health.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Setting } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';

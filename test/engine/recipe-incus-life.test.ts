@@ -1,4 +1,4 @@
-import { incusDialect } from '../../electron/recipes/lxd/dialect.ts';
+import { incusDialect } from '../../electron/products/lxd/dialect.ts';
 import { lxdSuite } from './lxd-works.ts';
 import { resizes } from './recipe-life.ts';
 import { recipeSuite } from './recipe-suite.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeAction } from '../../shared/rpc/rpc.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Step } from '../../electron/steps/step.ts';
-import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
-import { lxd } from '../../electron/recipes/lxd/lxd.ts';
-import { bootstrapTemplate, joinTemplate } from '../../electron/recipes/lxd/preseed.ts';
+import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
+import { lxd } from '../../electron/products/lxd/lxd.ts';
+import { bootstrapTemplate, joinTemplate } from '../../electron/products/lxd/preseed.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { lxdSuite } from './lxd-works.ts';

@@ -1,4 +1,4 @@
-import { lxdDialect } from '../../electron/recipes/lxd/dialect.ts';
+import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { lxdSuite } from './lxd-works.ts';
 import { recipeSuite } from './recipe-suite.ts';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openattic } from '../../electron/recipes/openattic/openattic.ts';
+import { openattic } from '../../electron/products/openattic/openattic.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
-import { recipes } from '../../electron/recipes/index.ts';
-import { promotedIn, missingHealth } from '../../electron/recipes/ovn-pacemaker/health.ts';
+import { recipes } from '../../electron/products/index.ts';
+import { promotedIn, missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { lapOf } from '../../shared/model/drill.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';

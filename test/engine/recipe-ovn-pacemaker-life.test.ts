@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it } from 'vitest';
 import { Images } from '../../electron/images/images.ts';
-import { promotedIn, missingHealth } from '../../electron/recipes/ovn-pacemaker/health.ts';
+import { promotedIn, missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
 import { lapOf, type Fault } from '../../shared/model/drill.ts';
 import { runDrillWithWitness } from './drill-beside.ts';
 import { AddressWitness } from './drill-witness.ts';

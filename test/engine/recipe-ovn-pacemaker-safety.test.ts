@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { missingHealth } from '../../electron/recipes/ovn-pacemaker/health.ts';
+import { missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
 import { failureOf } from './failure-of.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { promotedIn, missingHealth } from '../../electron/recipes/ovn-pacemaker/health.ts';
+import { promotedIn, missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 import { until } from './until.ts';

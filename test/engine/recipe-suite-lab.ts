@@ -4,7 +4,7 @@ import type { Engine, ExecResult } from '../../electron/engines/engine.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
-import { recipes as all } from '../../electron/recipes/index.ts';
+import { recipes as all } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { Runs } from '../../electron/runs/runs.ts';
 import type { RunView } from '../../shared/model/run.ts';

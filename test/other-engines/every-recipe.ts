@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeImages } from '../../electron/images/node-images.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { run } from '../endurance/place-suite.ts';
 import { quorate } from '../engine/quorate.ts';
 import { inNode } from '../engine/recipe-rows.ts';

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import type { LabView, NodeView } from '../../shared/model/lab.ts';
 import { run } from '../endurance/place-suite.ts';
 import { answer, quorate } from '../engine/quorate.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { Images } from '../../electron/images/images.ts';
 import { nodeImages } from '../../electron/images/node-images.ts';
-import { recipes } from '../../electron/recipes/index.ts';
+import { recipes } from '../../electron/products/index.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 
 /** Tags of all node images that a Quorate in this folder would build. They contain a hash of all files of the image. */

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import type { Found, FoundNode } from '../../engines/engine.ts';
-import { lxd } from '../../recipes/lxd/lxd.ts';
-import { ovnRaft } from '../../recipes/ovn-raft/ovn-raft.ts';
+import { lxd } from '../../products/lxd/lxd.ts';
+import { ovnRaft } from '../../products/ovn/raft/ovn-raft.ts';
 import { missingNodes, needsRecreation, recreateNodes, reuseVolumes, type Remains } from './recreate-nodes.ts';
 
 const lxdNext = { folder: 'lxd-next', tag: 'quorate/lxd-next:1' };

@@ -5,8 +5,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { deferred } from '../../lib/deferred.ts';
 import type { ExecResult } from '../../engines/engine.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../recipes/lab-objects.ts';
-import { microovn } from '../../recipes/microovn/microovn.ts';
-import { ovnPacemaker } from '../../recipes/ovn-pacemaker/ovn-pacemaker.ts';
+import { microovn } from '../../products/ovn/microovn/microovn.ts';
+import { ovnPacemaker } from '../../products/ovn/pacemaker/ovn-pacemaker.ts';
 import { defineRecipe, type RecipeFlow } from '../../recipes/recipe.ts';
 import { Runs } from '../runs.ts';
 

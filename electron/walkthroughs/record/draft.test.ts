@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { recipes } from '../../recipes/index.ts';
+import { recipes } from '../../products/index.ts';
 import { readWalkthrough } from '../read-walkthrough.ts';
 import { draftOf } from './draft.ts';
 import { readHistory } from './history.ts';

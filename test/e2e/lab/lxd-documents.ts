@@ -1,5 +1,5 @@
 import { placeOf } from '../../../electron/recipes/lab-objects.ts';
-import { lxd } from '../../../electron/recipes/lxd/lxd.ts';
+import { lxd } from '../../../electron/products/lxd/lxd.ts';
 import type { FollowUp } from '../../../shared/model/request.ts';
 import type { LabDocuments } from '../../../shared/rpc/rpc.ts';
 import type { LabView } from '../../../shared/model/lab.ts';

@@ -1,4 +1,4 @@
-import { recipes } from '../../../electron/recipes/index.ts';
+import { recipes } from '../../../electron/products/index.ts';
 import { withNodes } from '../../../electron/walkthroughs/found-nodes.ts';
 import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
 import { checksOf, commandsOf } from '../../../electron/walkthroughs/tasks.ts';

@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import { cardOf } from '../../../electron/handlers.ts';
 import { primary, standby } from '../../fakes/products/postgres-servers.ts';
-import { recipes } from '../../../electron/recipes/index.ts';
+import { recipes } from '../../../electron/products/index.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Door } from '../lab/door.ts';
 import { lxdView } from '../lab/lxd-views.ts';

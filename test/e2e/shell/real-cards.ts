@@ -1,4 +1,4 @@
-import { recipes } from '../../../electron/recipes/index.ts';
+import { recipes } from '../../../electron/products/index.ts';
 import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
 import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/shipped.ts';
 import { commandsIn } from '../../../electron/walkthroughs/walkthrough-files.ts';

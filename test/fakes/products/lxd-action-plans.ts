@@ -7,8 +7,8 @@ import type { FoundNode } from '../../../electron/engines/engine.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step, StepOf } from '../../../electron/steps/step.ts';
 import type { FlowRequest, RecipeFlow } from '../../../electron/recipes/recipe.ts';
-import { lxdDialect, type Dialect } from '../../../electron/recipes/lxd/dialect.ts';
-import { lxdFlows } from '../../../electron/recipes/lxd/flows/index.ts';
+import { lxdDialect, type Dialect } from '../../../electron/products/lxd/dialect.ts';
+import { lxdFlows } from '../../../electron/products/lxd/actions/index.ts';
 
 /** How a node of the lab is: what it is in the database, or that it is dead. */
 export type NodeRole = 'leader' | 'voter' | 'standby' | 'spare' | 'dead';

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { readCib } from '../../../electron/observe/pacemaker/cib.ts';
-import type { NodeReport } from '../../../electron/observe/pacemaker/node-reports.ts';
-import { readCfgtool, readQuorumtool } from '../../../electron/observe/pacemaker/corosync.ts';
-import { readCrmMon, type CrmMon } from '../../../electron/observe/pacemaker/crm-mon.ts';
-import type { Opinion, Reasons } from '../../../electron/observe/pacemaker/opinion.ts';
-import { readScores } from '../../../electron/observe/pacemaker/scores.ts';
+import { readCib } from '../../../electron/products/ovn/pacemaker/observe/cib.ts';
+import type { NodeReport } from '../../../electron/products/ovn/pacemaker/observe/node-reports.ts';
+import { readCfgtool, readQuorumtool } from '../../../electron/products/ovn/pacemaker/observe/corosync.ts';
+import { readCrmMon, type CrmMon } from '../../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
+import type { Opinion, Reasons } from '../../../electron/products/ovn/pacemaker/observe/opinion.ts';
+import { readScores } from '../../../electron/products/ovn/pacemaker/observe/scores.ts';
 
 /** Output that was recorded on real nodes. */
 export const recorded = (name: string) =>

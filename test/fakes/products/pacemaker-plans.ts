@@ -5,7 +5,7 @@ import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
 import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
-import { ovnPacemaker } from '../../../electron/recipes/ovn-pacemaker/ovn-pacemaker.ts';
+import { ovnPacemaker } from '../../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
 
 /** The subnets of the lab, without their last number. */
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };

@@ -1,9 +1,9 @@
 import type { Warning } from '../../../shared/model/lab.ts';
-import { readEntities } from '../../../electron/observe/pacemaker/entities.ts';
-import { membershipView } from '../../../electron/observe/pacemaker/membership.ts';
-import type { NodeReport } from '../../../electron/observe/pacemaker/node-reports.ts';
+import { readEntities } from '../../../electron/products/ovn/pacemaker/observe/entities.ts';
+import { membershipView } from '../../../electron/products/ovn/pacemaker/observe/membership.ts';
+import type { NodeReport } from '../../../electron/products/ovn/pacemaker/observe/node-reports.ts';
 import { reasons } from './pacemaker-opinions.ts';
-import { PacemakerWarnings, type WarningFacts } from '../../../electron/observe/pacemaker/warnings.ts';
+import { PacemakerWarnings, type WarningFacts } from '../../../electron/products/ovn/pacemaker/observe/warnings.ts';
 
 /** Everything that the warnings are made from, for a cluster with these reports. */
 export const factsOf = (reports: readonly NodeReport[], change: Partial<WarningFacts> = {}): WarningFacts => ({

@@ -3,7 +3,7 @@ import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
-import { recipes } from '../../../electron/recipes/index.ts';
+import { recipes } from '../../../electron/products/index.ts';
 import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
 
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };

@@ -1,6 +1,6 @@
 import type { WatchedNode } from '../../../electron/observe/node-sources.ts';
-import type { Place, ServerFacts } from '../../../electron/observe/postgres/database-view.ts';
-import type { ServerReport } from '../../../electron/observe/postgres/report.ts';
+import type { Place, ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
+import type { ServerReport } from '../../../electron/products/postgres/observe/report.ts';
 
 export const place: Place = {
   nodeAt: (host) => (/^172\.28\.0\.1\d$/.test(host) ? `node-${host.slice(-1)}` : null),

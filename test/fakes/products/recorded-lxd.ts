@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readAnswer } from '../../../electron/observe/lxd/ask-daemon.ts';
+import { readAnswer } from '../../../electron/products/lxd/observe/ask-daemon.ts';
 
 /** The lines of a recorded output, without the first one, which contains the command. */
 export function recorded(name: string): readonly string[] {

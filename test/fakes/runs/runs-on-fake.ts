@@ -1,5 +1,5 @@
 import type { ExecResult } from '../../../electron/engines/engine.ts';
-import { recipes } from '../../../electron/recipes/index.ts';
+import { recipes } from '../../../electron/products/index.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';

@@ -1,0 +1,17 @@
+import { incus } from './lxd/incus.ts';
+import { lxd } from './lxd/lxd.ts';
+import { microovn } from './ovn/microovn/microovn.ts';
+import { ovnActiveBackup } from './ovn/active-backup/ovn-active-backup.ts';
+import { ovnPacemaker } from './ovn/pacemaker/ovn-pacemaker.ts';
+import { ovnRaft } from './ovn/raft/ovn-raft.ts';
+import { openattic } from './openattic/openattic.ts';
+import { postgres } from './postgres/postgres.ts';
+import type { Recipe } from '../recipes/recipe.ts';
+
+/** Every kind of lab, in the order Home shows them. */
+export const recipes: ReadonlyMap<string, Recipe> = new Map(
+  [microovn, ovnRaft, ovnActiveBackup, ovnPacemaker, lxd, incus, postgres, openattic].map((recipe) => [
+    recipe.info.kind,
+    recipe,
+  ]),
+);

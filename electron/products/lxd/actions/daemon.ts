@@ -1,0 +1,90 @@
+import type { NodeCommand } from '../../../steps/step.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { waitReady } from '../commands.ts';
+import type { Dialect } from '../dialect.ts';
+import { serving } from '../members.ts';
+import { databaseOf, nodeOf } from './facts.ts';
+
+/** Stops the daemon with SIGTERM and waits for its end, which takes 0.5 s if there is a majority. It hands over its roles first. */
+export const stopDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
+  on(node, 'sv', '-w', '30', 'down', dialect.service),
+];
+
+/** Kills the daemon with SIGKILL, without handing over its roles. `once` prevents that its supervisor restarts it immediately. */
+export const killDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
+  on(node, 'sv', 'once', dialect.service),
+  on(node, 'pkill', '-KILL', '-x', dialect.daemon),
+];
+
+export const stopOrKill = (dialect: Dialect, node: string, kill: boolean): readonly NodeCommand[] =>
+  kill ? killDaemon(dialect, node) : stopDaemon(dialect, node);
+
+export const startAgain = (dialect: Dialect, node: string): readonly NodeCommand[] => [
+  on(node, 'sv', '-w', '30', 'up', dialect.service),
+];
+
+const isServing = (lab: FlowRequest): boolean => serving(lab.view).includes(nodeOf(lab));
+
+/** Without a quorum, a running daemon serves no requests, but its copy of the database still responds. */
+const isListening = (lab: FlowRequest): boolean =>
+  databaseOf(lab.view)?.replicas.some(({ node, answers }) => node === nodeOf(lab) && answers) === true;
+
+const isRunning = (lab: FlowRequest): boolean =>
+  lab.found.nodes.some(({ node, state }) => node === nodeOf(lab) && state === 'running');
+
+/** Stops and starts the daemon of a running node, like `systemctl` elsewhere. */
+export function daemonFlows(dialect: Dialect): readonly RecipeFlow[] {
+  const { title } = dialect;
+  return [
+    {
+      info: {
+        id: 'stop-daemon',
+        title: `Stop ${title} on NODE`,
+        help: `Stops only the daemon; the node keeps running. A stopped daemon hands over its database roles, a killed one does not.`,
+        group: 'Failures',
+        on: 'node',
+        parameters: [
+          {
+            key: 'kill',
+            title: 'Kill the daemon',
+            help: 'Sends SIGKILL instead of SIGTERM. Use it to see a crash, or without a majority, when the daemon ignores SIGTERM.',
+            type: 'boolean',
+            default: false,
+          },
+        ],
+      },
+      hasNothingToDo: (lab) => !isServing(lab) && !isListening(lab),
+      plan: (lab) => {
+        const node = nodeOf(lab);
+        const kill = lab.settings.kill === true;
+        return [
+          commandsStep('stop', `${kill ? 'Kill' : 'Stop'} the daemon of ${node}`, [stopOrKill(dialect, node, kill)]),
+        ];
+      },
+    },
+    {
+      info: {
+        id: 'start-daemon',
+        title: `Start ${title} on NODE`,
+        help: `Starts the daemon again after it was stopped or killed.`,
+        group: 'Failures',
+        on: 'node',
+        repairs: 'server',
+        parameters: [],
+      },
+      hasNothingToDo: (lab) => isServing(lab) || isListening(lab) || !isRunning(lab),
+      plan: (lab) => {
+        const node = nodeOf(lab);
+        return [
+          commandsStep(
+            'start',
+            `Start the daemon of ${node}`,
+            [[...startAgain(dialect, node), waitReady(dialect, node, 60)]],
+            { timeout: 100_000 },
+          ),
+        ];
+      },
+    },
+  ];
+}

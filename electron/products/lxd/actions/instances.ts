@@ -1,0 +1,193 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { Parameter } from '../../../../shared/model/request.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { client } from '../commands.ts';
+import type { Dialect } from '../dialect.ts';
+import { memberOn } from '../members.ts';
+import { checkName, isFree, nameFrom, nodeOf, peerOf, undoneBy } from './facts.ts';
+
+/** A tiny image (busybox, 1 MB) in the node image, and its alias in LXD. */
+const tiny = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
+
+const text = { type: 'text', max: 200, required: true } as const;
+const name: Parameter = { ...text, key: 'name', title: 'Name', help: 'Name of the instance.', default: 'c1' };
+const target: Parameter = {
+  ...{ key: 'target', title: 'Member', type: 'text', default: '', max: 63 },
+  help: 'The member that should run the instance, e.g. node-2. Leave it empty to let the cluster choose the one with the fewest instances.',
+};
+const group = 'Instances';
+
+/** False while the instances are unknown. */
+const hasNoInstance = ({ view }: FlowRequest): boolean =>
+  view?.entities?.answers === true && view.entities.entities.every(({ kind }) => kind !== 'instance');
+
+/** Tasks with instances. They work from any member. */
+export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
+  const say = (node: string, ...words: readonly string[]) => client(dialect, node, ...words);
+  const list = (peer: string) => commandsStep('list', 'List the instances of all members', [[say(peer, 'list')]]);
+  return [
+    {
+      info: {
+        id: 'launch',
+        title: 'Launch an instance',
+        help: 'Starts a small container (busybox, 1 MB) and shows which member runs it.',
+        ...{ group, on: 'lab', parameters: [name, target] },
+      },
+      check: (lab) => {
+        refuseWithout(lab);
+        checkName(lab);
+      },
+      plan: (lab) => make(dialect, lab, 'launch'),
+    },
+    {
+      info: {
+        id: 'create-instance',
+        title: 'Create an instance without starting it',
+        help: 'Creates a stopped container. This also works in labs that cannot run instances.',
+        ...{ group, on: 'lab', parameters: [name, target] },
+      },
+      check: checkName,
+      plan: (lab) => make(dialect, lab, 'init'),
+    },
+    {
+      info: {
+        id: 'list-instances',
+        title: 'List the instances',
+        help: 'Shows the instances of the whole cluster, with the member that has each of them.',
+        ...{ group, on: 'node', parameters: [] },
+      },
+      plan: (lab) => [list(nodeOf(lab))],
+    },
+    {
+      info: {
+        id: 'exec',
+        title: 'Run a command in an instance',
+        help: 'Runs the command from this node, whichever member has the instance.',
+        ...{ group, on: 'node' },
+        parameters: [
+          name,
+          {
+            ...text,
+            key: 'command',
+            title: 'Command',
+            help: 'The command and its arguments. There is no shell, so `|` or `>` do not work.',
+            default: 'ls /',
+          },
+        ],
+      },
+      hasNothingToDo: hasNoInstance,
+      plan: (lab) => {
+        const command = String(lab.settings.command ?? '').trim();
+        const words = [nameFrom(lab, 'name'), '--', ...command.split(/\s+/)];
+        return [commandsStep('exec', `Run the command from ${nodeOf(lab)}`, [[say(nodeOf(lab), 'exec', ...words)]])];
+      },
+    },
+    {
+      info: {
+        id: 'pull-file',
+        title: 'Pull a file from an instance',
+        help: 'Prints a file of an instance from this node. This also works for stopped instances.',
+        ...{ group, on: 'node' },
+        parameters: [
+          name,
+          { ...text, key: 'path', title: 'Path', help: 'Absolute path in the instance.', default: '/etc/hosts' },
+        ],
+      },
+      hasNothingToDo: hasNoInstance,
+      plan: (lab) => {
+        const path = String(lab.settings.path ?? '')
+          .trim()
+          .replace(/^\/*/, '/');
+        const from = `${nameFrom(lab, 'name')}${path}`;
+        return [
+          commandsStep('pull', `Pull ${path} to ${nodeOf(lab)}`, [[say(nodeOf(lab), 'file', 'pull', from, '-')]]),
+        ];
+      },
+    },
+    {
+      info: {
+        id: 'stop-instance',
+        title: 'Stop an instance',
+        help: 'Stops an instance, whichever member runs it.',
+        ...{ group, on: 'lab' },
+        parameters: [
+          name,
+          {
+            key: 'force',
+            title: 'By force',
+            help: 'Ends it immediately, without a clean shutdown.',
+            type: 'boolean',
+            default: false,
+          },
+        ],
+      },
+      hasNothingToDo: hasNoInstance,
+      plan: (lab) => {
+        const peer = peerOf(lab);
+        const force = lab.settings.force === true ? ['--force'] : [];
+        return [
+          commandsStep('stop', `Stop ${nameFrom(lab, 'name')}`, [[say(peer, 'stop', nameFrom(lab, 'name'), ...force)]]),
+          list(peer),
+        ];
+      },
+    },
+    {
+      info: {
+        id: 'delete-instance',
+        title: 'Delete an instance',
+        help: 'Deletes a stopped instance, whichever member has it.',
+        ...{ group, on: 'lab', parameters: [name] },
+        loses: 'The instance with its files.',
+      },
+      hasNothingToDo: hasNoInstance,
+      plan: (lab) => {
+        const peer = peerOf(lab);
+        return [
+          commandsStep('delete', `Delete ${nameFrom(lab, 'name')}`, [[say(peer, 'delete', nameFrom(lab, 'name'))]]),
+          list(peer),
+        ];
+      },
+    },
+  ];
+}
+
+function make(dialect: Dialect, lab: FlowRequest, verb: 'launch' | 'init'): readonly Step[] {
+  const peer = peerOf(lab);
+  const instance = nameFrom(lab, 'name');
+  const where =
+    String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', memberOn(lab.view, nameFrom(lab, 'target'))];
+  const undo =
+    isFree(lab, 'instance', instance) === true ? undoneBy([client(dialect, peer, 'delete', '--force', instance)]) : {};
+  return [
+    commandsStep('image', 'Import the image', [[importTiny(dialect, peer)]]),
+    commandsStep(
+      verb,
+      `${verb === 'launch' ? 'Launch' : 'Create'} ${instance}`,
+      [[client(dialect, peer, verb, '-q', tiny.alias, instance, ...where)]],
+      undo,
+    ),
+    commandsStep('list', 'List the instances of all members', [[client(dialect, peer, 'list')]]),
+  ];
+}
+
+/** A second import would fail, so this checks whether the image exists. */
+function importTiny({ client: program }: Dialect, peer: string): NodeCommand {
+  const { file, alias } = tiny;
+  const script = `${program} image show ${alias} >/dev/null 2>&1 || ${program} image import -q ${file} --alias ${alias}`;
+  return on(peer, 'sh', '-c', script);
+}
+
+/** @throws LabError 'input/invalid' if the nodes of the lab cannot run instances */
+function refuseWithout({ request }: Pick<FlowRequest, 'request'>): void {
+  if (request.settings.instances === true) return;
+  throw new LabError(
+    'input/invalid',
+    `${request.name} was deployed without "Run instances", so its nodes cannot start any.`,
+    {
+      field: 'flow',
+      fix: 'Deploy a lab with "Run instances" (`--set instances=true`), or create the instance without starting it.',
+    },
+  );
+}

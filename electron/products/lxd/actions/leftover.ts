@@ -1,0 +1,147 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Step } from '../../../steps/step.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import { commandsStep } from '../../../recipes/commands.ts';
+import { consentTo, forceParameter, giveUpStored } from '../../../recipes/losses.ts';
+import { client, locked, sql } from '../commands.ts';
+import type { Dialect } from '../dialect.ts';
+import { memberOn } from '../members.ts';
+import { storedKinds } from '../stored.ts';
+import { answered, databaseOf, knownQuorum, leaderOf, nodeOf, peerOf, undoneBy } from './facts.ts';
+import { killDaemon, startAgain } from './daemon.ts';
+
+/** dqlite's error while the leader changes the role of another server. Only one change is possible at a time (RAFT_CANTCHANGE in src/raft.h). */
+const changing = 'a configuration change is already in progress';
+
+const raftNodes = 'SELECT * FROM raft_nodes';
+
+/** Creates a Raft server that is not a member of the cluster, and removes such a server. */
+export function leftoverFlows(dialect: Dialect): readonly RecipeFlow[] {
+  return [
+    {
+      info: {
+        id: 'leave-raft-node',
+        title: 'Turn NODE into a leftover (exercise)',
+        help: 'Shows what an unclean removal leaves behind. Kills the daemon and deletes its row from the global database, so the node is no longer a member but still counts in Raft. Never do this in production. "Remove a leftover Raft node" repairs it.',
+        group: 'Recovery',
+        on: 'node',
+        parameters: [forceParameter],
+        loses: 'The membership of the node, with all data that only it has.',
+      },
+      plan: (lab) => leaveRaftNode(dialect, lab),
+    },
+    {
+      info: {
+        id: 'remove-raft-node',
+        title: 'Remove a leftover Raft node',
+        help: 'Removes a server that still counts in Raft although it is not a member, e.g. after an unclean removal.',
+        group: 'Recovery',
+        on: 'lab',
+        parameters: [
+          {
+            key: 'address',
+            title: 'Address',
+            help: 'Address and port as in the table raft_nodes. Leave it empty to find the leftover automatically.',
+            type: 'text',
+            default: '',
+            max: 80,
+          },
+        ],
+      },
+      plan: (lab) => removeRaftNode(dialect, lab),
+    },
+  ];
+}
+
+function leaveRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
+  const node = nodeOf(lab);
+  const { leader, canLose } = knownQuorum(lab, dialect);
+  if (leader === node || canLose === 0) {
+    const why = leader === node ? `${node} leads` : `without ${node} there may be no majority`;
+    throw new LabError('input/invalid', `${why}, so its row cannot be deleted.`, {
+      field: 'node',
+      fix: 'Choose a member other than the leader, in a lab with at least three voters.',
+    });
+  }
+  const peer = peerOf(lab, node);
+  const member = memberOn(lab.view, node);
+  return [
+    ...giveUpStored({ ...lab, node }, storedKinds, consentTo('leave-raft-node', lab), 'Choose a member without any.'),
+    commandsStep('kill', `Kill the daemon of ${node}`, [killDaemon(dialect, node)], {
+      ...undoneBy(startAgain(dialect, node)),
+      undoAtOnce: true,
+    }),
+    commandsStep(
+      'delete',
+      `Delete the row of ${node}`,
+      [[sql(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${member}'`)]],
+      { busy: locked, noWayBack: { hadNoEffect: client(dialect, peer, 'cluster', 'show', member) } },
+    ),
+    {
+      kind: 'wait',
+      id: 'forgotten',
+      title: `Wait until ${node} is not in the list of members`,
+      timeout: 30_000,
+      unmet: ({ members }) => (members.some(({ name }) => name === member) ? `${member} is still in the list` : null),
+      script: [client(dialect, peer, 'cluster', 'list')],
+    },
+    // Other members drop it with the next heartbeat, which only contains members.
+    commandsStep('show', 'Show that it is not a member but still in Raft', [
+      [client(dialect, peer, 'cluster', 'list'), sql(dialect, leaderOf(lab, dialect), 'local', raftNodes)],
+    ]),
+  ];
+}
+
+function removeRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
+  const leader = leaderOf(lab, dialect);
+  const address = addressFrom(lab, leader);
+  return [
+    commandsStep('before', 'Show the Raft servers', [[sql(dialect, leader, 'local', raftNodes)]]),
+    commandsStep(
+      'remove',
+      `Remove ${address} from Raft on the leader`,
+      [[answered(dialect, leader, 'remove-raft-node', address)]],
+      { busy: (output) => output.includes(changing) },
+    ),
+    {
+      kind: 'wait',
+      id: 'gone',
+      title: `Wait until ${address} is removed from Raft`,
+      timeout: 60_000,
+      unmet: (view) => (serversOf(view, leader).includes(address) ? `${leader} still lists ${address}` : null),
+      script: [sql(dialect, leader, 'local', raftNodes)],
+    },
+    commandsStep('after', 'Show the table of Raft servers, which is updated with the next heartbeat', [
+      [sql(dialect, leader, 'local', raftNodes)],
+    ]),
+  ];
+}
+
+/** @throws LabError 'input/invalid' if none was given, and there is not exactly one leftover */
+function addressFrom({ settings, view }: FlowRequest, leader: string): string {
+  const given = String(settings.address ?? '').trim();
+  const field = 'settings.address';
+  if (given !== '') {
+    if (/^[[\]\w.:][[\]\w.:-]*$/.test(given)) return given;
+    throw new LabError('input/invalid', `"${given.slice(0, 40)}" is not an address.`, {
+      field,
+      fix: 'E.g. 10.55.60.171:8443',
+    });
+  }
+  const members = new Set(view?.members.map((member) => plain(member.address)));
+  const left = serversOf(view, leader).filter((address) => !members.has(address));
+  const [only] = left;
+  if (only !== undefined && left.length === 1) return only;
+  throw left.length === 0
+    ? new LabError('input/invalid', 'There is no leftover: every Raft server is a member.', { field: 'flow' })
+    : new LabError('input/invalid', `There are ${left.length} leftovers.`, { field, fix: `One of ${left.join(', ')}` });
+}
+
+const serversOf = (view: LabView | null, node: string): readonly string[] =>
+  databaseOf(view)
+    ?.replicas.find((replica) => replica.node === node)
+    ?.servers.map(({ address }) => plain(address)) ?? [];
+
+/** Members are listed as `https://10.55.60.171:8443`, Raft servers as `10.55.60.171:8443`. */
+const plain = (address: string) => address.replace(/^\w+:\/\//, '').replace(/\/$/, '');

@@ -1,0 +1,153 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Step } from '../../../steps/step.ts';
+import { placeOf } from '../../../recipes/lab-objects.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { admin, apiPort, client, removeMember, waitReady } from '../commands.ts';
+import type { Dialect } from '../dialect.ts';
+import { missingOnlineStatus } from '../health.ts';
+import { byNode, memberOn } from '../members.ts';
+import { answered, databaseOf, nodeOf, quorumIn, undoneBy } from './facts.ts';
+import { startAgain } from './daemon.ts';
+
+/** The documented way to recover if a majority of the voters is lost for good. */
+export function recoverFlow(dialect: Dialect): RecipeFlow {
+  return {
+    info: {
+      id: 'recover-quorum',
+      title: 'Recover the quorum with NODE',
+      help: 'Use this only if a majority of the voters is lost for good. Makes this node the only voter, and removes the lost members.',
+      group: 'Recovery',
+      on: 'node',
+      whichNode: 'The surviving voter that keeps its copy of the database.',
+      parameters: [
+        {
+          key: 'containers',
+          title: 'Remove the lost nodes',
+          help: 'Also removes the containers of the lost members. If you keep them and start them later, they form a second cluster.',
+          type: 'boolean',
+          default: true,
+        },
+      ],
+      loses: 'The lost members, with their instances and any writes that had not reached this node.',
+    },
+    plan: (lab) => recover(dialect, lab),
+  };
+}
+
+function recover(dialect: Dialect, lab: FlowRequest): readonly Step[] {
+  const node = nodeOf(lab);
+  refuseWhileSafe(lab, node);
+  const lost = lostNodes(lab, node);
+  const containers = lab.settings.containers === true && lost.length > 0;
+  return [
+    commandsStep('list-database', 'List the database members from local data', [
+      [admin(dialect, node, 'cluster', 'list-database')],
+    ]),
+    // Without a majority, the daemon ignores SIGTERM: it was still running after 60 s (LXD 5.0.2).
+    commandsStep(
+      'stop',
+      `Stop the daemon of ${node}`,
+      [
+        [
+          on(node, 'sv', 'down', dialect.service),
+          on(node, 'sv', 'kill', dialect.service),
+          on(node, 'sv', '-w', '10', 'down', dialect.service),
+        ],
+      ],
+      { ...undoneBy(startAgain(dialect, node)), undoAtOnce: true },
+    ),
+    commandsStep('recover', `Make ${node} the only voter`, [[answered(dialect, node, 'recover-from-quorum-loss')]]),
+    // When it starts, the daemon contacts all others one after the other. A lost one whose address is gone takes up to 20 s (Incus 6.0.4).
+    commandsStep(
+      'start',
+      `Start the daemon of ${node}`,
+      [[...startAgain(dialect, node), waitReady(dialect, node, 200)]],
+      { timeout: 210_000, noWayBack: {} },
+    ),
+    commandsStep('list', 'List the members, which still include the lost ones', [
+      [client(dialect, node, 'cluster', 'list')],
+    ]),
+    ...lost.map((one) =>
+      commandsStep(`remove:${one}`, `Remove the lost member ${one}`, [
+        [removeMember(dialect, node, memberOn(lab.view, one), true)],
+      ]),
+    ),
+    ...(containers ? [removeNodes(lab, lost)].flat() : []),
+    {
+      kind: 'wait',
+      id: 'online',
+      title: `Wait until ${node} leads and is Online`,
+      timeout: 60_000,
+      unmet: (view) => {
+        const left = counted(view, lost, lab);
+        if (left.length > 0) return `${left.join(', ')} still ${left.length === 1 ? 'counts' : 'count'}`;
+        const leader = quorumIn(view)?.leader ?? null;
+        if (leader === node) return missingOnlineStatus(view, node);
+        return leader === null ? 'no leader yet' : `${leader} leads`;
+      },
+      script: [client(dialect, node, 'cluster', 'list')],
+    },
+    commandsStep('after', 'List the members', [[client(dialect, node, 'cluster', 'list')]]),
+  ];
+}
+
+function removeNodes(lab: FlowRequest, lost: readonly string[]): readonly Step[] {
+  const nodes = lost.filter((one) => lab.found.nodes.some(({ node }) => node === one));
+  if (nodes.length === 0) return [];
+  return [
+    {
+      kind: 'remove-nodes',
+      id: 'containers',
+      title: 'Remove the containers of the lost members',
+      timeout: 60_000,
+      nodes,
+    },
+  ];
+}
+
+/** Which of these nodes are still members or database servers. Without a container, a server can only be recognized by its address. */
+function counted(view: LabView, lost: readonly string[], { subnets }: FlowRequest): readonly string[] {
+  const servers = databaseOf(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
+  return lost.filter((one) => {
+    const addresses = Object.values(placeOf(one, subnets).address).map((host) => `${host}:${apiPort}`);
+    const isServer = servers.some(({ address }) => addresses.includes(address));
+    return isServer || byNode(view).members.some(({ name }) => name === one);
+  });
+}
+
+/** Members that do not respond, and nodes that are not running. */
+function lostNodes(lab: FlowRequest, survivor: string): readonly string[] {
+  const { found, view } = lab;
+  const answering = new Set(
+    databaseOf(view)
+      ?.replicas.filter(({ answers }) => answers)
+      .map(({ node }) => node),
+  );
+  const running = new Set(found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
+  const members = view === null ? [] : byNode(view).members;
+  const known = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
+  return [...known].filter((one) => one !== survivor && !(running.has(one) && answering.has(one))).toSorted();
+}
+
+/** @throws LabError 'input/invalid' if there is a majority, or this node cannot recover it */
+function refuseWhileSafe(lab: FlowRequest, node: string): void {
+  const { found, view } = lab;
+  const fail = (message: string, fix: string) => {
+    throw new LabError('input/invalid', message, { field: 'node', fix });
+  };
+  if (found.nodes.find((one) => one.node === node)?.state !== 'running')
+    fail(`${node} is not running.`, 'Choose a running node.');
+  const quorum = quorumIn(view);
+  if (quorum?.state === 'quorum' || quorum?.state === 'no-leader') {
+    const count = `${quorum.answering} of ${quorum.voters} voters respond, ${quorum.needed} are needed`;
+    fail(`There is still a majority (${count}).`, 'To practise this, kill voters until there is none.');
+  }
+  const running = found.nodes.filter(({ state }) => state === 'running').length;
+  if (quorum?.state !== 'lost' && running * 2 > found.nodes.length)
+    fail('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
+  const role = databaseOf(view)?.replicas.find((replica) => replica.node === node);
+  if (role?.kind === 'spare' || role?.kind === 'none')
+    fail(`${node} has no copy of the database.`, 'Choose a running voter or stand-by.');
+}

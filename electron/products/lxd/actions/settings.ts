@@ -1,0 +1,73 @@
+import type { Explanation } from '../../../steps/step.ts';
+import { clusterDefaults } from '../observe/cluster-config.ts';
+import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import { commandsStep } from '../../../recipes/commands.ts';
+import { client } from '../commands.ts';
+import type { Dialect } from '../dialect.ts';
+import { peerOf } from './facts.ts';
+
+/** Settings of the whole cluster, with the values that LXD 5.0.2 and Incus 6.0.4 accept. */
+const clusterSettings = [
+  {
+    id: 'max-voters',
+    key: 'cluster.max_voters',
+    range: 'an odd number, 3 or more',
+    help: 'The number of members that vote in the database. With more voters, the cluster can lose more nodes. The roles change with the next heartbeat.',
+  },
+  {
+    id: 'max-standby',
+    key: 'cluster.max_standby',
+    range: '0 to 5',
+    help: 'The number of members that have a copy of the database without a vote, and can replace a lost voter quickly.',
+  },
+  {
+    id: 'offline-threshold',
+    key: 'cluster.offline_threshold',
+    range: '11 or more, in seconds',
+    help: 'The time without a heartbeat after which a member is offline and loses its role to another. Lower it for a faster replacement, raise it for a slow network.',
+  },
+  {
+    id: 'images-replica',
+    key: 'cluster.images_minimal_replica',
+    range: '1 or more, or -1 for all members',
+    help: 'The number of members that have a copy of each image. More copies need more space, but survive the loss of more members.',
+  },
+] as const;
+
+/** One flow for each setting. The product checks the value, so that users see its own error message. */
+export function settingFlows(dialect: Dialect): readonly RecipeFlow[] {
+  return clusterSettings.map(({ id, key, range, help }) => {
+    const standard = clusterDefaults[key];
+    const allowed = `Allowed: ${range}. Default: ${standard}.`;
+    return {
+      info: {
+        id,
+        title: `Set ${key}`,
+        help: `${help} ${allowed}`,
+        group: 'Settings',
+        on: 'lab',
+        parameters: [
+          { key: 'value', title: key, help: allowed, type: 'text', default: standard, max: 40, required: true },
+        ],
+      },
+      plan: (lab) => {
+        const peer = peerOf(lab);
+        const value = String(lab.settings.value ?? '');
+        return [
+          commandsStep('set', `Set ${key} to ${value}`, [[client(dialect, peer, 'config', 'set', `${key}=${value}`)]], {
+            explain: (output) => refusedSetting(output, allowed),
+          }),
+          commandsStep('show', 'Show the new value and the members', [
+            [client(dialect, peer, 'config', 'get', key), client(dialect, peer, 'cluster', 'list')],
+          ]),
+        ];
+      },
+    };
+  });
+}
+
+/** The message in, e.g., `Error: cannot set 'cluster.max_voters' to '2': Value must be an odd number equal to or higher than 3`. */
+function refusedSetting(output: string, allowed: string): Explanation | null {
+  const message = /^Error: (cannot set .*|.*[Ii]nvalid value.*)$/m.exec(output)?.[1];
+  return message === undefined ? null : { message, fix: allowed };
+}

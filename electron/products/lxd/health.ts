@@ -1,0 +1,92 @@
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
+import { missingJoin, missingLeader, missingMembership, missingStatus } from '../../recipes/database-health.ts';
+import { client } from './commands.ts';
+import type { Dialect } from './dialect.ts';
+import { byNode } from './members.ts';
+
+/** Defaults of LXD: three voters, then two stand-bys (lxd/cluster/config, `cluster.max_voters`, `cluster.max_standby`). */
+const defaults = { voters: 3, standbys: 2 } as const;
+
+/**
+ * Waits until exactly these nodes are members, LXD calls them Online, one leads, and all roles are final.
+ * @param isNew the cluster has just been formed. Later, users may have changed the number of voters, and a cluster that shrank to two has a spare
+ */
+export function healthStep(dialect: Dialect, nodes: readonly string[], isNew: boolean): StepOf<'wait'> {
+  return {
+    kind: 'wait',
+    id: 'health',
+    title: 'Wait until every member is Online and has its role',
+    timeout: 90_000,
+    unmet: (view) => missingHealth(byNode(view), nodes, isNew),
+    script: nodes.map((node) => client(dialect, node, 'cluster', 'list')),
+  };
+}
+
+/**
+ * Waits until a new member is Online. If all other members are Online, too, it also waits until all roles are final. Another member that is offline
+ * or evacuated does not make the join fail.
+ */
+export function joinedStep(dialect: Dialect, nodes: readonly string[], node: string): Step {
+  return {
+    ...healthStep(dialect, nodes, false),
+    title: `Wait until ${node} is Online`,
+    unmet: (seen) => {
+      const view = byNode(seen);
+      const isAway = view.members.some(({ name, status }) => name !== node && status !== 'Online');
+      return missingJoin(view, node, 'Online') ?? (isAway ? null : missingHealth(view, nodes, false));
+    },
+  };
+}
+
+/**
+ * Waits until LXD calls a member Online, because otherwise it creates no tokens (`There are no online cluster members`). Right after all daemons have
+ * started, there may be none: the first round of heartbeats takes half the offline threshold less 3 s, and is written at its end
+ * (lxd/cluster/heartbeat.go of LXD 5.0).
+ */
+export function onlineStep(dialect: Dialect, node: string): Step {
+  return {
+    kind: 'wait',
+    id: 'online',
+    title: `Wait until ${node} is Online`,
+    timeout: 60_000,
+    unmet: (view) => missingOnlineStatus(view, node),
+    script: [client(dialect, node, 'cluster', 'list')],
+  };
+}
+
+/** Null if the product currently calls the member on this node Online. */
+export function missingOnlineStatus(view: LabView, node: string): string | null {
+  const member = byNode(view).members.find(({ name }) => name === node);
+  if (member === undefined) return `${node} is not in the list of members`;
+  if (!member.answers) return `no response yet about the status of ${node}`;
+  return member.status === 'Online' ? null : `${node} is ${member.status ?? 'not known yet'}`;
+}
+
+/** Null if nothing is missing. */
+function missingHealth(view: LabView, nodes: readonly string[], isNew: boolean): string | null {
+  return missingMembership(view, nodes) ?? missingStatus(view, 'Online') ?? missingRoles(view, nodes.length, isNew);
+}
+
+function missingRoles(view: LabView, count: number, isNew: boolean): string | null {
+  const database = view.databases.find(({ id }) => id === 'dqlite');
+  if (database === undefined) return 'no response from the database yet';
+  const leader = missingLeader(database);
+  if (leader !== null) return leader;
+  const silent = database.replicas.filter(({ answers }) => !answers).map(({ node }) => node);
+  if (silent.length > 0) return `${database.short} does not respond on ${silent.join(', ')}`;
+  const { state } = quorumOf(database);
+  if (state !== 'quorum') return `${database.short}: ${state}`;
+  // LXD's list is updated immediately. Each member's own copy follows within a second.
+  const of = (...words: readonly string[]) => view.members.filter(({ role }) => words.includes(role)).length;
+  const actual = { voters: of('leader', 'voter'), standbys: of('stand-by') };
+  const expected = {
+    voters: count >= defaults.voters ? defaults.voters : 1,
+    standbys: count === 2 ? 1 : Math.min(Math.max(count - defaults.voters, 0), defaults.standbys),
+  };
+  if (isNew ? actual.voters !== expected.voters : actual.voters < expected.voters)
+    return `${actual.voters} of ${expected.voters} voters`;
+  if (isNew && actual.standbys !== expected.standbys) return `${actual.standbys} of ${expected.standbys} stand-bys`;
+  return null;
+}

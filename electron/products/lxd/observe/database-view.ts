@@ -1,0 +1,100 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Observed } from '../../../../shared/model/lab.ts';
+import type { FoundNode } from '../../../engines/engine.ts';
+import { detachedAddresses, hostOf, labelledAddresses } from '../../../nodes/addresses.ts';
+import type { DaemonSource } from './daemon-source.ts';
+import type { LastingOrInitial } from './lasting-or-initial.ts';
+import type { RaftNode } from './raft-node.ts';
+import { replicaOf, type FormerMember } from './replica.ts';
+import { textOf, type Row } from './sql-results.ts';
+
+/** Milliseconds after which a server without a row is not just joining or leaving. The rows are read every two seconds. */
+const withoutRow = 5000;
+
+/** What the daemon of a node reports about its server of the database. */
+export type DaemonFacts = Pick<
+  DaemonSource,
+  'answers' | 'databaseAnswers' | 'lastAnswerAt' | 'address' | 'raft' | 'self' | 'dqlite' | 'metadata'
+>;
+
+/** A node of the lab and its daemon. */
+export interface Server {
+  readonly node: FoundNode;
+  /** Whether its API responds. */
+  readonly api: Observed;
+  /** Null if the node was never running while it was observed. */
+  readonly daemon: DaemonFacts | null;
+}
+
+export interface DatabaseFacts {
+  readonly servers: readonly Server[];
+  /** Rows of the table `nodes`; null while unknown. */
+  readonly rows: readonly Row[] | null;
+  /** In a round that has begun. */
+  readonly lasting: LastingOrInitial;
+  readonly about: Omit<DatabaseView, 'replicas'>;
+}
+
+/** The node of the lab with this address: the one that reports it as its own, or else the one that was created with it. */
+export function nodeAt(servers: readonly Server[], address: string): string | null {
+  const host = hostOf(address);
+  const reported = servers.find(({ daemon }) => daemon?.address === address);
+  const found = reported ?? servers.find(({ node }) => [...labelledAddresses(node).values()].includes(host));
+  return found?.node.node ?? null;
+}
+
+/** Whether this server leads according to its own dqlite, which notices when it loses the majority. */
+export function leads({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): boolean {
+  return dqlite !== null && self !== null && dqlite.leader === self.address;
+}
+
+/** Servers of the database according to the leader; null if there is none. */
+export function leaderServerList(servers: readonly Server[]): readonly RaftNode[] | null {
+  const leading = servers
+    .filter(({ node }) => node.state === 'running')
+    .toSorted((a, b) => detachedAddresses(a.node).length - detachedAddresses(b.node).length)
+    .find(({ daemon }) => daemon !== null && leads(daemon));
+  return leading?.daemon?.raft ?? null;
+}
+
+/** The database as its servers report it, corrected by what the leader and the table of members know better. */
+export function databaseView({ servers, rows, lasting, about }: DatabaseFacts): DatabaseView {
+  const raft = leaderServerList(servers);
+  const isListed = (address: string) => rows?.some((row) => textOf(row, 'address') === address) === true;
+  const formerMember = (name: string, own: RaftNode | null, byLeader: RaftNode | null): FormerMember | null => {
+    const server = byLeader ?? own;
+    if (raft === null || rows === null || server === null || isListed(server.address)) return null;
+    if (!lasting.lasts(`${name} has no row`, withoutRow)) return null;
+    return byLeader === null ? 'removed' : 'leftover';
+  };
+  const isOf = (row: Row, name: string) =>
+    textOf(row, 'name') === name || nodeAt(servers, textOf(row, 'address')) === name;
+  return {
+    ...about,
+    replicas: servers.map(({ node, api, daemon }) => {
+      const own = daemon?.self ?? null;
+      // A server that was demoted while it was down may not know it yet.
+      const byLeader = raft?.find(({ address }) => nodeAt(servers, address) === node.node) ?? null;
+      const former = formerMember(node.node, own, byLeader);
+      return replicaOf({
+        node: node.node,
+        state: node.state,
+        detached: detachedAddresses(node),
+        // While the daemon starts, or waits for the upgrade of other members, its database responds and the API does not. The dqlite server of a
+        // disconnected node cannot be asked, because the address of the node is gone.
+        answers:
+          node.state === 'running' &&
+          (detachedAddresses(node).length > 0 ? daemon?.answers : daemon?.databaseAnswers) === true,
+        asking: api.asking === true,
+        lastAnswerAt: daemon?.lastAnswerAt ?? null,
+        raft: daemon?.raft ?? null,
+        self: byLeader ?? own,
+        dqlite: daemon?.dqlite ?? null,
+        metadata: daemon?.metadata ?? null,
+        ...(former === null ? {} : { former }),
+        pending: rows?.some((row) => row['state'] === 1 && isOf(row, node.node)) === true,
+        nodeAt: (address) => nodeAt(servers, address),
+      });
+    }),
+  };
+}

@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest';
+import { recorded, recordedAnswer } from '../../../../test/fakes/products/recorded-lxd.ts';
+import { globalRows, onNodes, readEntities, readStatuses } from './entities.ts';
+import { readAction } from './lifecycle-events.ts';
+import { readResults } from './sql-results.ts';
+
+const rows = globalRows(readResults(recordedAnswer('sql-global.txt')));
+const statuses = readStatuses(recordedAnswer('instances.txt'));
+
+test('lists the contents of the cluster with their members, and what is pending', () => {
+  const entities = readEntities(rows, statuses).map(
+    ({ kind, name, state, pending, on }) =>
+      `${kind} ${name}: ${state ?? '-'}${pending ? ' (pending)' : ''} on ${on.map((one) => `${one.node} ${one.state ?? '-'}`).join(', ')}`,
+  );
+  expect(entities).toEqual([
+    'instance c1: Stopped on node-2 -',
+    'instance c2: Stopped on node-3 -',
+    'storage pool data: Pending (pending) on node-1 Pending, node-2 Pending',
+    'storage pool default: Created on node-1 Created, node-2 Created, node-3 Created',
+    'network lxdbr0: Created on node-1 Created, node-2 Created, node-3 Created',
+    'network net1: Pending (pending) on node-1 Pending',
+    'image tiny: - on node-1 -, node-2 -, node-3 -',
+    'custom volume default/web: - on node-1 -, node-2 -',
+  ]);
+  expect(readEntities(rows, statuses).find(({ kind }) => kind === 'image')?.facts).toEqual([
+    { label: 'Fingerprint', value: '66ed04856b54' },
+    { label: 'Size', value: '1.03 MB' },
+  ]);
+});
+
+test('an instance has no state if its member does not report one; only the default project is not named', () => {
+  const instance = { name: 'c1', type: 1, project: 'other', node: 'node-1' };
+  expect(readEntities({ ...rows, instances: [instance] }, statuses)[0]).toEqual({
+    kind: 'instance',
+    name: 'c1 (project other)',
+    state: null,
+    pending: false,
+    on: [{ node: 'node-1', state: null }],
+    facts: [{ label: 'Type', value: 'virtual-machine' }],
+  });
+  expect(readStatuses(null)).toEqual({});
+});
+
+test('Incus has the same tables', () => {
+  const incus = globalRows(readResults(recordedAnswer('incus-sql-global.txt')));
+  expect(readEntities(incus, {}).map(({ kind, name, on }) => `${kind} ${name} ${on.length}`)).toEqual([
+    'storage pool default 3',
+    'network incusbr0 3',
+  ]);
+  expect(incus.nodes.map((row) => row['schema'])).toEqual([73, 73, 73]);
+});
+
+test('reads the action of lifecycle events and ignores other messages', () => {
+  const lines = recorded('monitor-lifecycle.txt').filter((line) => line !== '');
+  expect(lines.map(readAction)).toEqual(['config-updated', 'cluster-member-removed', 'cluster-token-created']);
+  expect([readAction(''), readAction('{"type":"logging","metadata":{"action":"x"}}'), readAction('null')]).toEqual([
+    null,
+    null,
+    null,
+  ]);
+});
+
+test('shows the names of nodes where members have other names', () => {
+  const [pool] = readEntities(rows, statuses).filter(({ kind }) => kind === 'storage pool');
+  if (pool === undefined) throw new Error('a pool is recorded');
+  const members = [{ name: 'node-1', address: '172.28.31.11:8443' }];
+  const [renamed] = onNodes([pool], members, () => 'node-7');
+  expect(renamed?.on.map(({ node }) => node)).toEqual(pool.on.map(({ node }) => (node === 'node-1' ? 'node-7' : node)));
+  expect(renamed?.on.map(({ node }) => node)).toContain('node-7');
+});

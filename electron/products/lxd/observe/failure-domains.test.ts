@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
+import type { ClusterMember } from './cluster-members.ts';
+import { domainWarning } from './failure-domains.ts';
+
+const nodeAt = (address: string) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`;
+
+/** Six members, of which the first three vote, each in one of these domains. */
+const warned = (...domains: readonly string[]) => {
+  const roles = ['voter', 'voter', 'voter', 'stand-by', 'stand-by', 'spare'];
+  const database = dqlite(['up', 'up', 'up', 'up', 'up', 'up'], true, roles);
+  const members = domains.map(
+    (failureDomain, i) => ({ failureDomain, address: `172.28.31.1${i + 1}:8443` }) as ClusterMember,
+  );
+  return domainWarning({ lab: 'a', database, members, nodeAt });
+};
+const three = 'With two failure domains, one of them always has the majority: use three.';
+
+test('with all votes in one of two racks, warns that its loss ends the cluster, and says how to move a vote', () => {
+  expect(warned('rack-1', 'rack-1', 'rack-1', 'rack-2', 'rack-2', 'rack-2')).toEqual([
+    {
+      code: 'database/one-domain',
+      message: 'Losing rack-1 ends the cluster: 3 of 3 votes are there.',
+      fix: `To move a vote out of rack-1: \`quorate do a move-role node-2\`, then \`quorate do a start-daemon node-2\`. ${three}`,
+      database: 'dqlite',
+    },
+  ]);
+});
+
+test('with two of three votes in one rack, a vote can only move if there are three racks', () => {
+  expect(warned('rack-1', 'rack-1', 'rack-2', 'rack-2', 'rack-2', 'rack-2')).toMatchObject([{ fix: three }]);
+  expect(warned('rack-1', 'rack-1', 'rack-2', 'rack-2', 'rack-2', 'rack-3')).toMatchObject([
+    { fix: 'To move a vote out of rack-1: `quorate do a move-role node-2`, then `quorate do a start-daemon node-2`.' },
+  ]);
+});
+
+test('does not warn if the votes are spread, or if the members have no failure domain', () => {
+  expect(warned('rack-1', 'rack-2', 'rack-3', 'rack-1', 'rack-2', 'rack-3')).toEqual([]);
+  expect(warned('default', 'default', 'default', 'rack-2', 'default', 'default')).toEqual([]);
+  expect(warned('rack-1', 'rack-1', 'rack-1', 'rack-1', 'rack-1', 'rack-1')).toEqual([]);
+});

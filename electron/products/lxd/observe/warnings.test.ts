@@ -1,0 +1,124 @@
+import { describe, expect, test } from 'vitest';
+import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
+import type { ClusterMember } from './cluster-members.ts';
+import { lxdSources } from './sources.ts';
+import { LxdWarnings, type WarningFacts } from './warnings.ts';
+
+const database = dqlite(['up', 'up', 'up']);
+const raft = (database.replicas[0]?.servers ?? []).map(({ id, address }) => ({ id, address, role: 'voter' }));
+const rows = raft.map(({ address }, i) => ({ name: `node-${i + 1}`, address, state: 0 }));
+const names = ['node-1', 'node-2', 'node-3'];
+const members = raft.map(({ address }) => ({ address, failureDomain: 'default' }) as ClusterMember);
+const facts = (now: number, more: Partial<WarningFacts> = {}): WarningFacts => ({
+  lab: 'a',
+  sources: lxdSources,
+  database,
+  impairments: new Map(),
+  upgrade: null,
+  now,
+  raft,
+  rows,
+  members,
+  nodeAt: (address) => {
+    const number = /\.1(\d):8443$/.exec(address)?.[1];
+    return number === undefined ? null : `node-${number}`;
+  },
+  running: names,
+  ...more,
+});
+/** The warnings after a condition has lasted this long. */
+const after = (ms: number, more: Partial<WarningFacts>) => {
+  const warnings = new LxdWarnings();
+  expect(warnings.of(facts(0, more)).filter(({ code }) => code !== 'database/no-quorum')).toEqual([]);
+  return warnings.of(facts(ms, more));
+};
+
+describe('LxdWarnings', () => {
+  test('are empty for a healthy lab', () => {
+    expect(after(60_000, {})).toEqual([]);
+  });
+
+  test('name a lost majority, how to bring back each voter, and how to recover without them', () => {
+    const lost = dqlite(['gone', 'paused', 'up'], false);
+    expect(new LxdWarnings().of(facts(0, { database: lost, raft: null, members: null, rows: null }))).toEqual([
+      {
+        code: 'database/no-quorum',
+        message:
+          "dqlite has no quorum. 1 of 3 voters responds, 2 are needed. LXD's API hangs until then; instances keep running.",
+        fix: 'Start node-1 · Resume node-2. If they are lost for good: `quorate do a recover-quorum node-3` runs `lxd cluster recover-from-quorum-loss`.',
+        remedies: [{ do: 'flow', flow: 'recover-quorum', node: 'node-3' }],
+        database: 'dqlite',
+      },
+    ]);
+  });
+
+  test('name a leftover in Raft: immediately at the first look, later only if it lasts', () => {
+    const left = { id: '9', address: '172.28.31.19:8443', role: 'voter' };
+    const warning = {
+      code: 'database/leftover',
+      message: 'node-9 (172.28.31.19:8443) is a leftover: a voter of the database, but not a member.',
+      fix: '`quorate do a remove-raft-node --set address=172.28.31.19:8443`',
+      remedies: [{ do: 'flow', flow: 'remove-raft-node', settings: { address: '172.28.31.19:8443' } }],
+      node: 'node-9',
+      database: 'dqlite',
+    };
+    const withLeft = { raft: [...raft, left] };
+    expect(new LxdWarnings().of(facts(0, withLeft))).toEqual([warning]);
+    // While a member is removed, this is normal.
+    const warnings = new LxdWarnings();
+    warnings.of(facts(0));
+    warnings.of(facts(1000, withLeft));
+    expect(warnings.of(facts(5999, withLeft))).toEqual([]);
+    expect(warnings.of(facts(6000, withLeft))).toEqual([warning]);
+  });
+
+  test('name the row of a join that hangs, but not of one in progress', () => {
+    const pending = [...rows, { name: 'node-4', address: '172.28.31.14:8443', state: 1 }];
+    expect(after(14_999, { rows: pending })).toEqual([]);
+    expect(after(15_000, { rows: pending })).toMatchObject([{ code: 'member/pending', node: 'node-4' }]);
+  });
+
+  test('name a running node that is not a member, unless the members are unknown', () => {
+    expect(after(5000, { running: [...names, 'node-4'] })).toMatchObject([
+      {
+        code: 'node/not-a-member',
+        node: 'node-4',
+        message: 'node-4 is running, but is not a member of the LXD cluster.',
+      },
+    ]);
+    const unlisted = after(5000, { running: [...names, 'node-4'], members: null });
+    expect(unlisted.map(({ code }) => code)).toEqual(['database/api-silent']);
+  });
+
+  test('say that LXD does not respond although its database has a leader', () => {
+    expect(after(2999, { members: null })).toEqual([]);
+    expect(after(3000, { members: null })).toMatchObject([
+      { code: 'database/api-silent', message: "LXD's API does not respond, although node-1 leads the database." },
+    ]);
+  });
+
+  test('are awaited while a condition has not lasted long enough', async () => {
+    let onDue = () => {};
+    const due = new Promise<void>((resolve) => (onDue = resolve));
+    const warnings = new LxdWarnings(() => onDue());
+    const start = Date.now();
+    expect(warnings.of(facts(start))).toEqual([]);
+    expect(warnings.waiting).toBe(false);
+    warnings.of(facts(start, { members: null }));
+    expect(warnings.waiting).toBe(true);
+    await due;
+    expect(warnings.of(facts(start + 3000, { members: null }))).toHaveLength(1);
+    expect(warnings.waiting).toBe(false);
+    warnings.close();
+  });
+
+  test('count the time again after an interruption', () => {
+    const warnings = new LxdWarnings();
+    const strange = { running: [...names, 'node-4'] };
+    warnings.of(facts(0, strange));
+    warnings.of(facts(3000));
+    warnings.of(facts(4000, strange));
+    expect(warnings.of(facts(8999, strange))).toEqual([]);
+    expect(warnings.of(facts(9000, strange))).toHaveLength(1);
+  });
+});

@@ -1,0 +1,213 @@
+import type { DatabaseView, Impairment } from '../../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../../shared/model/lab.ts';
+import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
+import { advise, flowRemedy } from '../../../../shared/verdict/remedy.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { Lasting } from '../../../observe/lasting.ts';
+import { disagreement, impairments, joinAdvice, remedies } from '../../../observe/quorum-remedies.ts';
+import type { ClusterMember } from './cluster-members.ts';
+import { domainWarning } from './failure-domains.ts';
+import { withImpairments } from './impairments.ts';
+import { LastingOrInitial } from './lasting-or-initial.ts';
+import type { RaftNode } from './raft-node.ts';
+import type { RollingUpgrade } from './rolling-upgrade.ts';
+import type { LxdSources } from './sources.ts';
+import { textOf, type Row } from './sql-results.ts';
+
+/**
+ * Milliseconds after which a condition is a problem. Members join and leave in several steps, and a join takes 1 to 3 s (up to 10 s on a busy
+ * machine).
+ */
+const lasting = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
+
+export interface WarningFacts {
+  /** Name of the lab, for commands. */
+  readonly lab: string;
+  readonly sources: LxdSources;
+  /** As its servers report it. */
+  readonly database: DatabaseView;
+  /** Why servers that respond cannot vote, by node. */
+  readonly impairments: ReadonlyMap<string, Impairment>;
+  /** Null if nobody waits for an upgrade. */
+  readonly upgrade: RollingUpgrade | null;
+  readonly now: Millis;
+  /** Servers of the database according to the leader; null if there is none. */
+  readonly raft: readonly RaftNode[] | null;
+  /** Rows of the table `nodes`; null while unknown. */
+  readonly rows: readonly Row[] | null;
+  /** LXD's list of members; null while unknown. */
+  readonly members: readonly ClusterMember[] | null;
+  /** Node of the lab that has this address. */
+  readonly nodeAt: (address: string) => string | null;
+  /** Nodes whose daemon responds. */
+  readonly running: readonly string[];
+  /** Members whose requests get no response while other nodes hang. */
+  readonly stuck?: { readonly nodes: readonly string[]; readonly hanging: readonly string[] };
+}
+
+/** The warnings of a lab. Remembers how long each condition has lasted. */
+export class LxdWarnings {
+  readonly #lasting: Lasting;
+  readonly #lastingLeftovers: LastingOrInitial;
+
+  /** @param onDue called when a condition has lasted long enough for a warning */
+  constructor(onDue?: () => void) {
+    this.#lasting = new Lasting(onDue);
+    this.#lastingLeftovers = new LastingOrInitial(onDue);
+  }
+
+  /** There is a condition that becomes a warning if it lasts. */
+  get waiting(): boolean {
+    return this.#lasting.waiting || this.#lastingLeftovers.waiting;
+  }
+
+  of(facts: WarningFacts): readonly Warning[] {
+    this.#lasting.begin(facts.now);
+    this.#lastingLeftovers.begin(facts.now, facts.raft !== null && facts.rows !== null);
+    const warnings = [
+      ...quorumWarning(facts),
+      ...impairmentWarnings(facts),
+      ...domainWarning(facts),
+      ...disagreement(facts.database, this.#lasting),
+      ...this.#silentApi(facts),
+      ...stuckWarnings(facts),
+      ...removedWarnings(facts),
+      ...this.#nonMembers(facts),
+      ...this.#leftovers(facts),
+      ...this.#pending(facts),
+    ];
+    this.#lasting.end();
+    this.#lastingLeftovers.end();
+    return warnings;
+  }
+
+  close(): void {
+    this.#lasting.close();
+    this.#lastingLeftovers.close();
+  }
+
+  /** dqlite elects a leader within seconds, but LXD may keep its connection to one that vanished (30 to 40 s were measured). */
+  #silentApi({ database, members, sources, upgrade }: WarningFacts): readonly Warning[] {
+    const { leader } = quorumOf(database);
+    if (leader === null || members !== null || upgrade !== null || !this.#lasting.lasts('silent', lasting.silent))
+      return [];
+    return [
+      {
+        code: 'database/api-silent',
+        message: `${sources.product}'s API does not respond, although ${leader} leads the database.`,
+        fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
+        database: database.id,
+      },
+    ];
+  }
+
+  #nonMembers({ lab, members, running, sources, database, nodeAt }: WarningFacts): readonly Warning[] {
+    if (members === null) return [];
+    const known = new Set([
+      ...members.map(({ address }) => nodeAt(address)),
+      // These have their own warnings.
+      ...database.replicas.filter(({ role }) => role === 'removed' || role === 'leftover').map(({ node }) => node),
+    ]);
+    return running
+      .filter((node) => !known.has(node) && this.#lasting.lasts(`member ${node}`, lasting.member))
+      .map((node) => ({
+        code: 'node/not-a-member',
+        message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
+        ...joinAdvice(lab, node),
+        node,
+      }));
+  }
+
+  /** A server of the database that is no member. It still counts for the majority, but nobody will start it. */
+  #leftovers({ lab, raft, rows, nodeAt, database }: WarningFacts): readonly Warning[] {
+    if (raft === null || rows === null) return [];
+    const addresses = rows.map((row) => textOf(row, 'address'));
+    return raft
+      .filter(({ address }) => !addresses.includes(address))
+      .filter(({ address }) => this.#lastingLeftovers.lasts(`leftover ${address}`, lasting.leftover))
+      .map(({ address, role }) => {
+        const node = nodeAt(address);
+        return {
+          code: 'database/leftover',
+          message: `${node === null ? address : `${node} (${address})`} is a leftover: a ${role} of the database, but not a member.`,
+          ...advise(lab, '', { do: 'flow', flow: 'remove-raft-node', settings: { address } }),
+          ...(node === null ? {} : { node }),
+          database: database.id,
+        };
+      });
+  }
+
+  /** A join begins with a row in state 1 of the table `nodes`. No list of members shows it. */
+  #pending({ rows, sources }: WarningFacts): readonly Warning[] {
+    return (rows ?? [])
+      .filter((row) => row['state'] === 1)
+      .map((row) => textOf(row, 'name'))
+      .filter((name) => this.#lasting.lasts(`pending ${name}`, lasting.pending))
+      .map((name) => ({
+        code: 'member/pending',
+        message: `${name} has not finished joining. ${sources.product} keeps a row for it that no list shows and no command removes.`,
+        fix: `Create ${name} again and let it join with a new token. It then takes over the row.`,
+        node: name,
+      }));
+  }
+}
+
+/** If no member responds, there is one warning for all. */
+function stuckWarnings({ stuck, members, sources }: WarningFacts): readonly Warning[] {
+  if (stuck === undefined || members === null) return [];
+  return stuck.nodes.map((node) => ({
+    code: 'node/api-silent',
+    message: `${sources.product}'s API hangs on ${node}, although the database has a leader.`,
+    fix: `It may still wait for ${listed(stuck.hanging)}. Use another member, or resume or kill ${listed(stuck.hanging)}.`,
+    node,
+  }));
+}
+
+const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'removed';
+
+/** All members of an upgrade have the same message, which is needed only once. */
+function impairmentWarnings({ database, impairments: all }: WarningFacts): readonly Warning[] {
+  const warnings = impairments(withImpairments(database, all, false));
+  return warnings.filter(({ message }, at) => warnings.findIndex((one) => one.message === message) === at);
+}
+
+/** A member that was removed by force while it was down starts again with its old copy of the database. */
+function removedWarnings({ lab, sources, database }: WarningFacts): readonly Warning[] {
+  return database.replicas.filter(wasRemoved).map(({ node }) => ({
+    code: 'node/removed',
+    message: `${node} was removed from the ${sources.product} cluster and still has its old database.`,
+    ...joinAdvice(lab, node),
+    node,
+  }));
+}
+
+function quorumWarning({ lab, database, sources }: WarningFacts): readonly Warning[] {
+  const quorum = quorumOf(database);
+  if (quorum.state !== 'lost') return [];
+  const verb = quorum.answering === 1 ? 'responds' : 'respond';
+  const fix = remedies(database, quorum);
+  const survivor = survivorOf(database, quorum);
+  const recover =
+    survivor === null ? null : advise(lab, 'If they are lost for good', flowRemedy('recover-quorum', survivor));
+  return [
+    {
+      code: 'database/no-quorum',
+      message: `${database.short} has no quorum. ${quorum.answering} of ${quorum.voters} voters ${verb}, ${quorum.needed} are needed. ${sources.product}'s API hangs until then; instances keep running.`,
+      ...recover,
+      fix: [fix, recover === null ? '' : `${recover.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`]
+        .filter((part) => part !== '')
+        .join('. '),
+      database: database.id,
+    },
+  ];
+}
+
+/**
+ * The voter to recover with: the one that knows the newest term, because the length of the logs is unknown. Null while a missing voter still
+ * responds, since it may have newer writes.
+ */
+function survivorOf({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
+  const responding = replicas.filter(({ node, answers }) => answers && members.includes(node));
+  if (responding.some(({ node }) => !voting.includes(node))) return null;
+  return responding.toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))[0]?.node ?? null;
+}

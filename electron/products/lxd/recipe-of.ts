@@ -1,0 +1,33 @@
+import { observeLxd } from './observe/observe-lxd.ts';
+import { incusSources, lxdSources } from './observe/sources.ts';
+import { defineRecipe, type Recipe } from '../../recipes/recipe.ts';
+import { deploySteps } from './deploy.ts';
+import type { Dialect } from './dialect.ts';
+import { documentsOf } from './documents.ts';
+import { lxdFlows } from './actions/index.ts';
+import { infoOf } from './info.ts';
+import { lxdNetworks } from './nodes.ts';
+import { addSteps, removeSteps } from './resize.ts';
+import { checkSettings, settingsFrom } from './settings.ts';
+import { logsOf } from './logs.ts';
+
+/** The recipe for LXD or Incus. They have the same plans with different names. */
+export function recipeOf(dialect: Dialect): Recipe {
+  return defineRecipe({
+    info: infoOf(dialect),
+    image: dialect.kind,
+    logs: logsOf(dialect),
+    upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
+    check: (request) => checkSettings(dialect, request),
+    settingsFrom: (text) => settingsFrom(dialect, text),
+    networks: lxdNetworks,
+    deploy: (lab) => deploySteps(dialect, lab),
+    addMember: (lab) => addSteps(dialect, lab),
+    removeMember: (lab) => removeSteps(dialect, lab),
+    flows: lxdFlows(dialect),
+    documents: (lab) => documentsOf(dialect, lab),
+    observe: (context) => observeLxd(context, dialect.kind === 'lxd' ? lxdSources : incusSources),
+    respondsUnformed: true,
+    formsCluster: ({ settings }) => settings['form'] !== false,
+  });
+}

@@ -1,0 +1,71 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Step } from '../../steps/step.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
+import { clusterAddress, type LxdPlace } from './nodes.ts';
+import { apiPort, removeServer, waitReady } from './commands.ts';
+import type { Dialect } from './dialect.ts';
+import { explainer } from './explain.ts';
+import { killDaemon, startAgain } from './actions/daemon.ts';
+import { memberOn, serving } from './members.ts';
+
+/** Nodes that are upgraded and wait for others, if no node except this one responds. Empty if one does. */
+export function waitingMembers(view: LabView, besides: string): readonly string[] {
+  if (serving(view).some((node) => node !== besides)) return [];
+  return view.databases
+    .flatMap(({ replicas }) => replicas)
+    .filter(({ node, answers, impaired }) => node !== besides && answers && impaired?.cause === 'blocked')
+    .map(({ node }) => node);
+}
+
+/**
+ * Removes the last member with the older version while all others wait for its upgrade and no member can run `cluster remove`. A daemon runs the
+ * queries in `patch.global.sql` when it opens the database, before it compares versions (lxd/db/cluster/open.go).
+ * @throws LabError 'input/invalid' if the node is running, unless `force` is set
+ */
+export function removeLastOutdated(
+  dialect: Dialect,
+  view: LabView,
+  { place, waiting, force }: { readonly place: LxdPlace; readonly waiting: readonly string[]; readonly force: boolean },
+): readonly Step[] {
+  const { node } = place;
+  const [peer = node] = waiting;
+  const runs = view.nodes.some(({ name, state }) => name === node && state === 'running');
+  if (runs && !force)
+    throw new LabError('input/invalid', `${node} has the older version, and the other members wait for its upgrade.`, {
+      field: 'node',
+      fix: `\`quorate do ${view.name} upgrade ${node}\`, or remove it by force.`,
+    });
+  const name = memberOn(view, node).replaceAll("'", "''");
+  const patch = `DELETE FROM certificates WHERE type = 2 AND name = '${name}';\nDELETE FROM nodes WHERE name = '${name}';`;
+  const address = `${clusterAddress(place)}:${apiPort}`;
+  const explain = explainer(dialect);
+  return [
+    commandsStep(
+      `leave:${node}`,
+      `Remove ${node} from the database as ${peer} opens it`,
+      [
+        [
+          { ...on(peer, 'tee', `${dialect.folder}/database/patch.global.sql`), stdin: [patch] },
+          // A daemon that waits ignores SIGTERM.
+          ...killDaemon(dialect, peer),
+          ...startAgain(dialect, peer),
+        ],
+      ],
+      { explain },
+    ),
+    commandsStep(
+      'ready',
+      'Wait until the remaining members serve requests',
+      waiting.map((one) => [waitReady(dialect, one, 140)]),
+      // The other daemons check again after at most a minute.
+      { timeout: 150_000, explain },
+    ),
+    commandsStep(
+      `raft:${node}`,
+      `Remove ${node} from Raft on the leader`,
+      waiting.map((one) => [removeServer(dialect, one, address)]),
+      { explain },
+    ),
+  ];
+}

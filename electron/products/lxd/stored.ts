@@ -1,0 +1,48 @@
+import type { NodeCommand, Step } from '../../steps/step.ts';
+import { listed } from '../../../shared/text/sentences.ts';
+import { on, procedureStep } from '../../recipes/commands.ts';
+import { acceptLosses, consentToRemove, giveUpStored } from '../../recipes/losses.ts';
+import type { Lab } from '../../recipes/recipe.ts';
+import type { Dialect } from './dialect.ts';
+import { wouldErase } from './explain.ts';
+
+/** The kinds of entities that exist only on their member. */
+export const storedKinds = ['instance', 'custom volume'] as const;
+
+/** Prints the folder of each instance and custom volume of a node. */
+const listStored = ({ folder }: Dialect) =>
+  `ls -d ${folder}/containers/* ${folder}/virtual-machines/* ${folder}/storage-pools/*/custom/* 2>/dev/null`;
+
+/** Fails for a node that must not be reset. A join creates no instances or volumes: a node that has some was a member before, or was used on its own. */
+export const refuseWithStored = (dialect: Dialect, node: string): NodeCommand =>
+  on(node, 'sh', '-c', `if ${listStored(dialect)} | grep .; then echo '${wouldErase}'; exit 1; fi`);
+
+/**
+ * Before a node is removed. A member that is not running is removed with the product's own `--force`, which drops its instances without a word.
+ * @param inventory whether the cluster's database says what the node has
+ * @throws LabError 'input/invalid' if something would be lost, or may be, without `force`
+ */
+export function keepStored(
+  dialect: Dialect,
+  lab: Lab & { readonly node: string; readonly force: boolean },
+  inventory: 'known' | 'unavailable' | 'not a member',
+): readonly Step[] {
+  const { node, request, force, found } = lab;
+  const consent = consentToRemove(request.name, node, force);
+  if (inventory === 'known')
+    return giveUpStored(lab, storedKinds, consent, 'Move them to another member, or delete them.');
+  const runs = found.nodes.some((one) => one.node === node && one.state === 'running');
+  if (!runs && inventory === 'not a member') return [];
+  return [
+    procedureStep('stored', `Check what only ${node} has`, async (operator) => {
+      if (!runs) {
+        const unknown = `${node} is not running and no member responds, so it is unknown whether it has instances`;
+        return acceptLosses([unknown], consent, `Start ${node}.`) ?? '';
+      }
+      const { stdout } = await operator.attempt(on(node, 'sh', '-c', listStored(dialect)));
+      const names = stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
+      const loss = names.length === 0 ? null : `${node} has the only copy of ${listed(names)}`;
+      return acceptLosses([loss], consent, 'Copy what you need first.') ?? `${node} has no instances or volumes.`;
+    }),
+  ];
+}

@@ -1,0 +1,97 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Step } from '../../../steps/step.ts';
+import { commandsStep } from '../../../recipes/commands.ts';
+import {
+  allowClients,
+  completePasswords,
+  createRoles,
+  keepLogs,
+  knownPasswords,
+  reloadServer,
+} from '../../postgres/commands.ts';
+import { copyStep, passwordStep } from '../../postgres/deploy.ts';
+import { runningNode } from '../../postgres/actions/asked.ts';
+import { promoteFlow } from '../../postgres/actions/promote.ts';
+import { missingStandby, status } from '../../postgres/health.ts';
+import { databaseOf, primaryOf, replicaOn } from '../../postgres/present.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import { client } from '../commands.ts';
+import { healthStep, pointStep } from '../deploy.ts';
+import { registered } from '../hosts.ts';
+
+/** The repair of the single point of failure. */
+export const addStandbyFlow: RecipeFlow = {
+  info: {
+    id: 'add-standby',
+    title: 'Add a standby of the database on NODE',
+    help: 'Copies the shared database to this node by streaming replication. If its host dies, you can promote this one.',
+    group: 'Database',
+    on: 'node',
+    parameters: [],
+  },
+  plan: (asked) => {
+    const node = runningNode(asked);
+    const database = databaseOf(asked);
+    if (replicaOn(database, node)?.kind !== 'none')
+      throw new LabError('input/invalid', `${node} already has a copy of the database.`, {
+        field: 'node',
+        fix: 'If it does not replicate, run `rejoin`.',
+      });
+    const primary = primaryOf(database);
+    const isFirst = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
+    return [
+      isFirst ? prepareStep(primary) : passwordStep(primary),
+      copyStep(asked, primary, [node], client),
+      {
+        kind: 'wait',
+        id: 'settled',
+        title: `Wait until ${node} replicates`,
+        timeout: 60_000,
+        unmet: (view: LabView) => missingStandby(databaseOf({ view }), node),
+        script: [status(primary)],
+      },
+    ];
+  },
+};
+
+/** Prepares the primary for its first standby. */
+const prepareStep = (primary: string): Step =>
+  commandsStep('prepare', `Prepare ${primary} for standbys`, [
+    [
+      ...completePasswords(primary, client),
+      ...knownPasswords(primary),
+      createRoles(primary, null),
+      allowClients(primary, client),
+      keepLogs(primary),
+      reloadServer(primary),
+    ],
+  ]);
+
+/** The same as in a lab with only PostgreSQL, and every host then uses the new primary. */
+export const promoteAndPointFlow: RecipeFlow = {
+  info: {
+    ...promoteFlow.info,
+    help: `${promoteFlow.info.help} Then every host is configured to use the new primary.`,
+  },
+  plan: (asked) => [...promoteFlow.plan(asked), ...pointSteps(asked, asked.node ?? '')],
+};
+
+/** For hosts that were not running during a promotion. */
+export const pointFlow: RecipeFlow = {
+  info: {
+    id: 'use-primary',
+    title: 'Use the current primary',
+    help: 'Writes the host of the current primary into /etc/openattic/database.ini on every running node.',
+    group: 'Database',
+    on: 'lab',
+    parameters: [],
+  },
+  plan: (asked) => pointSteps(asked, primaryOf(databaseOf(asked))),
+};
+
+function pointSteps(asked: FlowRequest, primary: string): readonly Step[] {
+  const running = asked.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
+  const hosts = running.filter((node) => registered(asked.view).includes(node));
+  return [pointStep(hosts, primary), { ...healthStep(hosts), id: 'hosts' }];
+}

@@ -1,0 +1,92 @@
+import * as v from 'valibot';
+import { LabError } from '../../../../shared/errors.ts';
+import type { Millis } from '../../../../shared/model/lab.ts';
+import { askSocket } from '../../../nodes/ask-socket.ts';
+import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import { PolledSource } from '../../../observe/polled-source.ts';
+
+/** Milliseconds between two questions, and the time limit of an answer: the agent itself waits up to 5 s for the database. */
+const intervals = { usual: 1500, timeout: 8000 };
+
+/** The socket of `resources/images/openattic/src/agent.ts`. */
+const socket = '/run/openattic.sock';
+
+const owned = { name: v.string(), host: v.string(), megs: v.number(), type: v.string() };
+const status = v.object({
+  /** Host name, e.g. `openattic01.yourdomain.com`. */
+  name: v.string(),
+  /** `oaconfig install` has succeeded here. Also known without the database. */
+  isSetUp: v.boolean(),
+  /** This host's sides of DRBD resources (`mirrors.ts` of the agent). Missing if it has no DRBD. */
+  mirrors: v.nullish(
+    v.array(
+      v.object({
+        name: v.string(),
+        minor: v.number(),
+        connection: v.string(),
+        role: v.nullable(v.string()),
+        disk: v.nullable(v.string()),
+      }),
+    ),
+  ),
+  /** Host in `database.ini`. */
+  database: v.nullable(v.string()),
+  /** Why the host cannot reach the database. */
+  error: v.nullable(v.string()),
+  hint: v.optional(v.nullable(v.string())),
+  inventory: v.nullable(
+    v.object({
+      hosts: v.array(v.object({ name: v.string(), address: v.string(), version: v.string() })),
+      disks: v.array(v.object(owned)),
+      pools: v.array(v.object(owned)),
+      volumes: v.array(v.object({ ...owned, pool: v.string() })),
+    }),
+  ),
+});
+export type AgentStatus = v.InferOutput<typeof status>;
+
+export interface AgentSourceOptions {
+  readonly sockets: NodeSockets;
+  readonly node: string;
+  readonly now: () => Millis;
+  readonly onChange: () => void;
+}
+
+/** What the management agent of one host knows. */
+export class AgentSource extends PolledSource {
+  #status: AgentStatus | null = null;
+  #shown = '';
+
+  constructor(private readonly options: AgentSourceOptions) {
+    super(options.now);
+    void this.poll();
+  }
+
+  /** The last answer. */
+  get status(): AgentStatus | null {
+    return this.#status;
+  }
+
+  protected async ask(): Promise<void> {
+    const { sockets, node } = this.options;
+    try {
+      const text = await askSocket(sockets, { node, socket, line: 'status', timeout: intervals.timeout });
+      this.#status = v.parse(status, JSON.parse(text));
+      this.heard();
+    } catch (error) {
+      if (!(error instanceof LabError || error instanceof SyntaxError || error instanceof v.ValiError)) throw error;
+      this.silent();
+    }
+  }
+
+  protected asked(): void {
+    const shown = JSON.stringify([this.answers, this.#status]);
+    if (shown === this.#shown) return;
+    this.#shown = shown;
+    this.options.onChange();
+  }
+
+  protected pause(): number {
+    return intervals.usual;
+  }
+}

@@ -1,0 +1,76 @@
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import { observeOpenattic } from './observe/observe-openattic.ts';
+import { untilEnded } from '../../recipes/commands.ts';
+import { canaryOf } from '../postgres/canary.ts';
+import { networks } from '../postgres/commands.ts';
+import { forms } from '../postgres/deploy.ts';
+import { rejoinFlow } from '../postgres/actions/rejoin.ts';
+import { replayFlow, startServerFlow } from '../postgres/actions/servers.ts';
+import { defineRecipe, needing } from '../../recipes/recipe.ts';
+import { client, useDatabaseOn } from './commands.ts';
+import { deploySteps } from './deploy.ts';
+import { createMirrorFlow, deleteMirrorFlow } from './actions/mirrors.ts';
+import { createPoolFlow, createVolumeFlow, deleteFlow } from './actions/objects.ts';
+import { addStandbyFlow, pointFlow, promoteAndPointFlow } from './actions/replication.ts';
+import { addSteps, removeSteps } from './resize.ts';
+import type { LogFile } from '../../logs/log-file.ts';
+import { serverLog } from '../postgres/logs.ts';
+
+const database = { id: 'postgres', title: 'Shared database', short: 'Database', protocol: 'postgres-stream' } as const;
+
+const info: Omit<RecipeInfo, 'flows'> = {
+  kind: 'openattic',
+  title: 'openATTIC pattern',
+  purpose: 'openATTIC managed the disks of several storage hosts as one.',
+  recreated: "`oaconfig` and its agents are Quorate's re-creation. PostgreSQL is real.",
+  summary: 'Storage hosts that share one PostgreSQL database.',
+  defaultNodes: 2,
+  databases: [database],
+  parameters: [
+    {
+      key: 'form',
+      title: 'Set up the hosts',
+      help: 'Otherwise the nodes are only started, and you run `oaconfig install` and edit the settings of PostgreSQL yourself.',
+      type: 'boolean',
+      default: true,
+    },
+  ],
+  console: [
+    'oaconfig status',
+    'oaconfig hosts',
+    'oaconfig volumes',
+    'oaconfig pools create pool1 1000 openattic02.yourdomain.com',
+    'oaconfig volumes create volume1 20 pool1',
+    'cat /etc/openattic/database.ini',
+    'curl -H "Authorization: Token $(oaconfig token)" localhost:8080/openattic/api/hosts',
+  ],
+  privileges: [{ text: 'SETUID and SETGID: run PostgreSQL as the user postgres' }],
+  canResize: true,
+};
+
+/** What the agent and the tools for LVM and DRBD print. Their lines have no times. */
+const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', format: {} };
+
+/** Several hosts that are managed as one, because they use the same database. A command goes to the host that owns the object. */
+export const openattic = defineRecipe({
+  info,
+  image: 'openattic',
+  logs: [serverLog, agentLog],
+  networks: () => networks,
+  deploy: deploySteps,
+  formsCluster: forms,
+  addMember: addSteps,
+  removeMember: removeSteps,
+  waitUntilIdle: untilEnded('oaconfig', 90),
+  flows: [
+    ...needing('postgres', [createPoolFlow, createVolumeFlow, deleteFlow, createMirrorFlow, deleteMirrorFlow]),
+    addStandbyFlow,
+    promoteAndPointFlow,
+    rejoinFlow,
+    pointFlow,
+    replayFlow,
+    startServerFlow,
+  ],
+  canary: canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
+  observe: (context) => observeOpenattic(context, database),
+});

@@ -1,0 +1,45 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { Step } from '../../steps/step.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
+import { nodesStep } from '../../recipes/lab-objects.ts';
+import { consentToRemove, giveUpStored } from '../../recipes/losses.ts';
+import type { Lab } from '../../recipes/recipe.ts';
+import { databaseOf, placeAt, primaryOf } from '../postgres/present.ts';
+import { removeSteps as removeServer } from '../postgres/resize.ts';
+import { healthStep, joinSteps } from './deploy.ts';
+import { hostNameOf, nodeKind, registered } from './hosts.ts';
+
+/** Steps 2 to 4 of the installation for a new host. */
+export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
+  const { request, image, node } = lab;
+  return [
+    nodesStep(request, [placeAt(lab, node)], nodeKind(image)),
+    ...joinSteps(lab, primaryOf(databaseOf(lab)), [node]),
+    healthStep([node]),
+  ];
+}
+
+/**
+ * Removes a host with its storage, also from the shared list.
+ * @throws LabError 'input/invalid' with field `node` for the host with the database, and for one with volumes without `force`
+ */
+export function removeSteps(lab: Lab & { readonly node: string; readonly force: boolean }): readonly Step[] {
+  const { node, view, request, force } = lab;
+  const remove = removeServer(lab);
+  if (!registered(view).includes(node)) return remove;
+  const by = primaryOf(databaseOf(lab));
+  if (by === node) throw new LabError('internal', 'The host with the database would remove itself.');
+  return [
+    ...giveUpStored(
+      lab,
+      ['volume'],
+      consentToRemove(request.name, node, force),
+      'Copy what you need, and delete them.',
+    ),
+    ...remove.slice(0, -1),
+    commandsStep('forget', `Remove ${hostNameOf(node)} from the list of hosts`, [
+      [on(by, 'oaconfig', 'hosts', 'delete', hostNameOf(node))],
+    ]),
+    ...remove.slice(-1),
+  ];
+}

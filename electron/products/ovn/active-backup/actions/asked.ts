@@ -1,0 +1,71 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Parameter } from '../../../../../shared/model/request.ts';
+import type { FlowRequest } from '../../../../recipes/recipe.ts';
+import { databases, type OvnDatabase, type Place } from '../commands.ts';
+import { places, replicaOn, viewOf } from '../present.ts';
+
+/** The databases that a flow changes. */
+export const databaseParameter: Parameter = {
+  key: 'database',
+  title: 'Database',
+  help: 'Each of the two databases has its own active server.',
+  type: 'choice',
+  default: 'both',
+  choices: [
+    { value: 'both', title: 'OVN NB and OVN SB' },
+    { value: 'nb', title: 'OVN NB' },
+    { value: 'sb', title: 'OVN SB' },
+  ],
+};
+
+export function chosen({ settings }: Pick<FlowRequest, 'settings'>): readonly OvnDatabase[] {
+  const asked = settings['database'] ?? 'both';
+  return databases.filter(({ id }) => asked === 'both' || asked === id);
+}
+
+/** The node of a flow for one node. */
+export function nodeOf({ node }: FlowRequest): string {
+  if (node === null) throw new LabError('internal', 'This action needs a node.');
+  return node;
+}
+
+export function placeFor(asked: Pick<FlowRequest, 'subnets'>, node: string): Place {
+  const [place] = places([node], asked.subnets);
+  if (place === undefined) throw new LabError('internal', 'The node has no address.');
+  return place;
+}
+
+/**
+ * Another node by its name, from a setting.
+ * @throws LabError 'input/unknown' | 'input/invalid' with field `settings.KEY`
+ */
+export function otherNode(asked: FlowRequest, key: string, node: string): string {
+  const name = String(asked.settings[key] ?? '').trim();
+  const names = asked.found.nodes.map((one) => one.node).toSorted();
+  const field = `settings.${key}`;
+  if (!names.includes(name)) {
+    const fix = `The lab has ${names.join(', ')}.`;
+    throw new LabError('input/unknown', `There is no node "${name.slice(0, 40)}".`, { field, fix });
+  }
+  if (name === node) throw new LabError('input/invalid', `${node} cannot follow itself.`, { field });
+  return name;
+}
+
+/**
+ * The view of the lab, if the servers of a node respond, so that they can execute commands.
+ * @throws LabError 'node/not-running' with field `node` if they do not
+ */
+export function answering(asked: FlowRequest, node: string, which: readonly OvnDatabase[]): LabView {
+  const view = viewOf(asked);
+  const silent = which.filter((database) => {
+    const replica = replicaOn(view, database, node);
+    return replica?.answers !== true || replica.leads === null;
+  });
+  if (silent.length === 0) return view;
+  const servers = silent.map(({ short }) => short).join(' and ');
+  throw new LabError('node/not-running', `${servers} on ${node} does not respond.`, {
+    field: 'node',
+    fix: `Start the servers of ${node}.`,
+  });
+}

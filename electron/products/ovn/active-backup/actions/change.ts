@@ -1,0 +1,104 @@
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { NodeCommand } from '../../../../steps/step.ts';
+import type { FlowRequest } from '../../../../recipes/recipe.ts';
+import { on } from '../../../../recipes/commands.ts';
+import {
+  appctl,
+  control,
+  saveOptions,
+  northdOptions,
+  ovnCtl,
+  remoteOf,
+  serverOptions,
+  startNorthd,
+  stopNorthd,
+  databases,
+  type OvnDatabase,
+  type Place,
+  type Sources,
+} from '../commands.ts';
+import { activeNodes, replicaOn } from '../present.ts';
+import { placeFor } from './asked.ts';
+
+/** Makes a server stop replicating and accept writes. It also forgets its source for the next start (ovn-ctl(8)). */
+export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(node, ovnCtl, `promote_ovn${id}`);
+
+/** Makes an active server replicate. Rows that only it has are lost as soon as its source responds. */
+export const demote = (node: string, { id }: OvnDatabase, source: Place): NodeCommand =>
+  on(node, ovnCtl, `--db-${id}-sync-from-addr=${source.address.mgmt}`, `demote_ovn${id}`);
+
+/** Succeeds if the server is a backup. */
+export const isBackup = (node: string, database: OvnDatabase): NodeCommand =>
+  on(node, 'sh', '-c', `ovn-appctl -t ${control(database)} ovsdb-server/sync-status | grep -x 'state: backup'`);
+
+/**
+ * Makes a backup replicate from a different source. In OVS 3.4 and later, `connect-active-ovsdb-server` and `ovn-ctl demote_ovnnb` have no effect on a
+ * server that is already a backup. Setting its excluded tables again makes it connect to the new source, and it never accepts writes in between.
+ */
+export function repoint(view: LabView, node: string, database: OvnDatabase, source: Place): readonly NodeCommand[] {
+  const exclude = replicaOn(view, database, node)?.sync?.exclude ?? [];
+  return [
+    appctl(node, database, 'set-active-ovsdb-server', remoteOf(database, source)),
+    appctl(node, database, 'connect-active-ovsdb-server'),
+    appctl(node, database, 'set-sync-exclude-tables', exclude.join(',')),
+  ];
+}
+
+/**
+ * Makes a backup replicate from this source, or a server that was active until its writes were held (`keep-rows.ts`). Its rows are replaced as soon as
+ * the source responds.
+ */
+export function follow(view: LabView, node: string, database: OvnDatabase, source: Place): readonly NodeCommand[] {
+  if (replicaOn(view, database, node)?.leads !== true) return repoint(view, node, database, source);
+  return [
+    demote(node, database, source),
+    // It is a backup already, see `repoint`.
+    appctl(node, database, 'set-sync-exclude-tables', ''),
+  ];
+}
+
+/** The nodes from which a node's servers replicate now. Null for an active server, or if the source is not a node of the lab. */
+export function sourcesNow(asked: Pick<FlowRequest, 'subnets'>, view: LabView, node: string): Sources {
+  const source = (database: OvnDatabase) => {
+    const from = replicaOn(view, database, node)?.sync?.node ?? null;
+    return from === null ? null : placeFor(asked, from);
+  };
+  const [nb, sb] = databases.map(source);
+  return { nb: nb ?? null, sb: sb ?? null };
+}
+
+/** Saves the roles of a node's servers for its next start. @param northd the active nodes, if northd runs on this node */
+export function saveRoles(node: string, sources: Sources, northd: { nb: Place; sb: Place } | null): NodeCommand {
+  return saveOptions(node, [
+    ...serverOptions(sources),
+    ...(northd === null ? [] : northdOptions(northd.nb, northd.sb)),
+  ]);
+}
+
+/** Running nodes with northd. */
+function northdNodes(view: LabView): readonly string[] {
+  return view.nodes
+    .filter(({ state, services }) => state === 'running' && services.includes('northd'))
+    .map(({ name }) => name);
+}
+
+/** Starts northd on the node with the active Northbound, and stops it everywhere else. */
+export function moveNorthd(view: LabView, nb: Place, sb: Place): { stop: NodeCommand[]; start: NodeCommand[] } {
+  return { stop: northdNodes(view).map(stopNorthd), start: [startNorthd(nb.node, nb, sb)] };
+}
+
+/** The active node of each database after `changed` have become active on `place`. Null if a database has none, or more than one. */
+export function activeAfter(
+  asked: Pick<FlowRequest, 'subnets'>,
+  view: LabView,
+  changed: readonly OvnDatabase[],
+  place: Place,
+): { readonly nb: Place; readonly sb: Place } | null {
+  const of = (database: OvnDatabase) => {
+    if (changed.includes(database)) return place;
+    const [node, other] = activeNodes(view, database);
+    return node === undefined || other !== undefined ? null : placeFor(asked, node);
+  };
+  const [nb, sb] = databases.map(of);
+  return nb && sb ? { nb, sb } : null;
+}

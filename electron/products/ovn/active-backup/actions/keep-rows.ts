@@ -1,0 +1,91 @@
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { listed } from '../../../../../shared/text/sentences.ts';
+import type { NodeCommand, Step } from '../../../../steps/step.ts';
+import { difference, rowWords } from '../../observe/sync/behind.ts';
+import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
+import { acceptLosses, type Consent } from '../../../../recipes/losses.ts';
+import { backupWords, notCopied, onlyOn, rowsOn } from '../../ovsdb-copies.ts';
+import { appctl, ovnCtl, type OvnDatabase } from '../commands.ts';
+import { activeNodes, replicaOn } from '../present.ts';
+
+/** The server of one database on one node. */
+export interface Server {
+  readonly node: string;
+  readonly database: OvnDatabase;
+}
+
+/**
+ * Refuses to let servers copy from `keeper` if that erases writes.
+ * @param replaced the servers whose rows will be replaced, or deleted
+ */
+export function compareStep(
+  id: string,
+  view: LabView,
+  replaced: readonly Server[],
+  keeper: string,
+  consent: Consent,
+): Step {
+  return procedureStep(id, `Check that ${keeper} has every write`, async (operator) => {
+    const losses: (string | null)[] = [];
+    for (const { node, database } of replaced) {
+      const active = activeNodes(view, database);
+      // A backup has nothing that the active server has not given it.
+      if (active.length > 0 && !active.includes(node)) continue;
+      const isSource = active.length === 1 && replicaOn(view, database, keeper)?.leads === false;
+      losses.push(await (isSource ? notCopied : onlyOn)(operator, database, node, keeper));
+    }
+    const others = listed([...new Set(replaced.map(({ node }) => node))]);
+    const instead = `Let ${keeper} replicate everything first, or promote the node that has the rows.`;
+    return acceptLosses(losses, consent, instead) ?? `${keeper} lacks no write of ${others}.`;
+  });
+}
+
+/** Makes active servers refuse writes, so that none is acknowledged after the last comparison. They keep their rows and still serve their backups. */
+export function holdWritesStep(servers: readonly Server[]): Step {
+  const hold = ({ node, database }: Server): readonly NodeCommand[] => [
+    appctl(node, database, 'set-active-ovsdb-server', 'unix:/run/nowhere'),
+    appctl(node, database, 'connect-active-ovsdb-server'),
+  ];
+  return commandsStep(
+    'hold',
+    `Refuse writes on ${listed([...new Set(servers.map(({ node }) => node))])}`,
+    servers.map(hold),
+    {
+      note: 'A backup whose source does not exist can only be read.',
+      undo: servers.map(({ node, database }) => appctl(node, database, 'disconnect-active-ovsdb-server')),
+      undoAtOnce: true,
+      nothingToUndo: () => false,
+    },
+  );
+}
+
+/**
+ * For the side of a split that the user has chosen to give up. Its rows go into a file, because nothing tells which of the differences are its own
+ * writes. The servers must refuse writes by now.
+ */
+export function saveRowsStep(servers: readonly Server[], keeper: string): Step {
+  return procedureStep('save', `Save the rows that ${keeper} lacks`, async (operator) => {
+    const sentences: string[] = [];
+    const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
+    for (const { node, database } of servers) {
+      const own = await rowsOn(operator, node, database);
+      const { missing, changed } = difference(own, await rowsOn(operator, keeper, database));
+      if (missing.length + changed.length === 0) continue;
+      const file = `/var/lib/ovn/ovn${database.id}_db.${time}.backup`;
+      await operator.run(on(node, 'sh', '-c', `${backupWords(database).join(' ')} >${file}`));
+      sentences.push(
+        `${database.short} on ${node} gives up ${rowWords([...missing, ...changed])}. They are kept in ${file}.`,
+      );
+    }
+    return sentences.join(' ') || `${keeper} has every row.`;
+  });
+}
+
+/** Stops northd, and starts it again where it was if the action fails. */
+export function stopNorthdStep(stop: readonly NodeCommand[]): readonly Step[] {
+  const start = `. /etc/default/ovn-central && ${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
+  const undo = stop.map(({ node }) => on(node, 'sh', '-c', start));
+  return stop.length === 0
+    ? []
+    : [commandsStep('stop-northd', 'Stop northd during the change', [stop], { undo, undoAtOnce: true })];
+}

@@ -1,0 +1,149 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import { listed } from '../../../../../shared/text/sentences.ts';
+import type { Step } from '../../../../steps/step.ts';
+import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import { commandsStep } from '../../../../recipes/commands.ts';
+import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import type { OvnDatabase } from '../commands.ts';
+import { statusOf, missingBackup } from '../health.ts';
+import { activeNodes, replicaOn } from '../present.ts';
+import { answering, chosen, databaseParameter, nodeOf, placeFor } from './asked.ts';
+import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow } from './change.ts';
+import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep-rows.ts';
+
+/** Makes a backup active by hand. Nothing does it automatically. */
+export const promoteFlow: RecipeFlow = {
+  info: {
+    id: 'promote',
+    title: 'Promote NODE',
+    help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks.',
+    group: 'Roles',
+    on: 'node',
+    whichNode: 'The backup to promote.',
+    parameters: [
+      databaseParameter,
+      {
+        key: 'others',
+        title: 'Let the others replicate from it',
+        help: 'Otherwise they keep their source: an active server stays active, which causes split brain.',
+        type: 'boolean',
+        default: true,
+      },
+      forceParameter,
+    ],
+    loses:
+      'If the active server is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
+  },
+  plan,
+};
+
+function plan(asked: FlowRequest): readonly Step[] {
+  const node = nodeOf(asked);
+  const wanted = chosen(asked);
+  const view = answering(asked, node, wanted);
+  const which = wanted.filter((database) => replicaOn(view, database, node)?.leads !== true);
+  const [first] = which;
+  if (first === undefined) {
+    const titles = listed(wanted.map(({ short }) => short));
+    throw new LabError('input/invalid', `${node} is already active for ${titles}.`, {
+      field: 'node',
+      fix: 'If a backup does not follow it, change its source. If northd does not run, start it.',
+    });
+  }
+  const place = placeFor(asked, node);
+  const replaced = asked.settings['others'] === true ? followers(view, node, which) : [];
+  const others = [...new Set(replaced.map((one) => one.node))];
+  const isCut = (one: Server) => replicaOn(view, one.database, one.node)?.cut === true;
+  if (isCut({ node, database: first }) && !replaced.every(isCut))
+    throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
+      field: 'node',
+      fix: `Reconnect ${node} first.`,
+    });
+  const active = activeAfter(asked, view, which, place);
+  const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
+  const now = sourcesNow(asked, view, node);
+  const own = { ...now, ...Object.fromEntries(which.map(({ id }) => [id, null])) };
+  const runsHere = active !== null && active.nb.node === node;
+  const held = replaced.filter((one) => replicaOn(view, one.database, one.node)?.leads === true);
+  const consent = consentTo('promote', asked, wanted.length === 1 ? { database: first.id } : {});
+  return [
+    ...(replaced.length === 0 ? [] : [compareStep('compare', view, replaced, node, consent)]),
+    ...stopNorthdStep(northd?.stop ?? []),
+    ...(held.length === 0 ? [] : [holdWritesStep(held), compareStep('compare-again', view, held, node, consent)]),
+    commandsStep(
+      'promote',
+      `Make ${node} active`,
+      [[...which.map((database) => promote(node, database)), saveRoles(node, own, runsHere ? active : null)]],
+      { noWayBack: { hadNoEffect: isBackup(node, first), mustFinish: true } },
+    ),
+    commandsStep(
+      'follow',
+      `Let ${listed(others)} replicate from ${node}`,
+      others.map((other) => {
+        const sources = sourcesNow(asked, view, other);
+        // A stopped server keeps its saved role, and with it its rows: it was not compared.
+        const own = replaced.filter((one) => one.node === other);
+        const after = { ...sources, ...Object.fromEntries(own.map(({ database }) => [database.id, place])) };
+        const stays = active !== null && active.nb.node === other;
+        return [
+          ...replaced.flatMap((one) => (one.node === other ? follow(view, other, one.database, place) : [])),
+          saveRoles(other, after, stays ? active : null),
+        ];
+      }),
+    ),
+    ...(northd === null ? [] : [commandsStep('start-northd', `Start northd on ${active?.nb.node}`, [northd.start])]),
+    {
+      kind: 'wait',
+      id: 'settled',
+      title: `Wait until ${node} is active and the others have all its rows`,
+      timeout: 30_000,
+      unmet: (seen: LabView) => unmet(seen, node, which, replaced),
+      tells: (seen: LabView) => tell(seen, node, which),
+      script: [...statusOf(node), ...others.flatMap(statusOf)],
+    } as const,
+  ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
+}
+
+/** The servers of other nodes that respond. Commands reach them even if their network is disconnected. */
+function followers(view: LabView, node: string, which: readonly OvnDatabase[]): readonly Server[] {
+  return view.nodes
+    .flatMap(({ name }) => (name === node ? [] : which.map((database) => ({ node: name, database }))))
+    .filter((one) => {
+      const replica = replicaOn(view, one.database, one.node);
+      return replica?.answers === true && replica.leads !== null;
+    });
+}
+
+function unmet(view: LabView, node: string, which: readonly OvnDatabase[], others: readonly Server[]): string | null {
+  for (const { id, short } of which) {
+    const database = view.databases.find((one) => one.id === id);
+    if (database === undefined) return `${short} is not observed yet`;
+    const active = quorumOf(database).leaders;
+    if (!active.includes(node)) return `${short} on ${node} is not active yet`;
+    for (const { node: other } of others.filter((one) => one.database.id === id)) {
+      const replica = database.replicas.find((one) => one.node === other);
+      if (replica?.cut === true) continue;
+      const missing = missingBackup(database, other);
+      if (missing !== null) return `${short} on ${other}: ${missing}`;
+    }
+  }
+  return null;
+}
+
+/** The result in words. Servers that did not respond keep their old role and come back with it. */
+function tell(view: LabView, node: string, which: readonly OvnDatabase[]): string {
+  const others = view.nodes.map(({ name }) => name).filter((name) => name !== node);
+  const silent = others.filter((name) =>
+    which.some((database) => {
+      const replica = replicaOn(view, database, name);
+      return replica !== undefined && !replica.answers;
+    }),
+  );
+  const split = which.filter((database) => activeNodes(view, database).length > 1).map(({ short }) => short);
+  if (split.length > 0) return `${listed(split)} is split: another server is still active.`;
+  return silent.length === 0
+    ? `${node} is active.`
+    : `${node} is active. ${listed(silent)} did not respond: if a server there was active, it comes back active, which is a split.`;
+}

@@ -1,0 +1,104 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import { listed } from '../../../../../shared/text/sentences.ts';
+import type { Step } from '../../../../steps/step.ts';
+import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import { commandsStep } from '../../../../recipes/commands.ts';
+import { appctl, databases, keepFile, startWithSavedOptions, startNorthd } from '../commands.ts';
+import { activePlaces } from '../resize.ts';
+import { activeNodes, replicaOn, viewOf } from '../present.ts';
+import { answering, nodeOf } from './asked.ts';
+
+/** Nothing restarts a killed server automatically. */
+export const startServersFlow: RecipeFlow = {
+  info: {
+    id: 'start-servers',
+    title: 'Start the servers on NODE',
+    help: 'Starts the stopped database servers on this node, in the roles saved in /etc/default/ovn-central. A server that was promoted comes back active. One that starts as a backup gives up its rows, so its file is copied first.',
+    group: 'Servers',
+    on: 'node',
+    repairs: 'server',
+    parameters: [],
+  },
+  plan: (asked) => {
+    const node = nodeOf(asked);
+    const view = viewOf(asked);
+    const running = asked.found.nodes.some((one) => one.node === node && one.state === 'running');
+    if (!running)
+      throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
+    const missing = databases.filter((database) => {
+      const replica = replicaOn(view, database, node);
+      return replica?.answers !== true || replica.kind === 'none';
+    });
+    if (missing.length === 0) {
+      throw new LabError('input/invalid', `The servers of ${node} are running.`, { field: 'node' });
+    }
+    // It can have been restarted as a second active server, which does not change its saved role.
+    const kept = missing.filter(
+      (one) => replicaOn(view, one, node)?.kind === 'stopped' && activeNodes(view, one).length > 0,
+    );
+    return [
+      commandsStep('start', `Start the servers of ${node}`, [
+        [...kept.map((database) => keepFile(node, database)), startWithSavedOptions(node)],
+      ]),
+      {
+        kind: 'wait',
+        id: 'answers',
+        title: 'Wait until they respond',
+        timeout: 20_000,
+        unmet: (seen) => {
+          const silent = databases.find((database) => replicaOn(seen, database, node)?.answers !== true);
+          return silent === undefined ? null : `${silent.short} on ${node} does not respond`;
+        },
+        tells: (seen) => listed(missing.map((one) => `${one.short} ${replicaOn(seen, one, node)?.role ?? 'unknown'}`)),
+        script: databases.map((database) => appctl(node, database, 'sync-status')),
+      },
+    ];
+  },
+};
+
+/** Starts northd on the node with the active Northbound. */
+export const startNorthdFlow: RecipeFlow = {
+  info: {
+    id: 'start-northd',
+    title: 'Start northd',
+    help: 'Starts ovn-northd on the node with the active Northbound. Without it, changes do not reach the Southbound.',
+    group: 'Servers',
+    on: 'lab',
+    parameters: [],
+  },
+  plan: (asked: FlowRequest): readonly Step[] => {
+    const active = activePlaces(viewOf(asked), asked.subnets);
+    answering(asked, active.nb.node, databases);
+    return [
+      commandsStep('start-northd', `Start northd on ${active.nb.node}`, [
+        [startNorthd(active.nb.node, active.nb, active.sb)],
+      ]),
+    ];
+  },
+};
+
+/** Shows the status that each server reports, to compare it with what Quorate observes. */
+export const statusFlow: RecipeFlow = {
+  info: {
+    id: 'status',
+    title: 'Show the status of every server',
+    help: 'Prints the replication status that each server reports. A backup still says `replicating` long after its source died: compare this with what Quorate shows.',
+    group: 'Servers',
+    on: 'lab',
+    parameters: [],
+  },
+  plan: (asked) => {
+    const view = viewOf(asked);
+    const nodes = view.nodes.filter(({ name }) =>
+      databases.every((database) => replicaOn(view, database, name)?.answers === true),
+    );
+    if (nodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
+    return [
+      commandsStep(
+        'status',
+        'Ask every server that responds',
+        nodes.map(({ name }) => databases.map((database) => appctl(name, database, 'sync-status'))),
+      ),
+    ];
+  },
+};

@@ -1,0 +1,151 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../../recipes/lab-objects.ts';
+import type { Lab, LabNow } from '../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import {
+  databases,
+  keepFile,
+  saveOptions,
+  logicalPorts,
+  networks,
+  northdOptions,
+  serverOptions,
+  startNorthd,
+  startServers,
+  type OvnDatabase,
+  type Place,
+  type Sources,
+} from './commands.ts';
+import { healthStep } from './health.ts';
+import { activeNodes, places as placesOf, replicaOn } from './present.ts';
+
+/** A node without privileges. */
+export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: [], pids: 256 });
+
+/** The active node of each database. */
+export type Active = Readonly<Record<'nb' | 'sb', Place>>;
+
+/** Sets up the lab, or finishes an incomplete one. Nodes whose servers respond are not changed. */
+export function deploySteps(lab: Lab): readonly Step[] {
+  const { request, subnets, image } = lab;
+  const places = placesOf(requestedNodes(request, lab.found), subnets);
+  const active = activeFor(places, lab);
+  const lacking = places.filter((place) => lacks(place, lab));
+  const northd = northdRuns(lab, active.nb);
+  const chains = lacking.map((place) => [
+    ...saveStopped(place, active, lab),
+    ...formChain(place, active),
+    ...(place === active.nb ? northdChain(active, places, request.settings['demo'] === true) : []),
+    ...(isSource(place, active) ? [keep(place, active)] : []),
+  ]);
+  const alone = lacking.includes(active.nb) || northd ? [] : [northdChain(active, places, false)];
+  return [
+    ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', nodeKind(image)),
+    nodesStep(request, places, nodeKind(image), active.nb.node),
+    commandsStep('form', `Start the servers with ${active.nb.node} as the active one`, [...chains, ...alone], {
+      asNodesStart: true,
+    }),
+    healthStep(places),
+  ];
+}
+
+/**
+ * Starts the servers of one node in their roles, and saves these roles for the next start of the node. A backup waits for its source first. For a
+ * node that is active for both databases, the options are saved last, when northd runs.
+ */
+export function formChain(place: Place, active: Active): readonly NodeCommand[] {
+  const sources = sourcesOf(place, active);
+  const waits = databases.flatMap(({ id, port }) => {
+    const source = sources[id];
+    return source === null ? [] : [on(place.node, 'await-server', source.address.mgmt, String(port))];
+  });
+  const start = startServers(place.node, sources);
+  // A backup can save its options while it waits for its source. If it connected too early, it would only try again a second later.
+  return waits.length === 0 ? [start] : [keep(place, active), ...waits.slice(-1), start];
+}
+
+/** A stopped server that starts as a backup gives up its rows. It can have been active, so its file is kept. */
+function saveStopped(place: Place, active: Active, { view }: LabNow): readonly NodeCommand[] {
+  return databases
+    .filter((database) => active[database.id] !== place && replicaOn(view, database, place.node)?.kind === 'stopped')
+    .map((database) => keepFile(place.node, database));
+}
+
+/** Both servers of the node are active. */
+const isSource = (place: Place, active: Active) => Object.values(sourcesOf(place, active)).every((one) => one === null);
+
+/** From which nodes the servers of this node replicate. */
+function sourcesOf(place: Place, active: Active): Sources {
+  const source = ({ id }: OvnDatabase) => (active[id].node === place.node ? null : active[id]);
+  const [nb, sb] = databases.map(source);
+  return { nb: nb ?? null, sb: sb ?? null };
+}
+
+/** Saves the options of a node. northd runs on the node with the active Northbound. */
+export function keep(place: Place, active: Active): NodeCommand {
+  const northd = place.node === active.nb.node ? northdOptions(active.nb, active.sb) : [];
+  return saveOptions(place.node, [...serverOptions(sourcesOf(place, active)), ...northd]);
+}
+
+function northdChain(active: Active, places: readonly Place[], demo: boolean): readonly NodeCommand[] {
+  const { node } = active.nb;
+  return [startNorthd(node, active.nb, active.sb), ...(demo ? [logicalPorts(node, places)] : [])];
+}
+
+/**
+ * The node that is active now, or else the first one.
+ * @throws LabError 'input/invalid' if somebody must first decide which rows to keep: in a split, or if several servers are stopped
+ */
+function activeFor(places: readonly Place[], { view }: LabNow): Active {
+  const [first] = places;
+  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
+  const of = (database: OvnDatabase) => {
+    const [node, other] = activeNodes(view, database);
+    if (other !== undefined) {
+      throw new LabError('input/invalid', `${database.short} is split.`, {
+        field: 'lab',
+        fix: 'Repair the split first.',
+      });
+    }
+    const replicas = places.flatMap((place) => replicaOn(view, database, place.node) ?? []);
+    const withRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
+    const stopped = withRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
+    const [last, second] = stopped;
+    // Any other choice would empty the server that has the rows, by making it a backup.
+    const isClear =
+      second === undefined && withRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === last);
+    if (node === undefined && withRows.length > 0 && !(last !== undefined && isClear)) {
+      const where = stopped.length === 0 ? '' : `: stopped on ${listed(stopped)}`;
+      throw new LabError('input/invalid', `${database.short} has no active copy${where}.`, {
+        field: 'lab',
+        fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
+      });
+    }
+    return places.find((place) => place.node === (node ?? last)) ?? first;
+  };
+  const [nb = first, sb = first] = databases.map(of);
+  return { nb, sb };
+}
+
+/**
+ * Whether the servers of a node must still be started.
+ * @throws LabError 'source/silent' if a server may be running but does not respond, because it must not be set up again
+ */
+function lacks({ node }: Place, { found, view }: LabNow): boolean {
+  const ran = found.nodes.some((one) => one.node === node && one.state !== 'created');
+  if (!ran || view === null) return true;
+  return databases.some((database) => {
+    const replica = replicaOn(view, database, node);
+    if (replica?.kind === 'none' || replica?.kind === 'stopped') return true;
+    if (replica?.answers === true) return false;
+    throw new LabError('source/silent', `It is unknown whether the servers of ${node} run.`, {
+      fix: `Restart ${node}, then finish the lab.`,
+    });
+  });
+}
+
+function northdRuns({ view }: LabNow, { node }: Place): boolean {
+  return view?.nodes.some(({ name, services }) => name === node && services.includes('northd')) === true;
+}

@@ -1,0 +1,86 @@
+import { observeOvn, type OvnSources } from '../observe/observe-ovn.ts';
+import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
+import { ovnPurpose } from '../info.ts';
+import { defineRecipe } from '../../../recipes/recipe.ts';
+import { canary } from './canary.ts';
+import { networks, northdPid } from './commands.ts';
+import { deploySteps } from './deploy.ts';
+import { flows } from './actions/index.ts';
+import { addSteps, removeSteps } from './resize.ts';
+import { centralLogs } from '../logs.ts';
+
+const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-sync' } as const;
+const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-sync' } as const;
+
+const info: Omit<RecipeInfo, 'flows'> = {
+  kind: 'ovn-active-backup',
+  title: 'OVN active-backup',
+  purpose: ovnPurpose,
+  summary: 'One active server with backups. You promote a backup by hand.',
+  defaultNodes: 3,
+  tunnels: false,
+  databases: [northbound, southbound],
+  parameters: [
+    {
+      key: 'demo',
+      title: 'Logical network',
+      help: 'One logical switch with a port for each node, so that there are rows to replicate.',
+      type: 'boolean',
+      default: true,
+    },
+  ],
+  console: [
+    'ovn-nbctl show',
+    'ovn-nbctl ls-add mine',
+    'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/sync-status',
+    'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/get-active-ovsdb-server',
+    'ovn-ctl status_ovnnb',
+    'tail /var/log/ovn/ovsdb-server-nb.log',
+    'cat /etc/default/ovn-central',
+  ],
+  privileges: [{ text: 'None: the daemons need no capability and no device' }],
+  canResize: true,
+  hasNetwork: true,
+};
+
+const run = '/var/run/ovn';
+const data = '/var/lib/ovn';
+
+const sources: OvnSources = {
+  databases: [
+    {
+      ...northbound,
+      name: 'OVN_Northbound',
+      socket: `${run}/ovnnb_db.sock`,
+      ctl: `${run}/ovnnb_db.ctl`,
+      file: `${data}/ovnnb_db.db`,
+      log: '/var/log/ovn/ovsdb-server-nb.log',
+    },
+    {
+      ...southbound,
+      name: 'OVN_Southbound',
+      socket: `${run}/ovnsb_db.sock`,
+      ctl: `${run}/ovnsb_db.ctl`,
+      file: `${data}/ovnsb_db.db`,
+      log: '/var/log/ovn/ovsdb-server-sb.log',
+    },
+  ],
+  controlSocket: null,
+  chassis: null,
+  sync: {},
+  daemons: [{ service: 'northd', pidFile: northdPid }],
+};
+
+/** One active ovsdb-server and its backups, without a cluster manager. Somebody has to promote backups and repair splits by hand. */
+export const ovnActiveBackup = defineRecipe({
+  info,
+  image: 'ovn-active-backup',
+  logs: centralLogs,
+  networks: () => networks,
+  deploy: deploySteps,
+  addMember: addSteps,
+  removeMember: removeSteps,
+  flows,
+  canary,
+  observe: (context) => observeOvn(context, sources),
+});

@@ -1,0 +1,206 @@
+import { describe, expect, it } from 'vitest';
+import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
+import type { Setting } from '../../../../shared/model/request.ts';
+import { ledger } from '../../../steps/ledger.ts';
+import type { Step } from '../../../steps/step.ts';
+import { ctl, lab, none, of, request, subnets, type Lab } from '../../../../test/fakes/products/active-backup-lab.ts';
+import { ovnActiveBackup } from './ovn-active-backup.ts';
+
+/** Lines as typed, without `docker exec` before them. */
+const typed = (steps: readonly Step[]) =>
+  steps
+    .filter(({ kind }) => kind === 'commands')
+    .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+
+function plan(id: string, present: Lab, node: string | null, settings: Record<string, Setting> = {}): readonly Step[] {
+  const flow = ovnActiveBackup.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
+  const defaults = Object.fromEntries(flow.info.parameters.map((one) => [one.key, one.default]));
+  return flow.plan({ request, subnets, image: 'tag', ...present, node, settings: { ...defaults, ...settings } });
+}
+
+const refusal = (make: () => unknown) => {
+  try {
+    make();
+  } catch (error) {
+    return error as { code: string; message: string; fix?: string; field?: string };
+  }
+  return expect.fail('it was accepted');
+};
+
+const insecure = '--db-nb-create-insecure-remote=yes --db-sb-create-insecure-remote=yes';
+
+describe('deploy', () => {
+  it('starts one active server and its backups with ovn-ctl', () => {
+    const lines = typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', found: none, view: null }));
+    expect(lines[0]).toBe(`node-1: ${ctl} ${insecure} start_ovsdb`);
+    expect(lines.filter((line) => line.startsWith('node-2'))).toEqual([
+      expect.stringContaining('tee /etc/default/ovn-central'),
+      'node-2: await-server 172.28.31.11 6642',
+      `node-2: ${ctl} --db-nb-sync-from-addr=172.28.31.11 --db-sb-sync-from-addr=172.28.31.11 ${insecure} start_ovsdb`,
+    ]);
+    expect(lines.join('\n')).toContain(`OVN_CTL_OPTS="${insecure} --ovn-northd-nb-db=tcp:172.28.31.11:6641`);
+    expect(lines.some((line) => line.includes('start_northd'))).toBe(true);
+    expect(lines.at(2)).toContain('--wait=sb --may-exist ls-add ls0');
+  });
+
+  it('keeps the active server when it finishes an incomplete lab', () => {
+    const base = activeBackup(['backup', 'active', 'backup'], 2);
+    const fresh = base.replicas.map((one, i) => (i === 2 ? { ...one, kind: 'none' as const } : one));
+    const lines = typed(
+      ovnActiveBackup.deploy({
+        request,
+        subnets,
+        image: 'tag',
+        ...lab({ ...base, replicas: fresh }, undefined, 'node-2'),
+      }),
+    );
+    expect(lines.filter((line) => line.includes('start_'))).toEqual([
+      `node-3: ${ctl} --db-nb-sync-from-addr=172.28.31.12 --db-sb-sync-from-addr=172.28.31.12 ${insecure} start_ovsdb`,
+    ]);
+  });
+
+  it('starts the stopped server that the backups follow as the active one, and keeps the file of any other', () => {
+    const deploy = (present: Lab) => typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present }));
+    expect(deploy(of(['backup', 'stopped', 'backup'], 2))[0]).toBe(`node-2: ${ctl} ${insecure} start_ovsdb`);
+    expect(refusal(() => deploy(of(['backup', 'backup', 'stopped'], 2))).message).toContain('no active copy');
+    expect(deploy(of(['stopped', 'active', 'backup'], 2))[0]).toMatch(/^node-1: cp .*ovnnb_db\.backup$/);
+  });
+
+  it('refuses to finish a split lab, and one with a server that does not respond', () => {
+    const deploy = (present: Lab) => () => ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present });
+    expect(refusal(deploy(of(['active', 'active', 'backup'])))).toMatchObject({ code: 'input/invalid' });
+    expect(refusal(deploy(of(['active', 'silent'])))).toMatchObject({ code: 'source/silent' });
+    expect(refusal(deploy(of(['stopped', 'stopped', 'backup'])))).toMatchObject({
+      code: 'input/invalid',
+      message: 'OVN NB has no active copy: stopped on node-1 and node-2.',
+    });
+  });
+});
+
+describe('resize', () => {
+  it('adds a backup of the active server', () => {
+    const lines = typed(
+      ovnActiveBackup.addMember({ request, subnets, image: 'tag', ...of(['backup', 'active'], 2), node: 'node-3' }),
+    );
+    expect(lines.at(-1)).toContain('--db-nb-sync-from-addr=172.28.31.12 --db-sb-sync-from-addr=172.28.31.12');
+  });
+
+  it('removes a backup, or an old active node after another was promoted, but never the only active node', () => {
+    const remove = (present: Lab, node: string) => () =>
+      ovnActiveBackup.removeMember({ request, subnets, ...present, node, force: true, image: '' });
+    expect(remove(of(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual(['remove-nodes']);
+    expect(remove(of(['dead', 'active', 'backup'], 2), 'node-1')().at(-1)?.kind).toBe('remove-nodes');
+    expect(refusal(remove(of(['active', 'backup']), 'node-1'))).toMatchObject({
+      field: 'node',
+      message: 'node-1 is active for OVN NB and OVN SB.',
+    });
+    expect(refusal(remove(of(['active']), 'node-1')).message).toBe('node-1 is the only node.');
+  });
+});
+
+describe('promote', () => {
+  it('promotes a backup after the active node died; the other backup follows it, and northd moves', () => {
+    const lines = typed(plan('promote', of(['dead', 'backup', 'backup']), 'node-2'));
+    expect(lines.slice(0, 2)).toEqual([`node-2: ${ctl} promote_ovnnb`, `node-2: ${ctl} promote_ovnsb`]);
+    // These commands change the source of a backup in OVS 3.5 without making it active in between.
+    expect(lines.filter((line) => line.includes('ovnnb_db.ctl'))).toEqual([
+      'node-3: ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/set-active-ovsdb-server tcp:172.28.31.12:6641',
+      'node-3: ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/connect-active-ovsdb-server',
+      "node-3: ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/set-sync-exclude-tables ''",
+    ]);
+    expect(lines.filter((line) => line.includes('stop_northd'))).toEqual([]);
+    expect(lines.at(-1)).toContain('--ovn-northd-nb-db=tcp:172.28.31.12:6641');
+  });
+
+  it('demotes the old active server if it is running', () => {
+    const lines = typed(plan('promote', of(['active', 'backup', 'backup']), 'node-3'));
+    expect(lines[0]).toContain('node-1: ' + ctl);
+    expect(lines[0]).toContain('stop_northd');
+    expect(lines).toContain(`node-1: ${ctl} --db-nb-sync-from-addr=172.28.31.13 demote_ovnnb`);
+  });
+
+  it('also demotes a server whose node has lost the other one', () => {
+    const half = lab(activeBackup(['active', 'backup', 'backup']), activeBackup(['stopped', 'backup', 'backup']));
+    const demoted = typed(plan('promote', half, 'node-2')).filter((line) => line.includes('demote_'));
+    expect(demoted).toEqual([`node-1: ${ctl} --db-nb-sync-from-addr=172.28.31.12 demote_ovnnb`]);
+  });
+
+  it('is refused for a backup that is disconnected', () => {
+    const base = activeBackup(['active', 'backup', 'backup']);
+    const replicas = base.replicas.map((one) => (one.node === 'node-2' ? { ...one, cut: true as const } : one));
+    expect(refusal(() => plan('promote', lab({ ...base, replicas }), 'node-2')).message).toContain('is disconnected');
+  });
+
+  it('can promote a single database', () => {
+    const lines = typed(plan('promote', of(['active', 'backup']), 'node-2', { database: 'sb', others: false }));
+    expect(lines.filter((line) => /mote_ovn/.test(line))).toEqual([`node-2: ${ctl} promote_ovnsb`]);
+    expect(lines.at(-1)).toContain('--ovn-northd-nb-db=tcp:172.28.31.11:6641 --ovn-northd-sb-db=tcp:172.28.31.12:6642');
+  });
+
+  it('is refused if the node is already active or does not respond', () => {
+    expect(refusal(() => plan('promote', of(['active', 'backup']), 'node-1')).message).toContain('active for OVN NB');
+    expect(refusal(() => plan('promote', of(['active', 'silent']), 'node-2')).code).toBe('node/not-running');
+  });
+});
+
+describe('demote, repoint and mend', () => {
+  it('are refused if no active server would remain, because all rows would be lost', () => {
+    const refused = refusal(() => plan('demote', of(['active', 'backup']), 'node-1', { source: 'node-2' }));
+    expect(refused).toMatchObject({ field: 'node', fix: 'Promote node-2 instead. node-1 then replicates from it.' });
+  });
+
+  it('are refused for the node itself, an unknown node and the wrong role', () => {
+    const present = of(['active', 'backup', 'backup']);
+    const asked = (id: string, node: string, source: string) => refusal(() => plan(id, present, node, { source }));
+    expect(asked('repoint', 'node-2', 'node-2')).toMatchObject({ field: 'settings.source' });
+    expect(asked('repoint', 'node-2', '; rm -rf /')).toMatchObject({ code: 'input/unknown', field: 'settings.source' });
+    expect(asked('repoint', 'node-1', 'node-2').fix).toBe('Demote it instead.');
+    expect(asked('demote', 'node-2', 'node-1').fix).toBe('Change its source instead.');
+  });
+
+  it('repair a split by demoting the other server, also for its next start', () => {
+    const split = of(['active', 'active', 'backup']);
+    const lines = typed(plan('mend', split, 'node-2'));
+    expect(lines).toContain(`node-1: ${ctl} --db-sb-sync-from-addr=172.28.31.12 demote_ovnsb`);
+    expect(lines.find((line) => line.startsWith('node-1: tee'))).toContain('--db-nb-sync-from-addr=172.28.31.12');
+    expect(refusal(() => plan('mend', split, 'node-3')).fix).toBe('Keep the rows of node-1 or node-2.');
+    expect(refusal(() => plan('mend', of(['active', 'backup']), 'node-1')).message).toBe('There is no split.');
+  });
+});
+
+describe('exclude and the restarts', () => {
+  it('only accept tables of OVN NB', () => {
+    const present = of(['active', 'backup']);
+    const lines = typed(
+      plan('exclude', present, 'node-2', { tables: 'OVN_Northbound:Meter, OVN_Northbound:ACL', show: false }),
+    );
+    expect(lines[0]).toContain('set-sync-exclude-tables OVN_Northbound:Meter,OVN_Northbound:ACL');
+    expect(refusal(() => plan('exclude', present, 'node-2', { tables: 'x; reboot' })).field).toBe('settings.tables');
+    expect(refusal(() => plan('exclude', present, 'node-1')).fix).toBe('Choose a backup.');
+  });
+
+  it('write a row to show the effect if Address_Set is excluded, and remove it otherwise', () => {
+    const shows = (settings: Record<string, Setting>) =>
+      typed(plan('exclude', of(['active', 'backup']), 'node-2', settings)).filter((line) => line.includes('ovn-nbctl'));
+    expect(shows({})).toEqual([
+      'node-1: ovn-nbctl --if-exists destroy Address_Set shown_on_node_2',
+      'node-1: ovn-nbctl create Address_Set name=shown_on_node_2 addresses=192.0.2.1',
+      'node-1: ovn-nbctl --no-leader-only --columns=name,addresses list Address_Set',
+      'node-2: ovn-nbctl --no-leader-only --columns=name,addresses list Address_Set',
+    ]);
+    const removed = ['node-1: ovn-nbctl --if-exists destroy Address_Set shown_on_node_2'];
+    expect(shows({ tables: 'OVN_Northbound:Meter' })).toEqual(removed);
+    expect(shows({ tables: '', show: false })).toEqual(removed);
+    expect(shows({ show: false })).toEqual([]);
+  });
+
+  it('restart a server with `--active` after the `--` of ovn-ctl, or without a source', () => {
+    const present = of(['active', 'backup']);
+    expect(typed(plan('start-active', present, 'node-2', { database: 'nb' }))).toEqual([
+      `node-2: ${ctl} --db-nb-sync-from-addr=172.28.31.11 ${insecure} restart_nb_ovsdb -- --active`,
+    ]);
+    expect(typed(plan('restart-alone', present, 'node-2', { database: 'sb' }))).toEqual([
+      `node-2: ${ctl} ${insecure} restart_sb_ovsdb`,
+    ]);
+  });
+});

@@ -1,0 +1,97 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import type { Step } from '../../../steps/step.ts';
+import { nodesStep } from '../../../recipes/lab-objects.ts';
+import type { Lab, Subnets } from '../../../recipes/recipe.ts';
+import { commandsStep, procedureStep } from '../../../recipes/commands.ts';
+import { acceptLosses, consentToRemove, fileIfReadable } from '../../../recipes/losses.ts';
+import { databases, optionsFile } from './commands.ts';
+import { formChain, nodeKind, type Active } from './deploy.ts';
+import { compareStep } from './actions/keep-rows.ts';
+import { healthStep } from './health.ts';
+import { activeNodes, activeOf, places as placesOf, replicaOn, runningNodes, viewOf } from './present.ts';
+
+/** A new node becomes another backup. */
+export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
+  const { request, subnets, image, node } = lab;
+  const active = activePlaces(viewOf(lab), subnets);
+  const all = placesOf([...new Set([...runningNodes(lab), node])].toSorted(), subnets);
+  const added = all.filter((place) => place.node === node);
+  return [
+    nodesStep(request, added, nodeKind(image)),
+    commandsStep(
+      `join:${node}`,
+      `Start the servers of ${node} as backups`,
+      added.map((place) => formChain(place, active)),
+    ),
+    healthStep(all),
+  ];
+}
+
+type Removal = Lab & { readonly node: string; readonly force: boolean };
+
+/**
+ * Removing a backup needs no preparation, because nothing counts it.
+ * @throws LabError 'input/invalid' with field `node` for the last node and for the active one
+ */
+export function removeSteps(lab: Removal): readonly Step[] {
+  const { node } = lab;
+  const view = viewOf(lab);
+  if (view.nodes.length <= 1) {
+    throw new LabError('input/invalid', `${node} is the only node.`, {
+      field: 'node',
+      fix: `Destroy ${view.name} instead.`,
+    });
+  }
+  const held = databases.filter((database) => activeNodes(view, database).includes(node));
+  const alone = held.filter((database) => activeNodes(view, database).length === 1);
+  if (alone.length > 0) {
+    throw new LabError('input/invalid', `${node} is active for ${listed(alone.map(({ short }) => short))}.`, {
+      field: 'node',
+      fix: 'Promote another node first.',
+    });
+  }
+  return [
+    ...keepWrites(lab, view),
+    { kind: 'remove-nodes', id: `remove:${node}`, title: `Remove ${node}`, timeout: 60_000, nodes: [node] },
+  ];
+}
+
+/** Makes sure that another node has every write of this one. */
+function keepWrites({ node, force, found }: Removal, view: LabView): readonly Step[] {
+  if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
+  const consent = consentToRemove(view.name, node, force);
+  return databases.flatMap((database) => {
+    const own = replicaOn(view, database, node);
+    const responds = (name: string) =>
+      replicaOn(view, database, name)?.answers === true && replicaOn(view, database, name)?.leads != null;
+    const [active] = activeNodes(view, database).filter((name) => name !== node);
+    const keeper = active ?? view.nodes.find(({ name }) => name !== node && responds(name))?.name;
+    if (own?.kind === 'none') return [];
+    if (active !== undefined && responds(node) && own?.leads === false) return [];
+    const id = `compare:${database.id}`;
+    if (keeper !== undefined && responds(node)) return [compareStep(id, view, [{ node, database }], keeper, consent)];
+    return procedureStep(id, `Check what only ${node} has in ${database.short}`, async (operator) => {
+      const options = await fileIfReadable(operator, node, optionsFile);
+      const wasBackup = own?.leads !== true && options?.includes(`--db-${database.id}-sync-from-addr=`) === true;
+      if (active !== undefined && wasBackup) return `${node} was a backup.`;
+      const silent = responds(node) ? 'responds on no other node' : `on ${node} does not respond`;
+      const unknown = `${database.short} ${silent}, so ${node} may have writes that no other node has`;
+      const hasData = (await fileIfReadable(operator, node, `/var/lib/ovn/ovn${database.id}_db.db`)) !== null;
+      return (
+        acceptLosses([hasData ? unknown : null], consent, 'Start the servers, so that Quorate can compare them.') ?? ''
+      );
+    });
+  });
+}
+
+/** @throws LabError 'input/invalid' if a database has no active copy, or more than one */
+export function activePlaces(view: LabView, subnets: Subnets): Active {
+  const [nb, sb] = placesOf(
+    databases.map((database) => activeOf(view, database)),
+    subnets,
+  );
+  if (nb === undefined || sb === undefined) throw new LabError('internal', 'The database has no address.');
+  return { nb, sb };
+}

@@ -1,0 +1,46 @@
+import type { LabView } from '../../../shared/model/lab.ts';
+import { missingLeader, missingVoteRemoval } from '../../recipes/database-health.ts';
+
+/** Null if all these nodes have a connected server of the database, and one leads. Otherwise what is missing, e.g. `OVN NB on node-2: joining cluster`. */
+export function missingReplicas(view: LabView, id: string, nodes: readonly string[]): string | null {
+  const database = view.databases.find((one) => one.id === id);
+  if (database === undefined) return `${id}: no status yet`;
+  for (const node of nodes) {
+    const replica = database.replicas.find((one) => one.node === node);
+    if (replica === undefined || !replica.answers) return `${database.short} on ${node} is not responding yet`;
+    if (replica.connected !== true) return `${database.short} on ${node}: ${replica.status ?? 'not connected'}`;
+  }
+  return missingLeader(database);
+}
+
+/** Null if the Southbound lists a chassis for each of these nodes. */
+export function missingChassis(view: LabView, nodes: readonly string[]): string | null {
+  const names = new Set(view.logical.chassis.flatMap(({ name, hostname }) => [name, hostname]));
+  const missing = nodes.filter((node) => !names.has(node));
+  return missing.length === 0 ? null : `no chassis yet: ${missing.join(', ')}`;
+}
+
+/** Null if the workload port of each node is bound to it. */
+export function missingPorts(view: LabView, nodes: readonly string[]): string | null {
+  const missing = nodes
+    .map((node) => ({ node, port: node.replace('node-', 'vm') }))
+    .filter(({ node, port }) => !view.logical.ports.some((one) => one.name === port && one.node === node));
+  return missing.length === 0 ? null : `workload ports not bound yet: ${missing.map(({ port }) => port).join(', ')}`;
+}
+
+/** Null if the node was removed everywhere: from the members, from all databases, and from the list of chassis. Every database needs a leader, too. */
+export function missingRemoval(view: LabView, node: string): string | null {
+  if (view.members.some(({ name }) => name === node)) return `${node} is still a member`;
+  const counted = missingVoteRemoval(view, node);
+  if (counted !== null) return counted;
+  // The list of chassis is empty or old if the Southbound does not respond.
+  if (!view.logical.sb.answers) return `OVN SB is not responding yet`;
+  const registered = view.logical.chassis.some((chassis) => chassis.name === node);
+  return registered ? `the chassis of ${node} is still registered` : null;
+}
+
+/**
+ * Whether `ovn-nbctl` or `ovn-sbctl` failed because its database has no leader. They do not wait for one, and an election can take 16 s after the
+ * leader was killed. The command works if it is repeated then.
+ */
+export const hasNoLeader = (output: string): boolean => output.includes('database connection failed');

@@ -1,0 +1,77 @@
+import type { Privilege } from '../../../shared/model/recipe.ts';
+import type { Parameter } from '../../../shared/model/request.ts';
+import type { OvnSources } from './observe/observe-ovn.ts';
+import type { NodeKind, NodePlace } from '../../recipes/lab-objects.ts';
+import type { Lab, Subnets } from '../../recipes/recipe.ts';
+
+/** What OVN is for. */
+export const ovnPurpose = 'OVN builds virtual switches and routers across many hosts.';
+
+/** OVN's two replicated databases. */
+export const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-raft' } as const;
+export const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-raft' } as const;
+
+/** The paths of Debian's packages of OVN and Open vSwitch. */
+export const ovnSources: OvnSources = {
+  databases: [
+    { ...northbound, name: 'OVN_Northbound', ...pathsOf('nb') },
+    { ...southbound, name: 'OVN_Southbound', ...pathsOf('sb') },
+  ],
+  controlSocket: null,
+  chassis: {
+    ovsSocket: '/var/run/openvswitch/db.sock',
+    ovnRun: '/var/run/ovn',
+    services: { controller: 'ovn-controller', vswitchd: 'ovs-vswitchd' },
+  },
+};
+
+function pathsOf(id: 'nb' | 'sb') {
+  return {
+    socket: `/var/run/ovn/ovn${id}_db.sock`,
+    ctl: `/var/run/ovn/ovn${id}_db.ctl`,
+    file: `/var/lib/ovn/ovn${id}_db.db`,
+    unstarted: `/etc/service/ovn-${id}/down`,
+    log: `/var/log/ovn/ovsdb-server-${id}.log`,
+  };
+}
+
+/** Whether a lab is deployed with workloads that use its network. */
+export const demoParameter: Parameter = {
+  key: 'demo',
+  title: 'Demo workloads',
+  help: 'Creates a logical switch with a workload port on each node, so that you can ping between nodes.',
+  type: 'boolean',
+  default: true,
+};
+
+/** The privileges of a node with Open vSwitch in userspace. */
+export const switchPrivileges: readonly Privilege[] = [
+  { text: 'NET_ADMIN: create bridges and addresses inside the node' },
+  { text: 'NET_RAW: open packet sockets on the underlay network' },
+  { text: '/dev/net/tun: create ports of the userspace datapath' },
+];
+
+/** The networks of a lab with OVN. */
+export const ovnNetworks = [
+  { role: 'mgmt', title: 'Management', internal: false },
+  { role: 'underlay', title: 'Underlay', internal: true },
+] as const;
+type OvnNetwork = (typeof ovnNetworks)[number]['role'];
+export type OvnLab = Lab<OvnNetwork>;
+export type OvnSubnets = Subnets<OvnNetwork>;
+export type OvnPlace = NodePlace<OvnNetwork>;
+
+/** A node with OVN, with the fewest privileges that work. */
+export function ovnNode(image: string, environment: Readonly<Record<string, string>> = {}): NodeKind {
+  return {
+    image,
+    networks: ovnNetworks,
+    needs: ['net-admin', 'net-raw', 'tun'],
+    pids: 512,
+    environment: ({ address }) => ({
+      QUORATE_MGMT: address['mgmt'] ?? '',
+      QUORATE_UNDERLAY: `${address['underlay']}/24`,
+      ...environment,
+    }),
+  };
+}

@@ -1,0 +1,69 @@
+import type { NodeCommand } from '../../../steps/step.ts';
+import type { DatapathType } from '../datapath.ts';
+import type { OvnPlace } from '../info.ts';
+import { on } from '../../../recipes/commands.ts';
+
+/** The data folder of MicroOVN, as in its snap. */
+export const common = '/var/snap/microovn/common';
+
+/** OVN's databases, with the names of their control sockets in MicroOVN. */
+export const ovnDatabases = [
+  { id: 'nb', name: 'OVN_Northbound', ctl: `${common}/run/ovn/ovnnb_db.ctl`, raftPort: 6643 },
+  { id: 'sb', name: 'OVN_Southbound', ctl: `${common}/run/ovn/ovnsb_db.ctl`, raftPort: 6644 },
+] as const;
+
+/** `microovn cluster add NAME`. Stores the token that it prints, for {@link joinMember}. */
+export function addMember(peer: string, node: string): NodeCommand {
+  return {
+    node: peer,
+    words: ['microovn', 'cluster', 'add', node],
+    capture: { name: tokenOf(node), secret: true },
+  };
+}
+
+export function joinMember(node: string): NodeCommand {
+  return { node, words: ['microovn', 'cluster', 'join', { captured: tokenOf(node) }] };
+}
+
+const tokenOf = (node: string) => `token:${node}`;
+
+/**
+ * Deletes the token of an interrupted run. MicroOVN has no command for this, and refuses a second token for the same name while the first one is
+ * valid.
+ */
+export function revokeToken(peer: string, node: string): NodeCommand {
+  const transaction = ['MicroOVN', { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
+  return on(peer, 'ovsdb-client', 'transact', `unix:${common}/run/cluster/db.sock`, JSON.stringify(transaction));
+}
+
+/** The port `vmK` of node-K on its integration bridge. */
+export function workloadPort({ node, number }: OvnPlace, datapath: DatapathType): NodeCommand {
+  const port = `vm${number}`;
+  return on(
+    node,
+    'microovn.ovs-vsctl',
+    ...words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
+    ...words(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
+    `mac="${workloadMac(number)}"`,
+    `external-ids:iface-id=${port}`,
+    `external-ids:quorate-address=10.0.0.${number}/24`,
+  );
+}
+
+/** Creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
+export function logicalPorts(peer: string, places: readonly OvnPlace[]): NodeCommand {
+  return on(
+    peer,
+    'microovn.ovn-nbctl',
+    '--timeout=20',
+    ...words('--may-exist ls-add ls0'),
+    ...places.flatMap(({ number }) => [
+      ...words(`-- --may-exist lsp-add ls0 vm${number} -- lsp-set-addresses vm${number}`),
+      `${workloadMac(number)} 10.0.0.${number}`,
+    ]),
+  );
+}
+
+const workloadMac = (number: number) => `02:00:00:00:00:0${number}`;
+
+const words = (line: string) => line.split(' ');

@@ -1,0 +1,147 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
+import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../../recipes/lab-objects.ts';
+import { datapathEnvironment, datapathOf } from '../datapath.ts';
+import { hasNoLeader } from '../health.ts';
+import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
+import { exampleSteps } from '../workloads/example.ts';
+import { packetSteps } from '../packet.ts';
+import type { LabNow } from '../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { addMember, joinMember, logicalPorts, revokeToken, workloadPort } from './commands.ts';
+import { explain } from './explain.ts';
+import { healthStep } from './health.ts';
+
+type CommandsStep = StepOf<'commands'>;
+
+/** The settings of a request, with their types. */
+export function readSettings({ settings }: LabRequest): { form: boolean; electionTimer: number; demo: boolean } {
+  return {
+    // Labs of earlier versions have no such setting.
+    form: settings['form'] !== false,
+    electionTimer: Number(settings['electionTimer']),
+    demo: settings['demo'] === true,
+  };
+}
+
+/**
+ * The steps of MicroOVN's multi-node tutorial: bootstrap on node-1, a token for each other node, and a join on each. All nodes join at the same time.
+ * In an incomplete lab, existing members are not changed.
+ */
+export function deploySteps(lab: OvnLab): readonly Step[] {
+  const { request, subnets, image } = lab;
+  const { form, demo } = readSettings(request);
+  const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
+  const kind = nodeKind(request, image);
+  const ground = [
+    ...imageAndNetworkSteps(request, subnets, 'microovn', kind),
+    nodesStep(request, places, kind),
+    readyStep(places),
+  ];
+  if (!form) return ground;
+  const members = membersOf(lab);
+  const first = places.find(({ node }) => members.has(node)) ?? places[0];
+  if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
+  const joining = places.filter(({ node }) => node !== first.node && !members.has(node));
+  const health = healthStep(places, demo);
+  return [
+    ...ground,
+    ...(members.has(first.node)
+      ? []
+      : [
+          commandsStep(
+            'bootstrap',
+            `Bootstrap on ${first.node}`,
+            [[on(first.node, 'microovn', 'cluster', 'bootstrap')]],
+            { timeout: 120_000, explain },
+          ),
+        ]),
+    ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
+    ...joining.map(({ node }) => joinStep(node)).map(besideOthers),
+    ...(demo ? demoSteps(request, first.node, places) : []),
+    health,
+    ...packetSteps(lab, places, demo, health),
+    ...exampleSteps(lab, 'microovn.', places),
+  ];
+}
+
+/** Waits for the daemons, which run before there is a cluster. */
+export function readyStep(places: readonly Pick<OvnPlace, 'node'>[]): Step {
+  const names = places.length === 1 ? `:${places[0]?.node}` : '';
+  const chains = places.map(({ node }) => [on(node, 'microovn', 'waitready', '--timeout', '60')]);
+  return commandsStep(`ready${names}`, 'Wait for the daemons', chains, {
+    timeout: 65_000,
+    asNodesStart: true,
+    explain,
+  });
+}
+
+/** Lets several steps of a kind run at the same time. */
+const besideOthers = (step: CommandsStep, index: number): Step => (index === 0 ? step : { ...step, beside: true });
+
+/** @param retry an earlier token for this name may still exist */
+export function tokenStep(peer: string, node: string, retry: boolean): CommandsStep {
+  const chain = [...(retry ? [revokeToken(peer, node)] : []), addMember(peer, node)];
+  return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], { timeout: 120_000, explain });
+}
+
+export function joinStep(node: string, undo?: readonly NodeCommand[]): CommandsStep {
+  return commandsStep(`join:${node}`, `Join ${node}`, [[joinMember(node)]], {
+    timeout: 120_000,
+    explain,
+    ...(undo === undefined ? {} : { undo }),
+  });
+}
+
+export function demoSteps(request: LabRequest, peer: string, places: readonly OvnPlace[]): readonly Step[] {
+  const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
+  return [
+    commandsStep(
+      `demo${suffix}`,
+      'Connect the workload ports with a logical switch',
+      [
+        [logicalPorts(peer, places)],
+        ...places.map((place) => [workloadPort(place, datapathOf(request)), on(place.node, 'workload-ports')]),
+      ],
+      { timeout: 90_000, busy: hasNoLeader, explain },
+    ),
+  ];
+}
+
+/** MicroOVN's daemon reads the election timer for new databases from its environment. */
+export function nodeKind(request: LabRequest, image: string): NodeKind {
+  return ovnNode(image, {
+    MICROOVN_ELECTION_TIMER: String(readSettings(request).electionTimer),
+    ...datapathEnvironment(request),
+  });
+}
+
+/**
+ * The members in the cluster's own list. If all nodes are running and none has ever responded, there are none, because nothing listens on a node
+ * before it is a member. If this is wrong, `cluster bootstrap` fails by itself. A node that died during its join does not count: it leaves the
+ * cluster when it starts again, before its daemon is ready.
+ * @throws LabError 'source/silent' if a node that has run before does not respond, since it may be a member
+ */
+export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
+  const ran = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
+  const silent = view?.nodes
+    .filter(({ name, answers }) => ran.includes(name) && !answers.answers)
+    .map(({ name }) => name);
+  const hasJoined = (node: string) =>
+    view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
+  const isUnformed = view?.nodes.every(
+    ({ name, state, answers }) =>
+      state === 'running' && (answers.observedAt === null || (answers.answers && !hasJoined(name))),
+  );
+  if (silent !== undefined && silent.length > 0 && view?.members.length === 0 && isUnformed !== true) {
+    throw new LabError(
+      'source/silent',
+      `${silent.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
+      {
+        fix: `Restart ${silent.join(', ')}, then finish the lab.`,
+      },
+    );
+  }
+  return new Set((view?.members ?? []).filter(({ joining }) => joining !== true).map(({ name }) => name));
+}

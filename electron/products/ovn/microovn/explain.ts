@@ -1,0 +1,54 @@
+import type { Explanation, NodeCommand } from '../../../steps/step.ts';
+
+/**
+ * Explains error messages of MicroOVN that are hard to understand. They come from microcluster, which prints the same `CoreTokenRecord not found` for
+ * a used, an unknown and a deleted token.
+ */
+export function explain(output: string, { node }: NodeCommand): Explanation | null {
+  const known: readonly (readonly [RegExp, Explanation])[] = [
+    [
+      /CoreTokenRecord not found|Token expired/,
+      { message: `The token for ${node} was used or has expired.`, fix: 'Retry. This creates a new token.' },
+    ],
+    [
+      /does not contain join token name/,
+      { message: `The token was not created for ${node}. Nothing joined, and the token is still valid.` },
+    ],
+    [
+      /entry already exists/,
+      {
+        message: `The cluster still has a member named ${node}.`,
+        fix: `\`microovn cluster remove ${node} --force\`, then retry.`,
+      },
+    ],
+    [
+      /UNIQUE constraint failed: core_token_records/,
+      { message: 'There is already a token for this node.', fix: 'Retry. This replaces the old token.' },
+    ],
+    [/Database is online/, { message: `${node} is already a member.` }],
+    [
+      /control\.socket.*(no such file|connection refused)/s,
+      { message: `The daemon on ${node} is not running.`, fix: 'Check its log, then retry.' },
+    ],
+    [
+      /Found no voters to transfer leadership to/,
+      {
+        message: 'This member has the only vote in the cluster database, and no other member can take it over.',
+        fix: 'Start another member, then retry.',
+      },
+    ],
+    [
+      /was removed from the cluster by force/,
+      {
+        message: `${node} was removed from the cluster while it was not running.`,
+        fix: `\`microovn cluster remove ${node}\` on ${node}, then retry.`,
+      },
+    ],
+    [/Database is not yet initialized/, { message: `${node} is not a member of a cluster yet.` }],
+    [
+      /join attempts were unsuccessful/,
+      { message: `${node} could not reach any member at the addresses in its token.` },
+    ],
+  ];
+  return known.find(([pattern]) => pattern.test(output))?.[1] ?? null;
+}

@@ -1,0 +1,114 @@
+import { observeOvn, type OvnSources } from '../observe/observe-ovn.ts';
+import { withUnfinished } from '../observe/members/members-unfinished.ts';
+import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
+import { demoParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../info.ts';
+import { untilEnded } from '../../../recipes/commands.ts';
+import { placeOf } from '../../../recipes/lab-objects.ts';
+import { checkDatapath, datapathParameter } from '../datapath.ts';
+import { addWorkload } from '../workloads/add-workload.ts';
+import { exampleParameter } from '../workloads/example.ts';
+import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
+import { common } from './commands.ts';
+import { deploySteps, readSettings } from './deploy.ts';
+import { addSteps, removeSteps } from './resize.ts';
+import { logs } from './logs.ts';
+
+const cluster = { id: 'cluster', title: 'MicroOVN cluster', short: 'Cluster', protocol: 'ovsdb-raft' } as const;
+
+const info: Omit<RecipeInfo, 'flows'> = {
+  kind: 'microovn',
+  title: 'MicroOVN',
+  purpose: "Sets up OVN's virtual switches and routers with a few commands.",
+  recreated: "The `microovn` command is Quorate's re-creation. OVN is real.",
+  summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
+  defaultNodes: 3,
+  databases: [cluster, northbound, southbound],
+  parameters: [
+    {
+      key: 'form',
+      title: 'Form the cluster',
+      help: 'Otherwise the nodes are only started, and you run `microovn cluster bootstrap` and `join` yourself.',
+      type: 'boolean',
+      default: true,
+    },
+    {
+      key: 'electionTimer',
+      title: 'OVN election timer',
+      help: 'A follower that receives nothing from its leader for this long starts an election. MicroOVN itself uses 16000 ms.',
+      type: 'integer',
+      default: 16_000,
+      min: 100,
+      max: 600_000,
+      unit: 'ms',
+    },
+    datapathParameter,
+    demoParameter,
+    exampleParameter,
+  ],
+  console: [
+    'microovn status',
+    'microovn cluster list',
+    'microovn.ovn-nbctl show',
+    'microovn.ovn-sbctl show',
+    'microovn.ovs-vsctl show',
+    `microovn.ovn-appctl -t ${common}/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound`,
+    'ping -c 3 -I vm1 10.0.0.2',
+  ],
+  privileges: switchPrivileges,
+  canResize: true,
+  hasNetwork: true,
+};
+
+/** The files of an ovsdb-server. @param base of the names of its sockets @param log name of its log */
+const server = (base: string, log: string) => ({
+  socket: `${common}/run/${base}.sock`,
+  ctl: `${common}/run/${base}.ctl`,
+  log: `${common}/logs/${log}.log`,
+  appctl: 'microovn.ovn-appctl',
+});
+
+const sources: OvnSources = {
+  databases: [
+    { ...cluster, name: 'MicroOVN', ...server('cluster/db', 'cluster') },
+    { ...northbound, name: 'OVN_Northbound', ...server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb') },
+    { ...southbound, name: 'OVN_Southbound', ...server('ovn/ovnsb_db', 'ovn-ovsdb-server-sb') },
+  ],
+  controlSocket: `${common}/state/control.socket`,
+  chassis: {
+    ovsSocket: `${common}/run/switch/db.sock`,
+    ovnRun: `${common}/run/ovn`,
+    services: { controller: 'chassis', vswitchd: 'switch' },
+  },
+};
+
+/** A client has the addresses of all servers, and writes to the leader, with the certificate of its own node. */
+const canary: Canary = {
+  database: northbound.id,
+  schema: 'OVN_Northbound',
+  remotes: ({ subnets, nodes }) =>
+    nodes.map((node) => ({ address: `ssl:${placeOf(node, subnets).address['mgmt']}:6641`, node })),
+  tls: () => ({
+    certificate: `${common}/data/pki/client-cert.pem`,
+    key: `${common}/data/pki/client-privkey.pem`,
+    authority: `${common}/data/pki/cacert.pem`,
+  }),
+  killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${common}/run/ovn/ovnnb_db.pid`] }),
+};
+
+/** MicroOVN, set up and changed with its own commands. */
+export const microovn = defineRecipe({
+  info,
+  image: 'microovn',
+  logs,
+  networks: () => ovnNetworks,
+  check: checkDatapath,
+  deploy: deploySteps,
+  formsCluster: (request) => readSettings(request).form,
+  addMember: addSteps,
+  removeMember: removeSteps,
+  // The command `microovn` runs for as long as a bootstrap or a join.
+  waitUntilIdle: untilEnded('microovn', 90),
+  flows: [addWorkload('microovn.')],
+  canary,
+  observe: (context) => withUnfinished(observeOvn(context, sources), context),
+});

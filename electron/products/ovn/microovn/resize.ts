@@ -1,0 +1,149 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
+import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
+import { refuseQuorumLoss, serversOn } from '../../../recipes/database-health.ts';
+import { hasNoLeader, missingRemoval } from '../health.ts';
+import type { LabNow } from '../../../recipes/recipe.ts';
+import type { OvnLab } from '../info.ts';
+import { joinedPacketStep } from '../packet.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { ovnDatabases } from './commands.ts';
+import { demoSteps, joinStep, membersOf, nodeKind, readSettings, readyStep, tokenStep } from './deploy.ts';
+import { explain } from './explain.ts';
+import { joinedStep } from './health.ts';
+
+/** Lets a new node join with MicroOVN's own commands. */
+export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
+  const { request, subnets, image, node } = lab;
+  const { demo } = readSettings(request);
+  const place = placeOf(node, subnets);
+  const peer = peerOf(lab, node);
+  const member = membersOf(lab).has(node);
+  const undo = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
+  return [
+    nodesStep(request, [place], nodeKind(request, image)),
+    readyStep([place]),
+    ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
+    ...(demo ? demoSteps(request, peer, [place]) : []),
+    joinedStep(node, demo),
+    joinedPacketStep(place, placeOf(peer, subnets)),
+  ];
+}
+
+/**
+ * Runs `microovn cluster remove`, and removes the container. MicroOVN can leave Raft servers and the chassis behind. They are removed as in its
+ * documentation, with `cluster/kick` and `chassis-del`.
+ * @throws LabError 'input/invalid' if a database would lose its quorum or its only copy
+ */
+export function removeSteps(lab: OvnLab & { readonly node: string; readonly force: boolean }): readonly Step[] {
+  const { request, node, force } = lab;
+  const { demo } = readSettings(request);
+  const view = viewOf(lab);
+  const runs = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  const forced = force || !runs;
+  refuseOnlyCentral(view, node, runs);
+  refuseQuorumLoss(view, node, !forced && handsOver(view, node) ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
+  const peer = peerOf(lab, node);
+  const member = view.members.find(({ name }) => name === node);
+  const remove = on(peer, 'microovn', 'cluster', 'remove', node, ...(forced ? ['--force'] : []));
+  // A daemon that responds removes its own servers from the databases, even with `--force`.
+  const leaves = !forced || (runs && member?.status === 'ONLINE');
+  const chain = [
+    ...kick(view, node, leaves),
+    ...(member === undefined ? [] : [remove]),
+    ...(forced ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
+    ...(demo
+      ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))]
+      : []),
+  ];
+  const others = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
+  return [
+    ...(chain.length === 0
+      ? []
+      : [
+          commandsStep(`leave:${node}`, `Remove ${node} from the cluster`, [chain], {
+            timeout: 90_000,
+            busy: hasNoLeader,
+            explain,
+          }),
+        ]),
+    {
+      kind: 'remove-nodes',
+      id: `remove:${node}`,
+      title: `Remove the container of ${node}`,
+      timeout: 60_000,
+      nodes: [node],
+    },
+    removedStep(others, node),
+  ];
+}
+
+/** MicroOVN itself would only log a warning, and continue without OVN's databases. */
+function refuseOnlyCentral({ nodes }: LabView, node: string, runs: boolean): void {
+  const [holder, second] = nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
+  const other = nodes.find(({ name }) => name !== node);
+  if (holder !== node || second !== undefined || other === undefined) return;
+  throw new LabError('input/invalid', `${node} has the only copy of OVN NB and OVN SB.`, {
+    field: 'node',
+    fix: `${runs ? 'First' : `Start ${node}, then`} run \`microovn enable central\` on another node, e.g. on ${other.name}.`,
+  });
+}
+
+/** Whether MicroOVN passes the vote of this member in the cluster database to another one before it removes the member. */
+function handsOver(view: LabView, node: string): boolean {
+  const cluster = view.databases.find(({ id }) => id === 'cluster');
+  const isThere = view.members.some(({ name, status }) => name !== node && status === 'ONLINE');
+  return isThere && cluster !== undefined && quorumOf(cluster).state === 'quorum';
+}
+
+/**
+ * Removes the servers of a node from OVN's databases, including old ones that were replaced but are still listed.
+ * @param leaves the current server leaves by itself
+ */
+function kick(view: LabView, node: string, leaves: boolean): readonly NodeCommand[] {
+  return ovnDatabases.flatMap(({ id, ctl, name }) => {
+    const database = view.databases.find((one) => one.id === id);
+    if (database === undefined) return [];
+    const { leader, voting } = quorumOf(database);
+    const by = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
+    if (by === undefined) return [];
+    return serversOn(database, node, leaves ? 'old' : 'all').map((server) =>
+      on(by, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
+    );
+  });
+}
+
+function removedStep(others: readonly string[], node: string): Step {
+  return {
+    kind: 'wait',
+    id: `without:${node}`,
+    title: `Wait until no database lists ${node}`,
+    timeout: 60_000,
+    unmet: (view) => missingRemoval(view, node),
+    script: others.map((name) => on(name, 'microovn', 'waitready', '--timeout', '60')),
+  };
+}
+
+/**
+ * The node on which commands run. The cluster only responds on a member that is ONLINE and not cut off. Among these, a node with a copy of the
+ * cluster database and of OVN's databases is best, because some commands use local sockets.
+ */
+function peerOf({ found, view }: LabNow, node: string): string {
+  const rank = (name: string) => {
+    const seen = view?.nodes.find((one) => one.name === name);
+    const member = view?.members.find((one) => one.name === name);
+    const criteria = [
+      member?.status === 'ONLINE',
+      seen?.cut !== true,
+      member?.role === 'voter' || member?.role === 'stand-by',
+      seen?.services.includes('central') === true,
+    ];
+    return criteria.reduce((sum, isMet) => sum * 2 + Number(isMet), 0);
+  };
+  const running = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
+  const [peer] = running.toSorted((a, b) => rank(b) - rank(a));
+  if (peer === undefined) throw new LabError('node/not-running', 'No other node is running.');
+  return peer;
+}

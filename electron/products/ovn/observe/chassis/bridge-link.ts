@@ -1,0 +1,107 @@
+import type { Duplex } from 'node:stream';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { countersRequest, decode, encode, messageType, packetOut, readCounter, type Message } from './openflow.ts';
+
+/** Milliseconds that ovs-vswitchd has for an answer. */
+const limit = 3000;
+const empty = Buffer.alloc(0);
+
+/** What a test of tunnels needs of a bridge. Neither call rejects. */
+export interface Bridge {
+  /** Sends a frame out of these OpenFlow ports. @returns false if the bridge did not respond */
+  send(ports: readonly number[]): Promise<boolean>;
+  /** The packets that these ports have received; null if the bridge did not respond. */
+  received(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null>;
+}
+
+/** An OpenFlow connection to a bridge of a node, as `ovs-ofctl` makes it. It is opened again by the next call after it broke. */
+export class BridgeLink implements Bridge {
+  /** How the last call ended. `absent`: nobody listens. `silent`: no answer in time. */
+  state: 'answers' | 'absent' | 'silent' | null = null;
+  #stream: Duplex | null = null;
+  #nextId = 1;
+  #closed = false;
+  #etherType = Math.floor(Math.random() * 0xf00);
+  readonly #calls = new Map<number, { readonly replies: Message[]; readonly end: (answered: boolean) => void }>();
+
+  /** @param socket path of the bridge's management socket */
+  constructor(
+    private readonly sockets: NodeSockets,
+    private readonly socket: string,
+  ) {}
+
+  /** Grows with every call. */
+  get calls(): number {
+    return this.#nextId;
+  }
+
+  async send(ports: readonly number[]): Promise<boolean> {
+    // A packet that matches a cached flow is counted up to half a second late. With another EtherType, all unassigned, it matches none.
+    const etherType = 0xf000 + (this.#etherType++ % 0xf00);
+    return (await this.#call(messageType.packetOut, [packetOut(ports, etherType)])) !== null;
+  }
+
+  async received(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null> {
+    const replies = await this.#call(messageType.multipartRequest, ports.map(countersRequest));
+    if (replies === null) return null;
+    const counters = replies.filter(({ type }) => type === messageType.multipartReply);
+    return new Map(counters.map(({ body }) => readCounter(body)).filter((counter) => counter !== null));
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#drop(null);
+  }
+
+  /** Sends requests and a barrier, whose reply comes after theirs. @returns null without an answer */
+  #call(type: number, bodies: readonly Buffer[]): Promise<readonly Message[] | null> {
+    if (this.#closed) return Promise.resolve(null);
+    const stream = (this.#stream ??= this.#open());
+    const id = this.#nextId++;
+    return new Promise((resolve) => {
+      const replies: Message[] = [];
+      const stop = nodeTimers.after(limit * this.sockets.patience, () => this.#drop('silent'));
+      const end = (answered: boolean) => {
+        stop();
+        this.#calls.delete(id);
+        resolve(answered ? replies : null);
+      };
+      this.#calls.set(id, { replies, end });
+      const barrier = { type: messageType.barrierRequest, id, body: empty };
+      stream.write(Buffer.concat([...bodies.map((body) => ({ type, id, body })), barrier].map(encode)));
+    });
+  }
+
+  #open(): Duplex {
+    const stream = this.sockets.stream(this.socket);
+    let unread: Buffer = empty;
+    stream.on('data', (bytes: Buffer) => {
+      const { messages, rest } = decode(Buffer.concat([unread, bytes]));
+      unread = rest;
+      for (const message of messages) this.#receive(stream, message);
+    });
+    const ended = (state: 'absent' | 'silent') => {
+      if (this.#stream === stream) this.#drop(state);
+    };
+    stream.on('error', ({ message }) => ended(message.endsWith('nobody listens') ? 'absent' : 'silent'));
+    stream.on('end', () => ended('silent'));
+    stream.write(encode({ type: messageType.hello, id: 0, body: empty }));
+    return stream;
+  }
+
+  #receive(stream: Duplex, message: Message): void {
+    if (message.type === messageType.echoRequest) stream.write(encode({ ...message, type: messageType.echoReply }));
+    else if (message.type === messageType.barrierReply) {
+      this.state = 'answers';
+      this.#calls.get(message.id)?.end(true);
+    } else if (message.type !== messageType.hello) this.#calls.get(message.id)?.replies.push(message);
+  }
+
+  #drop(state: 'absent' | 'silent' | null): void {
+    this.state = state;
+    this.#stream?.destroy();
+    this.#stream = null;
+    for (const { end } of [...this.#calls.values()]) end(false);
+  }
+}

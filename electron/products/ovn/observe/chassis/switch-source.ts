@@ -1,0 +1,93 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Tables } from '../../../../../shared/ovsdb/rows.ts';
+import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
+import { Monitors } from '../ovsdb/monitors.ts';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
+import { hasRemote, readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
+
+export interface SwitchOptions {
+  readonly sockets: NodeSockets;
+  readonly node: string;
+  /** Path of the socket of the node's own Open_vSwitch database. */
+  readonly socket: string;
+  readonly now: () => Millis;
+  readonly onChange: () => void;
+}
+
+/** Slower than for a database with votes, because no quorum depends on it. */
+const probe = { idle: 3000, limit: 3000 };
+const timeout = 10_000;
+
+/** The Open vSwitch of one node: whether it responds, and its ends of tunnels. */
+export class SwitchSource {
+  readonly #connection: OvsdbConnection;
+  #ends: readonly TunnelEnd[] = [];
+  #hasRemote = false;
+  #loaded = false;
+
+  constructor(private readonly options: SwitchOptions) {
+    const { sockets, node, socket, now, onChange } = options;
+    this.#connection = new OvsdbConnection({
+      sockets,
+      socket,
+      name: `Open_vSwitch on ${node}`,
+      now,
+      probe,
+      onSession: (session) => void this.#follow(session),
+      onChange,
+    });
+  }
+
+  get node(): string {
+    return this.options.node;
+  }
+
+  /** The first answer is still missing, and nothing has failed. */
+  get asking(): boolean {
+    return this.#connection.asking;
+  }
+
+  get answers(): boolean {
+    return this.#connection.answers;
+  }
+
+  get settled(): boolean {
+    return this.#loaded || this.#connection.absent || (this.#connection.lastAnswerAt !== null && !this.answers);
+  }
+
+  get lastAnswerAt(): Millis | null {
+    return this.#connection.lastAnswerAt;
+  }
+
+  /** The last known ones while it does not respond. */
+  get ends(): readonly TunnelEnd[] {
+    return this.#ends;
+  }
+
+  /** Whether it has the address of the Southbound; the last known value while it does not respond. */
+  get hasRemote(): boolean {
+    return this.#hasRemote;
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+
+  async #follow(session: JsonRpcSession): Promise<void> {
+    try {
+      const read = (tables: Tables) => {
+        this.#ends = readTunnelEnds(tables);
+        this.#hasRemote = hasRemote(tables);
+        this.options.onChange();
+      };
+      const tables = await new Monitors(session).follow('Open_vSwitch', switchTables, read, timeout);
+      this.#loaded = true;
+      read(tables);
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      session.close();
+    }
+  }
+}

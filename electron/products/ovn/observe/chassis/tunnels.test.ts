@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { readTunnelEnds, tunnelPairs, tunnelView, type TunnelEnds } from './tunnels.ts';
+
+const end = (node: string, to: readonly string[], facts: Partial<TunnelEnds> = {}): TunnelEnds => ({
+  node,
+  runs: true,
+  detached: [],
+  answers: true,
+  remotes: to.map((address) => ({ address, port: 1, works: true })),
+  ...facts,
+});
+const states = (crosses: boolean | null, ...ends: TunnelEnds[]) =>
+  tunnelPairs(ends, (address) => `node-${address.slice(-1)}`).map((pair) => tunnelView(pair, crosses).state);
+const other = end('node-2', ['10.0.0.1']);
+
+test('a tunnel that both ends have is only up if packets cross it', () => {
+  const both = [end('node-1', ['10.0.0.2']), other];
+  expect([true, false, null].flatMap((crosses) => states(crosses, ...both))).toEqual(['up', 'down', 'unknown']);
+});
+
+test('a tunnel is half if only one end has it, and left out if it leads out of the lab', () => {
+  expect(states(null, end('node-1', []), other)).toEqual(['half']);
+  expect(states(null, end('node-1', ['10.0.0.2', '10.1.0.2']), end('node-2', []))).toEqual(['half']);
+  expect(states(null, end('node-1', ['10.0.0.9']))).toEqual([]);
+});
+
+test.each<[string, Partial<TunnelEnds>, string]>([
+  ['is stopped', { runs: false }, 'down'],
+  ['is cut from the underlay', { detached: ['10.0.0.1'] }, 'down'],
+  ['is only cut from another network', { detached: ['10.1.0.1'] }, 'up'],
+  ['does not respond', { answers: false }, 'unknown'],
+  ['reports an error', { remotes: [{ address: '10.0.0.2', port: null, works: false }] }, 'down'],
+])('if one end %s, that counts before the last packet', (_what, facts, state) => {
+  expect(states(true, end('node-1', ['10.0.0.2'], facts), other)).toEqual([state]);
+});
+
+test("only OVN's own tunnel ports are read", () => {
+  const port = (ip: string, key: string, more: object) => ({
+    initial: { type: 'geneve', options: ['map', Object.entries({ key, remote_ip: ip })], ...more },
+  });
+  const tables = new Tables({});
+  tables.apply({
+    Interface: {
+      a: port('10.0.0.2', 'flow', { ofport: 2 }),
+      b: port('10.0.0.3', 'flow', { ofport: -1, bfd_status: ['map', [['state', 'down']]] }),
+      c: port('10.0.0.2', '77', { ofport: 1 }),
+    },
+  });
+  expect(readTunnelEnds(tables)).toEqual([
+    { address: '10.0.0.2', port: 2, works: true },
+    { address: '10.0.0.3', port: null, works: false, bfd: false },
+  ]);
+});

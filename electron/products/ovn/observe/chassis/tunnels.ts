@@ -1,0 +1,96 @@
+import { compareNames } from '../../../../../shared/text/name-order.ts';
+import type { TunnelView } from '../../../../../shared/model/lab.ts';
+import { elements, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import type { TableRequests } from '../ovsdb/monitors.ts';
+
+/** The followed tables of a node's Open_vSwitch database: OVN's settings, and its Geneve ports (ovs-vswitchd.conf.db(5)). */
+export const switchTables: TableRequests = {
+  Open_vSwitch: { columns: ['external_ids'] },
+  Interface: {
+    columns: ['type', 'options', 'error', 'bfd_status', 'ofport'],
+    where: [['type', '==', 'geneve']],
+  },
+};
+
+/** The tunnel ends of one node. */
+export interface TunnelEnds {
+  readonly node: string;
+  readonly runs: boolean;
+  /** Its addresses on networks from which it is disconnected. */
+  readonly detached: readonly string[];
+  /** Its Open vSwitch responds. Otherwise `remotes` are the last known ones. */
+  readonly answers: boolean;
+  readonly remotes: readonly TunnelEnd[];
+}
+
+export interface TunnelEnd {
+  /** Of the other end. */
+  readonly address: string;
+  /** Its OpenFlow port; null until ovs-vswitchd has made it. */
+  readonly port: number | null;
+  /** Not in error, and not down by BFD where BFD runs. */
+  readonly works: boolean;
+  /** Set where BFD runs: whether its session is up. */
+  readonly bfd?: boolean;
+}
+
+/** Two nodes of which at least one has a tunnel end towards the other, with at most one end of each. */
+export interface TunnelPair {
+  readonly from: TunnelEnds;
+  readonly to: TunnelEnds;
+  readonly reports: readonly (TunnelEnd & { readonly by: string })[];
+}
+
+/** The ends of OVN's tunnels in a node's Open_vSwitch database. They take their key from the flow; a port with a fixed key is the user's own. */
+export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
+  return [...tables.table('Interface').values()].flatMap((row) => {
+    const options = stringMap(row['options']);
+    const address = options.get('remote_ip');
+    const bfd = stringMap(row['bfd_status']).get('state');
+    const works = text(row['error']) === '' && (bfd === undefined || bfd === 'up');
+    const [ofport] = elements(row['ofport']);
+    const port = typeof ofport === 'number' && ofport > 0 ? ofport : null;
+    if (address === undefined || options.get('key') !== 'flow') return [];
+    return [{ address, port, works, ...(bfd === undefined ? {} : { bfd: bfd === 'up' }) }];
+  });
+}
+
+/** Whether a node was told where the Southbound is, and so is meant to be a chassis (ovn-controller(8)). */
+export function hasRemote(tables: Tables): boolean {
+  return [...tables.table('Open_vSwitch').values()].some((row) => stringMap(row['external_ids']).has('ovn-remote'));
+}
+
+/** The pairs of nodes with a tunnel, sorted by name. Tunnels to addresses outside the lab are left out. */
+export function tunnelPairs(
+  ends: readonly TunnelEnds[],
+  nodeAt: (address: string) => string | null,
+): readonly TunnelPair[] {
+  const byNode = new Map(ends.map((end) => [end.node, end]));
+  const pairs = new Map<string, { from: TunnelEnds; to: TunnelEnds; reports: (TunnelEnd & { by: string })[] }>();
+  for (const end of ends)
+    for (const remote of end.remotes) {
+      const peer = byNode.get(nodeAt(remote.address) ?? '');
+      if (peer === undefined || peer === end) continue;
+      const [from, to] = end.node < peer.node ? [end, peer] : [peer, end];
+      const key = `${from.node} ${to.node}`;
+      const pair = pairs.get(key) ?? { from, to, reports: [] };
+      if (pair.reports.every(({ by }) => by !== end.node)) pair.reports.push({ ...remote, by: end.node });
+      pairs.set(key, pair);
+    }
+  return [...pairs.entries()].toSorted(([a], [b]) => compareNames(a, b)).map(([, pair]) => pair);
+}
+
+/** @param crosses whether packets were just seen to cross it in both directions; null if that is unknown */
+export function tunnelView(pair: TunnelPair, crosses: boolean | null): TunnelView {
+  return { from: pair.from.node, to: pair.to.node, type: 'geneve', state: tunnelState(pair, crosses) };
+}
+
+function tunnelState({ from, to, reports }: TunnelPair, crosses: boolean | null): TunnelView['state'] {
+  const isCut = reports.some(({ address }) => from.detached.includes(address) || to.detached.includes(address));
+  if (!from.runs || !to.runs || isCut) return 'down';
+  if (!from.answers || !to.answers) return 'unknown';
+  if (reports.some((report) => !report.works)) return 'down';
+  if (reports.length < 2) return 'half';
+  if (crosses === null) return 'unknown';
+  return crosses ? 'up' : 'down';
+}

@@ -1,0 +1,92 @@
+import { basename } from 'node:path/posix';
+import { text } from 'node:stream/consumers';
+import { LabError } from '../../../../../shared/errors.ts';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+
+/** A daemon that has no socket on which it could be asked, only a pid file. */
+export interface Daemon {
+  /** Its name on the card of its node, e.g. `northd`. */
+  readonly service: string;
+  readonly pidFile: string;
+}
+
+/** Milliseconds between two checks: while a node is starting (`new`), and afterwards. `answer`: the time limit of a check. */
+const pace = { new: 250, calm: 2000, answer: 3000 };
+/** Number of checks while a node is starting. */
+const firstChecks = 40;
+
+/** Whether the process of a pid file runs. A check reads two small files in the node. */
+export class DaemonSource {
+  #runs: boolean | null = null;
+  #stop: () => void = () => {};
+  #closed = false;
+  #checks = 0;
+  #asking = true;
+
+  constructor(
+    private readonly sockets: NodeSockets,
+    readonly daemon: Daemon,
+    private readonly onChange: () => void,
+  ) {
+    void this.#check();
+  }
+
+  /** Null while unknown: before the first check, and while the node does not respond. */
+  get runs(): boolean | null {
+    return this.#runs;
+  }
+
+  /** The first check has not ended. */
+  get asking(): boolean {
+    return this.#asking;
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#runs = null;
+    this.#stop();
+  }
+
+  async #check(): Promise<void> {
+    const runs = await this.#isRunning();
+    if (this.#closed) return;
+    const moved = runs !== this.#runs || this.#asking;
+    this.#runs = runs;
+    this.#asking = false;
+    if (moved) this.onChange();
+    const again = runs === true || this.#checks++ > firstChecks ? pace.calm : pace.new;
+    this.#stop = nodeTimers.after(again, () => void this.#check());
+  }
+
+  /**
+   * Another process may have the same pid by now, so its name is compared too (proc(5): `PID (NAME) STATE`, with 15 bytes of the name).
+   * @returns null if the node did not respond
+   */
+  async #isRunning(): Promise<boolean | null> {
+    const { pidFile } = this.daemon;
+    const written = await this.#read(pidFile);
+    if (written === null) return null;
+    const pid = /^\d+$/m.exec(written)?.[0];
+    if (pid === undefined) return false;
+    const stat = await this.#read(`/proc/${pid}/stat`);
+    if (stat === null) return null;
+    return stat.startsWith(`${pid} (${basename(pidFile, '.pid').slice(0, 15)}) `) && !/\) [ZX] /.test(stat);
+  }
+
+  /** Empty if the file does not exist; null if the node did not respond in time. */
+  async #read(path: string): Promise<string | null> {
+    const stream = this.sockets.stream(`file:${path}`);
+    const late = () =>
+      stream.destroy(new LabError('source/silent', `${path} was not read within ${pace.answer / 1000} s`));
+    const stop = nodeTimers.after(pace.answer, late);
+    try {
+      return await text(stream);
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      return /No such (?:file|process)/.test(error.message) ? '' : null;
+    } finally {
+      stop();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+import type { LogicalView, Millis, Warning } from '../../../../../shared/model/lab.ts';
+import { advise } from '../../../../../shared/verdict/remedy.ts';
+import type { LabRequest } from '../../../../../shared/model/request.ts';
+import type { FoundNode } from '../../../../engines/engine.ts';
+import { detachedAddresses } from '../../../../nodes/addresses.ts';
+import type { ObserveContext, Observer } from '../../../../observe/observer.ts';
+
+/** Milliseconds after its start in which a node may still be connecting its port. */
+const starting = 10_000;
+
+/** The logical switch that a deploy creates, with a port `vmK` for each node-K. */
+const demoSwitch = 'ls0';
+
+/**
+ * Adds to an observer the members whose workload port is not connected, because the run that added them ended too early. Finishing the lab connects
+ * it.
+ */
+export function withUnfinished(observer: Observer, { request, now }: ObserveContext): Observer {
+  let nodes: readonly FoundNode[] = [];
+  return {
+    nodes: (found) => {
+      nodes = found;
+      observer.nodes(found);
+    },
+    current: () => {
+      const seen = observer.current();
+      const unfinished = withoutPort(seen.logical, nodes, request, now());
+      if (unfinished.length === 0) return seen;
+      return {
+        ...seen,
+        unfinished: new Set(unfinished),
+        warnings: [...seen.warnings, ...unfinished.map((node) => warning(request.name, node))],
+      };
+    },
+    settled: () => observer.settled(),
+    awaitsWarnings: () => observer.awaitsWarnings?.() === true,
+    close: () => observer.close(),
+  };
+}
+
+/**
+ * Running nodes with a chassis but without a connected workload port. Both databases must respond, because older answers may be out of date. If a
+ * user has replaced the switch of the demo, no workload ports are needed.
+ */
+function withoutPort(
+  logical: LogicalView | null,
+  nodes: readonly FoundNode[],
+  request: LabRequest,
+  now: Millis,
+): readonly string[] {
+  if (request.settings['demo'] !== true || logical === null || !logical.nb.answers || !logical.sb.answers) return [];
+  const { switches, chassis, ports } = logical;
+  if (switches.length > 0 && !switches.some(({ name }) => name === demoSwitch)) return [];
+  const hosts = new Set(chassis.flatMap(({ name, hostname }) => [name, hostname]));
+  const bound = new Set(ports.filter(({ node }) => node !== null).map(({ name }) => name));
+  return nodes
+    .filter((node) => node.state === 'running' && now - (node.since ?? 0) >= starting)
+    .filter((node) => detachedAddresses(node).length === 0)
+    .map(({ node }) => node)
+    .filter((node) => hosts.has(node) && !bound.has(portOf(node)));
+}
+
+const portOf = (node: string) => node.replace('node-', 'vm');
+
+const warning = (lab: string, node: string): Warning => ({
+  code: 'port/unbound',
+  message: `${node} is a member, but its workload port ${portOf(node)} is not connected.`,
+  ...advise(lab, '', { do: 'finish' }),
+  node,
+});

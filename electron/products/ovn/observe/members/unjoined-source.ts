@@ -1,0 +1,47 @@
+import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { PolledSource } from '../../../../observe/polled-source.ts';
+import { askDaemon } from '../ovsdb/control-socket.ts';
+
+/** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. */
+const limits = { answer: 3000, again: 1000 };
+
+interface UnjoinedOptions {
+  readonly sockets: NodeSockets;
+  /** Path of the daemon's control socket. */
+  readonly path: string;
+  /** Whether a database or the switch of the node responds. The daemon is not asked then. */
+  readonly hasServers: () => boolean;
+  readonly now: () => Millis;
+  readonly onChange: () => void;
+}
+
+/** Responds while the MicroOVN daemon of a node waits for a bootstrap or a join. Nothing else runs on the node until then. */
+export class UnjoinedSource extends PolledSource {
+  #reported: boolean | null = null;
+
+  constructor(private readonly options: UnjoinedOptions) {
+    super(options.now);
+    // The other sources of the node are still being opened.
+    queueMicrotask(() => void this.poll());
+  }
+
+  protected async ask(): Promise<void> {
+    const { sockets, path, hasServers } = this.options;
+    const answer = hasServers()
+      ? null
+      : await askDaemon(sockets, path, '/core/1.0/ready', limits.answer * sockets.patience);
+    if (/"database":\s*"uninitialised"/.test(answer ?? '')) this.heard();
+    else this.silent();
+  }
+
+  protected pause(): number {
+    return limits.again;
+  }
+
+  protected asked(): void {
+    if (this.#reported === this.answers) return;
+    this.#reported = this.answers;
+    this.options.onChange();
+  }
+}

@@ -1,0 +1,65 @@
+import type { LogicalView } from '../../../../../shared/model/lab.ts';
+import type { LogicalNetwork, NetworkSource } from '../../../../../shared/network/network.ts';
+import { NetworkPlaces, type NodeFacts } from './places.ts';
+import { readNetwork } from './network.ts';
+import type { TablesWatch } from './tables-watch.ts';
+import { logicalOutline } from './topology.ts';
+
+/** The contents of one of OVN's databases, and the path of its socket in every node. */
+interface Contents {
+  readonly watch: TablesWatch;
+  readonly socket: string;
+}
+
+/**
+ * Turns the rows of both databases into the logical network. A lab is looked at several times per second and can have thousands of ports, so the
+ * result stays the same object until something that it depends on changes.
+ */
+export class NetworkReader {
+  #inputs: readonly unknown[] = [];
+  #last: { readonly outline: Omit<LogicalView, 'nb' | 'sb'>; readonly network: LogicalNetwork } | null = null;
+
+  constructor(
+    private readonly nb: Contents,
+    private readonly sb: Contents,
+    private readonly facts: NodeFacts,
+  ) {}
+
+  /** @param nodes the names of all nodes */
+  read(nodes: readonly string[]): { readonly logical: LogicalView; readonly network: LogicalNetwork } {
+    const { nb, sb, facts } = this;
+    const sources = { northbound: sourceOf(nb), southbound: sourceOf(sb) };
+    const inputs = [
+      ...[nb, sb].flatMap(({ watch }) => [watch.tables, watch.tables.revision]),
+      JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
+    ];
+    if (this.#last === null || inputs.some((input, index) => input !== this.#inputs[index])) {
+      const places = new NetworkPlaces(sb.watch.tables, facts);
+      this.#inputs = inputs;
+      const network = readNetwork(nb.watch.tables, places, sources);
+      this.#last = { outline: { ...logicalOutline(nb.watch.tables, places), ...gatewaysOf(network) }, network };
+    }
+    const { outline, network } = this.#last;
+    return { logical: { ...outline, nb: nb.watch.observed(), sb: sb.watch.observed() }, network };
+  }
+}
+
+const sourceOf = ({ watch, socket }: Contents): NetworkSource => ({
+  answers: watch.observed().answers,
+  node: watch.node,
+  socket,
+});
+
+function gatewaysOf({ routers }: LogicalNetwork): Pick<LogicalView, 'gateways'> {
+  const gateways = routers
+    .flatMap(({ ports }) => ports.filter((port) => port.gateways.length > 0))
+    .map(({ name, activeOn, gateways: all }) => {
+      const node = activeOn?.runs === true ? activeOn.node : null;
+      return {
+        port: name,
+        node,
+        standby: all.flatMap((one) => (one.runs && one.node !== node ? (one.node ?? []) : [])),
+      };
+    });
+  return gateways.length === 0 ? {} : { gateways };
+}

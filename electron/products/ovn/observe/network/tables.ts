@@ -1,0 +1,33 @@
+import type { TableRequests } from '../ovsdb/monitors.ts';
+
+/** A table with these columns. Those in `sets` can hold several elements. */
+const table = (columns: string, sets = '') => {
+  const many = sets.split(' ').filter((column) => column !== '');
+  return { columns: [...columns.split(' '), ...many], sets: many };
+};
+
+/** The followed tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs come with all columns, since OVN 23.03 has no `peer` and `tier` in them. */
+export const northboundTables: TableRequests = {
+  Logical_Switch: table('name other_config', 'ports acls load_balancer load_balancer_group'),
+  Logical_Switch_Port: { sets: ['addresses', 'port_security'] },
+  Logical_Router: table('name enabled options', 'ports static_routes policies nat load_balancer load_balancer_group'),
+  Logical_Router_Port: table('name mac enabled peer ha_chassis_group', 'networks gateway_chassis'),
+  Gateway_Chassis: table('chassis_name priority'),
+  HA_Chassis_Group: table('name', 'ha_chassis'),
+  HA_Chassis: table('chassis_name priority'),
+  Logical_Router_Static_Route: table('ip_prefix nexthop output_port policy route_table'),
+  Logical_Router_Policy: table('priority match action nexthop', 'nexthops'),
+  NAT: table('type logical_ip external_ip logical_port'),
+  ACL: {},
+  Port_Group: table('name', 'ports acls'),
+  Address_Set: table('name', 'addresses'),
+  Load_Balancer: table('name protocol vips'),
+  Load_Balancer_Group: table('name', 'load_balancer'),
+};
+
+/** The followed tables of OVN_Southbound (ovn-sb(5)). */
+export const southboundTables: TableRequests = {
+  Chassis: table('name hostname', 'encaps'),
+  Encap: table('type ip chassis_name'),
+  Port_Binding: table('logical_port chassis type up'),
+};

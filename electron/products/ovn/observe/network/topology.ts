@@ -1,0 +1,51 @@
+import { compareNames } from '../../../../../shared/text/name-order.ts';
+import type { LogicalPortView, LogicalView } from '../../../../../shared/model/lab.ts';
+import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import type { NetworkPlaces } from './places.ts';
+import { referred } from './rows.ts';
+
+/** The outline of the logical network that is part of a lab's view, sorted by name. */
+export function logicalOutline(northbound: Tables, places: NetworkPlaces): Omit<LogicalView, 'nb' | 'sb'> {
+  const switches = [...northbound.table('Logical_Switch').values()];
+  const routers = [...northbound.table('Logical_Router').values()];
+  const ports = [
+    ...switches.flatMap((parent) => portsOf(parent, northbound, 'Logical_Switch_Port', places)),
+    ...routers.flatMap((parent) => portsOf(parent, northbound, 'Logical_Router_Port', places)),
+  ];
+  return {
+    switches: byName(switches.map(counted)),
+    routers: byName(routers.map(counted)),
+    ports: byName(ports),
+    chassis: byName(places.chassis),
+  };
+}
+
+function counted(row: Row): { name: string; ports: number } {
+  return { name: text(row['name']), ports: references(row['ports']).length };
+}
+
+function portsOf(
+  parent: Row,
+  northbound: Tables,
+  table: 'Logical_Switch_Port' | 'Logical_Router_Port',
+  places: NetworkPlaces,
+): readonly LogicalPortView[] {
+  return referred(northbound, table, parent['ports']).map(([, row]) => {
+    const name = text(row['name']);
+    const { place = null, up: isBoundUp = null } = places.binding(name) ?? {};
+    const isSwitchPort = table === 'Logical_Switch_Port';
+    const node = place?.node ?? null;
+    // Both databases go on saying `up` after a node has died.
+    const up = node !== null && place?.runs === false ? false : isSwitchPort ? flag(row['up']) : isBoundUp;
+    const addresses = isSwitchPort ? strings(row['addresses']) : [text(row['mac']), ...strings(row['networks'])];
+    const type = isSwitchPort ? text(row['type']) : '';
+    const peer = type === 'router' ? stringMap(row['options']).get('router-port') : undefined;
+    const dynamic = text(row['dynamic_addresses']);
+    const optional = { ...(dynamic === '' ? {} : { dynamic }), ...(peer === undefined ? {} : { peer }) };
+    return { name, parent: text(parent['name']), type, addresses, ...optional, node, up };
+  });
+}
+
+function byName<T extends { readonly name: string }>(items: readonly T[]): readonly T[] {
+  return items.toSorted((a, b) => compareNames(a.name, b.name));
+}

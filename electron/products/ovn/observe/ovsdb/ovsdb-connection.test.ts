@@ -1,0 +1,129 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { probe } from './database-server.ts';
+import { OvsdbConnection, type Probe } from './ovsdb-connection.ts';
+
+/** One opened socket, and what a test can let happen on it. */
+interface Opened {
+  text: (text: string) => void;
+  absent: () => void;
+  close: (reason: string) => void;
+}
+
+let opened: Opened[];
+let connection: OvsdbConnection;
+/** Times at which an `echo` was sent. */
+let echoes: number[];
+/** `answers` after each change. */
+let changes: boolean[];
+
+function connect(use: Probe | null = null, patience = 1): OvsdbConnection {
+  const open = (): NodeSocket => {
+    const one: Opened = { text: () => {}, absent: () => {}, close: () => {} };
+    opened.push(one);
+    return {
+      write: () => void echoes.push(Date.now()),
+      onText: (listener) => (one.text = listener),
+      onAbsent: (listener) => (one.absent = listener),
+      onClose: (listener) => (one.close = listener),
+      close: () => {},
+    };
+  };
+  connection = new OvsdbConnection({
+    sockets: { open, patience } as unknown as NodeSockets,
+    socket: '/run/db.sock',
+    name: 'OVN_Northbound on node-1',
+    now: () => Date.now(),
+    probe: use,
+    onSession: () => {},
+    onChange: () => void changes.push(connection.answers),
+  });
+  return connection;
+}
+const answer = () => opened[0]?.text('{"id":0,"result":[],"error":null}');
+
+beforeEach(() => {
+  vi.useFakeTimers({ now: 0 });
+  opened = [];
+  echoes = [];
+  changes = [];
+});
+afterEach(() => {
+  connection.close();
+  vi.useRealTimers();
+});
+
+test('a connection is in the state `asking` until the first data, or until something fails', async () => {
+  expect(connect().asking).toBe(true);
+  answer();
+  expect([connection.asking, connection.answers]).toEqual([false, true]);
+  opened[0]?.close('gone');
+  expect(connection.asking).toBe(false);
+
+  connection.close();
+  opened = [];
+  connect();
+  opened[0]?.absent();
+  expect([connection.asking, connection.absent]).toEqual([false, true]);
+
+  connection.close();
+  opened = [];
+  connect();
+  opened[0]?.close('the relay ended');
+  expect(connection.asking).toBe(false);
+  await vi.advanceTimersByTimeAsync(250);
+  expect(opened).toHaveLength(2);
+  expect(connection.asking).toBe(false);
+});
+
+test('a database server that hangs right after an answer no longer counts after 1.8 s', async () => {
+  connect(probe);
+  answer();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(echoes).toEqual([1000]);
+  await vi.advanceTimersByTimeAsync(790);
+  expect(connection.answers).toBe(true);
+  await vi.advanceTimersByTimeAsync(20);
+  expect(connection.answers).toBe(false);
+  // It continues, and answers the same request.
+  answer();
+  expect(connection.answers).toBe(true);
+});
+
+test('a server on a slow node has more time to answer', async () => {
+  connect(probe, 5);
+  answer();
+  await vi.advanceTimersByTimeAsync(4990);
+  expect(connection.answers).toBe(true);
+  await vi.advanceTimersByTimeAsync(20);
+  expect(connection.answers).toBe(false);
+});
+
+test('the time starts again with each answer, also on another socket of the process', async () => {
+  connect(probe);
+  answer();
+  await vi.advanceTimersByTimeAsync(1100);
+  answer();
+  await vi.advanceTimersByTimeAsync(900);
+  connection.processAnswered();
+  await vi.advanceTimersByTimeAsync(990);
+  expect(echoes).toEqual([1000]);
+  await vi.advanceTimersByTimeAsync(10);
+  expect(echoes).toEqual([1000, 3000]);
+  connection.processAnswered();
+  await vi.advanceTimersByTimeAsync(1790);
+  expect(connection.answers).toBe(true);
+  await vi.advanceTimersByTimeAsync(20);
+  expect(connection.answers).toBe(false);
+});
+
+test('an answer that arrived while this process was busy still counts', async () => {
+  connect(probe);
+  answer();
+  await vi.advanceTimersByTimeAsync(1000);
+  // After it was busy, a process runs its timers first, and then reads its input.
+  vi.advanceTimersByTime(800);
+  answer();
+  await vi.advanceTimersByTimeAsync(500);
+  expect(changes).toEqual([true]);
+});

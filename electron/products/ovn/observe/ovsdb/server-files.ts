@@ -1,0 +1,61 @@
+import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { OvnDatabase } from './database-server.ts';
+import { readEnd, readLoggedError, type LoggedError } from './server-log.ts';
+
+/** Milliseconds until the files are read again. */
+const pace = 2000;
+
+/** The files of a database server. They show whether a server that does not respond has a database, and why it cannot use it. */
+export class ServerFiles {
+  #hasDatabase: boolean | null = null;
+  #error: LoggedError | null = null;
+  #readAt: Millis | null = null;
+  #reading = false;
+
+  constructor(
+    private readonly sockets: NodeSockets,
+    private readonly database: OvnDatabase,
+    private readonly now: () => Millis,
+    private readonly onChange: () => void,
+  ) {}
+
+  /** There is a database file, and a server has used it; null while unknown. */
+  get hasDatabase(): boolean | null {
+    return this.#hasDatabase;
+  }
+
+  /** The last error in the log; null if there is none. */
+  get error(): LoggedError | null {
+    return this.#error;
+  }
+
+  get reading(): boolean {
+    return this.#reading;
+  }
+
+  /** The files were read, or there is nothing to read. */
+  get settled(): boolean {
+    return this.#readAt !== null || (this.database.file === undefined && this.database.log === undefined);
+  }
+
+  /** Reads the files, unless this was done a moment ago. */
+  look(): void {
+    if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < pace) return;
+    this.#reading = true;
+    void this.#read();
+  }
+
+  async #read(): Promise<void> {
+    const { file, log, unstarted } = this.database;
+    const [contents, lines, mark] = await Promise.all(
+      [file, log, unstarted].map((path) => (path === undefined ? null : readEnd(this.sockets, path))),
+    );
+    this.#reading = false;
+    this.#readAt = this.now();
+    const before = JSON.stringify([this.#hasDatabase, this.#error]);
+    this.#hasDatabase = file === undefined ? null : contents !== null && mark === null;
+    this.#error = lines == null ? null : readLoggedError(lines);
+    if (before !== JSON.stringify([this.#hasDatabase, this.#error])) this.onChange();
+  }
+}

@@ -1,0 +1,53 @@
+import type { Row, Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { references, text } from '../../../../../shared/ovsdb/rows.ts';
+import type { TableRequests } from './monitors.ts';
+
+/** The row of one database in the table `Database` of `_Server`, which every ovsdb-server has (ovsdb-server(7) section 3). */
+export interface ServerRow {
+  /** `clustered`, `relay`, `standalone`. */
+  readonly model: string;
+  readonly connected: boolean;
+  readonly leads: boolean;
+  /** Short ids, e.g. `da88`; null while there is none. */
+  readonly clusterId: string | null;
+  readonly serverId: string | null;
+  /** Last applied entry of the log; null for a database without one. */
+  readonly index: number | null;
+}
+
+/** The monitor of `_Server` for one database. It leaves out the column `schema`, which has 16 kB for each row. */
+export function serverRowRequest(name: string): TableRequests {
+  const columns = ['name', 'model', 'connected', 'leader', 'cid', 'sid', 'index'];
+  return { Database: { columns, where: [['name', '==', name]] } };
+}
+
+/** The row of the requested database; null while the server does not have this database. */
+export function readServerRow(tables: Tables): ServerRow | null {
+  const [row] = tables.table('Database').values();
+  return row === undefined ? null : readRow(row);
+}
+
+function readRow(row: Row): ServerRow {
+  const short = (column: string) => references(row[column])[0]?.slice(0, 4) ?? null;
+  return {
+    // Columns with a default value (false, empty sets) are not transmitted.
+    model: text(row['model']),
+    connected: row['connected'] === true,
+    leads: row['leader'] === true,
+    clusterId: short('cid'),
+    serverId: short('sid'),
+    index: typeof row['index'] === 'number' ? row['index'] : null,
+  };
+}
+
+/** Whether anything else than the index has changed, which increases with each write. */
+export function changedRole(before: ServerRow | null, after: ServerRow | null): boolean {
+  if (before === null || after === null) return before !== after;
+  return (
+    before.model !== after.model ||
+    before.connected !== after.connected ||
+    before.leads !== after.leads ||
+    before.clusterId !== after.clusterId ||
+    before.serverId !== after.serverId
+  );
+}

@@ -1,0 +1,97 @@
+import { LabError } from '../../../../../shared/errors.ts';
+
+/** The output of `ovn-appctl -t … cluster/status DATABASE`. Missing fields are null. */
+export interface ClusterStatus {
+  /** Short id, as printed on the first line, e.g. `a8c0`. */
+  readonly serverId: string;
+  readonly clusterId: string | null;
+  /** E.g. `tcp:172.28.31.12:6643`. */
+  readonly address: string | null;
+  /** E.g. `cluster member`, `joining cluster`, `disconnected from the cluster (election timeout)`, or `failed` if it could not write. */
+  readonly status: string | null;
+  /** `leader`, `follower`, `candidate`. */
+  readonly role: string | null;
+  readonly term: number | null;
+  /** Short id, `self` or `unknown`, as printed. */
+  readonly leader: string | null;
+  readonly vote: string | null;
+  /** Milliseconds. */
+  readonly electionTimer: number | null;
+  /** Milliseconds since it won its election; null if it does not lead. */
+  readonly ledFor: number | null;
+  /** As printed: `[2, 1403]`. The second number is one past the last entry. */
+  readonly log: string | null;
+  /** Index of the last entry of its log. */
+  readonly lastIndex: number | null;
+  readonly notCommitted: number | null;
+  /** Tokens: `->03a5` is outgoing, `<-03a5` is incoming. Broken ones are in parentheses. `->0000` is a server that is not identified yet. */
+  readonly connections: readonly string[];
+  readonly servers: readonly ListedServer[];
+}
+
+/** A line of the list of servers. */
+export interface ListedServer {
+  readonly id: string;
+  readonly address: string;
+  /** Index of the last entry that the server is known to have; only printed by a leader. */
+  readonly matchIndex: number | null;
+  /** Milliseconds since its last message. Only meaningful on a leader, because followers do not send messages to each other. */
+  readonly lastMessage: number | null;
+}
+
+const serverLine = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
+
+/**
+ * Reads the output of `cluster/status`. Its lines differ between releases and roles (a leader of OVS 3.5 has no `Last Election started`), so only the
+ * first line and `Role:` are required.
+ * @throws LabError 'source/unreadable' if one of these is missing
+ * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/raft.c raft_unixctl_status
+ */
+export function readClusterStatus(text: string): ClusterStatus {
+  const lines = text.split('\n');
+  const fields = new Map<string, string>();
+  for (const line of lines) {
+    const colon = line.indexOf(': ');
+    if (colon > 0 && !line.startsWith(' ')) fields.set(line.slice(0, colon), line.slice(colon + 2).trim());
+  }
+  const serverId = lines[0]?.trim() ?? '';
+  if (!/^[0-9a-f]{4}$/.test(serverId) || !fields.has('Role'))
+    throw new LabError('source/unreadable', 'Unexpected output of cluster/status', {
+      detail: text.slice(0, 4000),
+    });
+  const field = (name: string) => fields.get(name) ?? null;
+  const count = (name: string) => number(fields.get(name));
+  const end = number(/, (\d+)\]$/.exec(fields.get('Log') ?? '')?.[1]);
+  return {
+    serverId,
+    clusterId: field('Cluster ID')?.split(' ')[0] ?? null,
+    address: field('Address'),
+    status: field('Status'),
+    role: field('Role'),
+    term: count('Term'),
+    leader: field('Leader'),
+    vote: field('Vote'),
+    electionTimer: count('Election timer'),
+    ledFor: count('Last Election won'),
+    log: field('Log'),
+    lastIndex: end === null ? null : end - 1,
+    notCommitted: count('Entries not yet committed'),
+    connections: (field('Connections') ?? '').split(' ').filter((token) => token !== ''),
+    servers: lines.flatMap((line) => {
+      const [, id, address, rest = ''] = serverLine.exec(line) ?? [];
+      if (id === undefined || address === undefined) return [];
+      return [
+        {
+          ...{ id, address },
+          matchIndex: number(/ match_index=(\d+)/.exec(rest)?.[1]),
+          lastMessage: number(/ last msg (\d+) ms ago/.exec(rest)?.[1]),
+        },
+      ];
+    }),
+  };
+}
+
+function number(text: string | undefined): number | null {
+  const value = Number.parseInt(text ?? '', 10);
+  return Number.isNaN(value) ? null : value;
+}

@@ -1,0 +1,233 @@
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
+import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import { hostOf } from '../../../../nodes/addresses.ts';
+import { Leaderless } from '../../../../observe/leaderless.ts';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+import type { OvnDatabase } from '../ovsdb/database-server.ts';
+import { DatabaseSource, type SourceChange } from './database-source.ts';
+import { impairmentOf, rewrite } from './impairment.ts';
+import { LeaderView, type FollowerProblem } from './leader-view.ts';
+import { replicaOf } from './replica.ts';
+
+/** Facts from other sources that a watch needs. */
+export interface Surroundings {
+  nodeAt(address: string): string | null;
+  nodeAnswers(node: string): boolean;
+  memberRole(node: string): string | null;
+  /** The node itself reports that it is in no cluster. */
+  isUnjoined?(node: string): boolean;
+}
+
+/** Milliseconds between two questions to each server. The leader is asked more often, see `leader-view.ts`. */
+const pace = { calm: 3000, electing: 150, stalled: 1000 };
+/** Milliseconds after which an election without result is followed at a slower pace. */
+const patience = 30_000;
+
+/** One database over all nodes. */
+export class DatabaseWatch {
+  readonly #sources: NodeSources<DatabaseSource>;
+  readonly #leaderless = new Leaderless();
+  readonly #leaderView = new LeaderView();
+  /** The server that describes itself as the leader, can write and is not cut off. */
+  #leader: DatabaseSource | null = null;
+  #electingSince: Millis | null = null;
+  #stopPatience: () => void = () => {};
+  #view: DatabaseView | null = null;
+
+  constructor(
+    readonly database: OvnDatabase,
+    private readonly options: {
+      readonly sockets: (nodeId: string) => NodeSockets;
+      readonly now: () => Millis;
+      readonly surroundings: Surroundings;
+      readonly onChange: () => void;
+    },
+  ) {
+    const { sockets, now } = options;
+    this.#sources = new NodeSources((node) => {
+      const source: DatabaseSource = new DatabaseSource({
+        sockets: sockets(node.id),
+        node: node.name,
+        database,
+        now,
+        onChange: (what) => {
+          if (this.#sources.of(node.name) === source) this.#changed(what);
+        },
+      });
+      return source;
+    });
+  }
+
+  get sources(): readonly DatabaseSource[] {
+    return this.#sources.all;
+  }
+
+  nodes(nodes: readonly WatchedNode[]): void {
+    this.#sources.set(nodes);
+    this.#changed('row');
+  }
+
+  view(): DatabaseView {
+    this.#view ??= this.#build();
+    return this.#view;
+  }
+
+  /** Every problem that the leader reports is confirmed, and its cause has been looked up. */
+  get isJudged(): boolean {
+    return !this.#leaderView.isUnconfirmed && this.sources.every(({ files }) => !files.reading);
+  }
+
+  /** Servers that vote again after their disk was full, but would not survive a restart. */
+  warnings(): readonly Warning[] {
+    const { database } = this;
+    return this.view().replicas.flatMap(({ node, answers, impaired }) => {
+      if (!answers || impaired !== undefined || this.#sources.of(node)?.files.error?.of !== 'write') return [];
+      const message = `The database file of ${database.short} on ${node} is incomplete, because the disk was full. This server still works, but cannot start again.`;
+      const advice = rewrite(`Free disk space on ${node} if it is still full.`, node, database);
+      return [{ code: 'replica/lost-entries', message, ...advice, node, database: database.id }];
+    });
+  }
+
+  asking(node: string): boolean {
+    return this.#sources.asking(node);
+  }
+
+  /** Something in {@link Surroundings} changed. */
+  refresh(): void {
+    this.#view = null;
+  }
+
+  close(): void {
+    this.#stopPatience();
+    this.#sources.close();
+  }
+
+  #changed(what: SourceChange): void {
+    this.#view = null;
+    this.#readLeader();
+    if (what !== 'facts') this.#followElection();
+    if (what === 'row') for (const source of this.sources) void source.ask();
+    this.options.onChange();
+  }
+
+  /** Takes over what the leader reports about the others, and reads the files of servers with a problem. */
+  #readLeader(): void {
+    const claims = this.sources.filter(
+      ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
+    );
+    // A leader that is cut off hears nobody until it steps down, which says nothing about the others.
+    const able = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
+    const leader = able.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
+    if (leader?.status == null || leader.statusAt === null) this.#leaderView.forget();
+    else this.#leaderView.see(leader.status, leader.statusAt);
+    if (this.#leader !== leader) {
+      this.#leader?.setPace(pace.calm);
+      this.#leader = leader;
+    }
+    if (this.#electingSince === null) leader?.setPace(this.#leaderView.askAfter);
+    for (const source of this.sources) {
+      // Its answer shows whether it hangs or only cannot reach the leader.
+      if (this.#isMissing(source)) void source.ask();
+      if (source.status?.status === 'failed' || this.#problemOf(source) !== null) source.files.look();
+    }
+  }
+
+  #isCut({ node, status }: DatabaseSource): boolean {
+    const detached = this.#sources.nodes.find(({ name }) => name === node)?.detached ?? [];
+    return status?.address != null && detached.includes(hostOf(status.address));
+  }
+
+  #problemOf({ serverId }: DatabaseSource): FollowerProblem | null {
+    return serverId === null ? null : this.#leaderView.problemOf(serverId);
+  }
+
+  #isMissing({ serverId, lastAnswerAt }: DatabaseSource): boolean {
+    return serverId !== null && this.#leaderView.isMissing(serverId, lastAnswerAt ?? 0);
+  }
+
+  /**
+   * Followers do not push the name of their new leader. So all are asked at each change of a row, and often while a server has no leader or names a
+   * different one.
+   */
+  #followElection(): void {
+    const { now } = this.options;
+    const quorum = quorumOf(this.view());
+    const before = this.#leaderless.since;
+    this.#leaderless.see(quorum.leader !== null, now());
+    if (before !== this.#leaderless.since) this.#view = null;
+
+    const waiting = this.view().replicas.some(
+      (replica) =>
+        replica.answers && replica.votes === true && (replica.leads ? replica.node : replica.leader) === null,
+    );
+    const settled = quorum.leader !== null && quorum.disagreement === null && !waiting;
+    if (settled || quorum.state === 'unknown') {
+      this.#electingSince = null;
+      this.#stopPatience();
+      this.#setPace(pace.calm);
+      return;
+    }
+    if (this.#electingSince === null) {
+      this.#electingSince = now();
+      this.#setPace(pace.electing);
+      this.#stopPatience();
+      this.#stopPatience = nodeTimers.after(patience, () => this.#setPace(pace.stalled));
+    }
+  }
+
+  #setPace(ms: number): void {
+    for (const source of this.sources)
+      source.setPace(source === this.#leader ? Math.min(ms, this.#leaderView.askAfter) : ms);
+  }
+
+  #build(): DatabaseView {
+    const { surroundings } = this.options;
+    const { id, title, short } = this.database;
+    const replicas = this.#sources.nodes.map((node) => {
+      const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
+      // The values of its earlier servers belong to a cluster that it has left.
+      const source = isUnjoined ? undefined : this.#sources.of(node.name);
+      const hangs = source !== undefined && this.#isMissing(source) && this.#problemOf(source) !== null;
+      const answers = node.state === 'running' && source?.answers === true && !hangs;
+      return replicaOf({
+        node: node.name,
+        state: node.state,
+        detached: node.detached,
+        answers: answers || isUnjoined,
+        asking: !isUnjoined && this.asking(node.name),
+        absent: source?.absent ?? false,
+        nodeAnswers: surroundings.nodeAnswers(node.name),
+        lastAnswerAt: source?.lastAnswerAt ?? null,
+        row: source?.row ?? null,
+        status: source?.status ?? null,
+        hasFile: source?.files.hasDatabase ?? null,
+        impaired:
+          source?.files.settled === true && node.state === 'running'
+            ? impairmentOf({
+                ...{ node: node.name, database: this.database, answers, leader: this.#leader?.node ?? null },
+                status: source.status?.status ?? null,
+                problem: this.#problemOf(source),
+                error: source.files.error,
+              })
+            : null,
+        left: source?.left ?? false,
+        // The product's list of members has the roles in its own database, not in OVN's.
+        memberRole: this.database.id === 'cluster' ? surroundings.memberRole(node.name) : null,
+        nodeAt: (address) => surroundings.nodeAt(address),
+      });
+    });
+    const timers = this.sources.flatMap((source) => source.status?.electionTimer ?? []);
+    return {
+      id,
+      title,
+      short,
+      protocol: 'ovsdb-raft',
+      electionTimer: timers[0] ?? null,
+      replicas,
+      ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
+    };
+  }
+}

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { northbound } from '../../info.ts';
+import { impairmentOf, type ServerProblems } from './impairment.ts';
+
+const healthy: ServerProblems = {
+  node: 'node-2',
+  database: { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' },
+  leader: 'node-1',
+  answers: true,
+  status: 'cluster member',
+  problem: null,
+  error: null,
+};
+const full = { of: 'write', reason: 'No space left on device' } as const;
+const damaged = { of: 'open', reason: 'record 38 with index 32 skips past expected index 20' } as const;
+
+test.each([
+  ['nothing is wrong', {}, null],
+  ['its disk was full, but the leader reports no problem any more', { error: full }, null],
+  ['its disk is full', { problem: 'unreachable', error: full }, 'node-2 cannot write to OVN NB: disk full'],
+  [
+    'it was the leader when its disk became full',
+    { status: 'failed', error: full },
+    'node-2 cannot write to OVN NB: disk full',
+  ],
+  [
+    'the leader receives nothing from it',
+    { problem: 'unreachable' },
+    'node-2 does not respond to node-1, which leads OVN NB',
+  ],
+  [
+    'it is behind',
+    { problem: 'behind' },
+    'The copy of OVN NB on node-2 is out of date and does not catch up with node-1',
+  ],
+  ['it does not respond', { answers: false }, null],
+  [
+    'it cannot start',
+    { answers: false, error: damaged },
+    'OVN NB does not start on node-2: record 38 with index 32 skips past expected index 20',
+  ],
+] as const)('the reason why a server cannot vote, if %s', (_, more, message) => {
+  expect(impairmentOf({ ...healthy, ...more })?.message ?? null).toBe(message);
+});

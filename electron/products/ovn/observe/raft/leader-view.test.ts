@@ -1,0 +1,75 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { readClusterStatus, type ClusterStatus } from './cluster-status.ts';
+import { LeaderView } from './leader-view.ts';
+
+const recorded = (name: string) =>
+  readClusterStatus(
+    readFileSync(new URL(`../../../../../test/fixtures/ovn/cluster-status-nb-${name}.txt`, import.meta.url), 'utf8'),
+  );
+
+/** The same status, with other facts about the server 44a2. */
+function with44a2(status: ClusterStatus, facts: Partial<ClusterStatus['servers'][number]>): ClusterStatus {
+  return { ...status, servers: status.servers.map((one) => (one.id === '44a2' ? { ...one, ...facts } : one)) };
+}
+
+test('a healthy leader reports no problems, and is asked at a calm pace', () => {
+  const view = new LeaderView();
+  for (const at of [0, 1000, 2000]) view.see(recorded('leader'), at);
+  expect([view.problemOf('fb82'), view.problemOf('e93e'), view.isUnconfirmed]).toEqual([null, null, false]);
+  expect(view.askAfter).toBe(900);
+});
+
+test('a follower with a full disk is unreachable after two answers of the leader', () => {
+  const view = new LeaderView();
+  view.see(recorded('disk-full'), 1000);
+  expect([view.problemOf('44a2'), view.isUnconfirmed]).toEqual([null, true]);
+  view.see(recorded('disk-full'), 1350);
+  expect([view.problemOf('44a2'), view.problemOf('d525'), view.isUnconfirmed]).toEqual(['unreachable', null, false]);
+  view.see(with44a2(recorded('disk-full'), { lastMessage: 90, matchIndex: 31 }), 1700);
+  expect(view.problemOf('44a2')).toBeNull();
+});
+
+test('a follower is missing if it has not answered Quorate either', () => {
+  const view = new LeaderView();
+  view.see(recorded('disk-full'), 1000);
+  expect([view.isMissing('44a2', 999), view.isMissing('44a2', 1001), view.isMissing('d525', 0)]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
+test('a follower that is late is asked about again at the moment when it counts as silent', () => {
+  const view = new LeaderView();
+  const late = (lastMessage: number) => with44a2(recorded('disk-full'), { lastMessage, matchIndex: 31 });
+  view.see(late(390), 1000);
+  expect(view.askAfter).toBe(900);
+  view.see(late(700), 1900);
+  expect([view.askAfter, view.isUnconfirmed]).toEqual([310, false]);
+});
+
+test('a follower that does not catch up is behind, unless it makes progress', () => {
+  const stuck = (index: number) => with44a2(recorded('disk-full'), { lastMessage: 90, matchIndex: index });
+  const view = new LeaderView();
+  view.see(stuck(19), 1000);
+  view.see(stuck(19), 2000);
+  expect(view.problemOf('44a2')).toBe('behind');
+  view.see(stuck(25), 3000);
+  expect(view.problemOf('44a2')).toBeNull();
+});
+
+test('a new leader has the length of an election timer to receive messages from the others', () => {
+  const view = new LeaderView();
+  for (const at of [1000, 1350]) view.see({ ...recorded('disk-full'), ledFor: 900, lastIndex: 19 }, at);
+  expect([view.problemOf('44a2'), view.isUnconfirmed]).toEqual([null, false]);
+});
+
+test('the reports of one leader are forgotten with the next', () => {
+  const view = new LeaderView();
+  for (const at of [1000, 1350]) view.see(recorded('disk-full'), at);
+  view.see({ ...recorded('disk-full'), term: 3 }, 1700);
+  expect(view.problemOf('44a2')).toBeNull();
+  view.forget();
+  expect(view.isUnconfirmed).toBe(false);
+});

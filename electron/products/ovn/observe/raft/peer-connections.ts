@@ -1,0 +1,52 @@
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+
+/** The remote end of an established connection. */
+export interface PeerConnection {
+  /** IPv4, dotted. */
+  readonly address: string;
+  readonly port: number;
+}
+
+/** proc(5): `01` of `st` in `/proc/net/tcp` is TCP_ESTABLISHED. */
+const established = '01';
+
+/**
+ * The established TCP connections of the process in that pid file, without those of other programs that use the same server. Null if they could not
+ * be read in time, or at all (no such process, or another user's).
+ * @param timeout milliseconds
+ */
+export function connectionsOf(
+  sockets: NodeSockets,
+  pidFile: string,
+  timeout: number,
+): Promise<readonly PeerConnection[] | null> {
+  return new Promise((resolve) => {
+    const socket = sockets.open(`sockets:${pidFile}`);
+    let text = '';
+    const done = (answer: readonly PeerConnection[] | null) => {
+      stop();
+      resolve(answer);
+      socket.close();
+    };
+    const stop = nodeTimers.after(timeout, () => done(null));
+    socket.onText((piece) => (text += piece));
+    socket.onClose((reason) => done(reason === 'end of file' ? readConnections(text) : null));
+  });
+}
+
+/**
+ * Reads lines `LOCAL REMOTE STATE` from `/proc/net/tcp`. They are hexadecimal, with addresses in host order: `0B07E70A:19F1` is 10.231.7.11 port
+ * 6641.
+ */
+export function readConnections(text: string): readonly PeerConnection[] {
+  return text.split('\n').flatMap((line) => {
+    const [, remote, state] = line.split(' ');
+    // In tcp6, IPv4 addresses are mapped: the last eight digits are the address.
+    const [, address, port] =
+      /^(?:0{16}F{4}0000|0000000000000000FFFF0000)?([0-9A-F]{8}):([0-9A-F]{4})$/.exec(remote ?? '') ?? [];
+    if (state !== established || address === undefined || port === undefined) return [];
+    const bytes = address.match(/../g)?.toReversed() ?? [];
+    return [{ address: bytes.map((byte) => Number.parseInt(byte, 16)).join('.'), port: Number.parseInt(port, 16) }];
+  });
+}

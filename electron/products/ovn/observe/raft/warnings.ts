@@ -1,0 +1,159 @@
+import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
+import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
+import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftovers.ts';
+import { quorumOf, type Quorum } from '../../../../../shared/verdict/quorum.ts';
+import { advise, quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
+import { Lasting } from '../../../../observe/lasting.ts';
+import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
+import { appctl } from '../ovsdb/appctl.ts';
+import type { OvnDatabase } from '../ovsdb/database-server.ts';
+
+/**
+ * Milliseconds that a problem must last. `broken`: after a restart the other servers need a moment to connect again. `leftover`: a node that is
+ * removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter that was replaced while it was away join its own database again.
+ */
+const lasts = { broken: 5000, leftover: 2000, kicked: 30_000 };
+
+export interface DatabaseWarningOptions {
+  readonly lab: string;
+  /** Where the servers of a database are in a node. */
+  readonly serverOf: (database: string) => OvnDatabase | undefined;
+  /** Called when a problem has lasted long enough for a warning. */
+  readonly onDue?: () => void;
+}
+
+/** Warnings about Raft databases that follow from their replicas. */
+export class DatabaseWarnings {
+  readonly #lasting: Lasting;
+
+  constructor(private readonly options: DatabaseWarningOptions) {
+    this.#lasting = new Lasting(options.onDue);
+  }
+
+  /** A problem has not lasted long enough yet. */
+  get waiting(): boolean {
+    return this.#lasting.waiting;
+  }
+
+  close(): void {
+    this.#lasting.close();
+  }
+
+  of(databases: readonly DatabaseView[], now: Millis): readonly Warning[] {
+    this.#lasting.begin(now);
+    const warnings = databases.flatMap((database) => {
+      const quorum = quorumOf(database);
+      const leftovers = this.#leftovers(database, quorum);
+      return [
+        ...noQuorum(database, quorum),
+        // Without the leftover the number may be odd.
+        ...(leftovers.length > 0 ? leftovers : evenVoters(database, quorum)),
+        ...impairments(database),
+        ...disagreement(database, this.#lasting),
+        ...this.#kicked(database, quorum),
+        ...this.#halfConnected(database, quorum),
+      ];
+    });
+    this.#lasting.end();
+    return warnings;
+  }
+
+  #leftovers(database: DatabaseView, { leader }: Quorum): readonly Warning[] {
+    const { id, short } = database;
+    const server = this.options.serverOf(id);
+    return leftoversOf(database)
+      .filter((one) => one.node !== null || this.#lasting.lasts(`${id} leftover ${one.id}`, lasts.leftover))
+      .map((one) => ({
+        code: 'replica/leftover',
+        message: `${short} still counts the vote of ${leftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
+        ...(server === undefined ? {} : kickAdvice(appctl(server, 'cluster/kick', one.id), leader)),
+        database: id,
+      }));
+  }
+
+  /** Servers that are not in the list of the leader any more, but still run with their old database. */
+  #kicked(database: DatabaseView, quorum: Quorum): readonly Warning[] {
+    const { id, short, replicas } = database;
+    const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
+    if (servers.length === 0) return [];
+    const { lab } = this.options;
+    // The majority has every acknowledged write.
+    const remove = (node: string): Remedy => ({ do: 'remove-member', node, force: true });
+    return replicas
+      .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
+      .filter(({ connected, serverId }) => connected === false && serverId !== null)
+      .filter(({ serverId }) => !servers.some((server) => server.id === serverId))
+      .filter(({ node }) => id !== 'cluster' || this.#lasting.lasts(`kicked ${node}`, lasts.kicked))
+      .map(({ node }) => ({
+        code: 'replica/kicked',
+        message: `${node} was removed from ${short}, but its server still runs with the old database and keeps asking for votes.`,
+        fix: `Replace ${node}: ${quoted(lab, remove(node))}, then ${quoted(lab, { do: 'add-member' })}`,
+        remedies: [remove(node)],
+        node,
+        database: id,
+      }));
+  }
+
+  #halfConnected(database: DatabaseView, quorum: Quorum): readonly Warning[] {
+    const { id, short, replicas } = database;
+    const voting = new Set(quorum.voting);
+    return replicas
+      .filter((replica) => replica.answers && voting.has(replica.node))
+      .flatMap((replica) =>
+        brokenPeers(replica)
+          .filter((peer) => voting.has(peer))
+          .filter((peer) => this.#lasting.lasts(`${id} ${replica.node} ${peer}`, lasts.broken))
+          .map((peer) => ({
+            code: 'replica/half-connected',
+            message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
+            ...advise(this.options.lab, `Restart ${peer}, since its server may listen on an old address`, {
+              do: 'restart',
+              nodes: [peer],
+            }),
+            node: replica.node,
+            database: id,
+          })),
+      );
+  }
+}
+
+function kickAdvice(command: string, leader: string | null): Advice {
+  if (leader === null) return { fix: `Remove it, on the next leader: \`${command}\`` };
+  return { fix: `Remove it, on ${leader}: \`${command}\``, remedies: [{ do: 'type', node: leader, command }] };
+}
+
+function noQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {
+  const { state, answering, voters, needed } = quorum;
+  if (state !== 'lost') return [];
+  const { id, short } = database;
+  const verb = answering === 1 ? 'responds' : 'respond';
+  const fix = remedies(database, quorum);
+  return [
+    {
+      code: 'database/no-quorum',
+      message: `${short} has no quorum. ${answering} of ${voters} ${verb}, ${needed} are needed. Writes fail; existing network flows keep working.`,
+      ...(fix === '' ? {} : { fix }),
+      database: id,
+    },
+  ];
+}
+
+function evenVoters({ id, short }: DatabaseView, { state, voters }: Quorum): readonly Warning[] {
+  if (state === 'unknown' || voters === 0 || voters % 2 === 1) return [];
+  return [
+    {
+      code: 'database/even-voters',
+      message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
+      fix: 'Add a node, or remove one.',
+      database: id,
+    },
+  ];
+}
+
+/** Nodes to which a replica has a broken connection. */
+function brokenPeers({ connections, servers }: Replica): readonly string[] {
+  const broken = connections
+    .filter((token) => token.startsWith('('))
+    .map((token) => token.replace(/[()]/g, '').slice(2));
+  return servers.flatMap(({ id, node }) => (broken.includes(id) && node !== null ? [node] : []));
+}

@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
+import { Behind } from './behind.ts';
+import { syncImpairment, syncOutage } from './impairment.ts';
+
+const [active, backup] = activeBackup(['active', 'backup']).replicas;
+const healthy = { short: 'OVN NB', lagging: 0, failedWrite: null };
+
+it('copies that keep up and can write are not impaired', () => {
+  for (const replica of [active, backup]) expect(replica && syncImpairment(replica, healthy)).toBeNull();
+});
+
+it('names an active server that cannot write, and a backup that does not catch up', () => {
+  expect(active && syncImpairment(active, { ...healthy, failedWrite: 'No space left on device' })).toMatchObject({
+    ...{ cause: 'cannot-write', message: 'node-1 cannot write to OVN NB: disk full' },
+  });
+  expect(backup && syncImpairment(backup, { ...healthy, lagging: 12 })).toMatchObject({
+    ...{ cause: 'behind', message: 'OVN NB on node-2 is 12 rows behind node-1 and does not catch up' },
+  });
+});
+
+it('counts a row as lagging after it has been missing for 3 s', () => {
+  const row = (name: string) => ({ table: 'Logical_Switch', name, digest: name });
+  const behind = new Behind();
+  const at = (now: number, copy: readonly string[]) =>
+    behind.of(new Map([['1', row('a')]]), new Map(copy.map((uuid) => [uuid, row('a')])), [], now);
+  expect(at(0, [])).toEqual({ rows: 0, lagging: 0, young: true });
+  expect(at(300, [])).toEqual({ rows: 1, lagging: 0, young: true });
+  expect(at(3000, [])).toEqual({ rows: 1, lagging: 1, young: false });
+  expect(at(3100, ['1'])).toEqual({ rows: 0, lagging: 0, young: false });
+});
+
+it('reports an outage if the only active server cannot write, or has not responded for 5 s', () => {
+  const [first, second] = activeBackup(['active', 'backup']).replicas;
+  if (first === undefined || second === undefined) throw new Error('no replicas');
+  const impaired = { cause: 'cannot-write', message: 'node-1 cannot write to OVN NB: disk full' } as const;
+  expect(syncOutage([first, second], 0)).toBeNull();
+  expect(syncOutage([{ ...first, impaired }, second], 0)).toEqual({ why: impaired.message });
+  expect(
+    syncOutage(
+      [
+        { ...first, impaired },
+        { ...second, leads: true },
+      ],
+      0,
+    ),
+  ).toBeNull();
+  const hung = { ...first, kind: 'unknown', answers: false, observedAt: 1000 } as const;
+  expect(syncOutage([hung, second], 6000)).toBeNull();
+  expect(syncOutage([hung, second], 6001)).toEqual({ why: 'node-1 is active, but does not respond' });
+  expect(syncOutage([{ ...hung, kind: 'gone' }, second], 6001)).toBeNull();
+});

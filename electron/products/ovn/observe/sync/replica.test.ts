@@ -1,0 +1,76 @@
+import { describe, expect, test } from 'vitest';
+import { followingOf } from '../../../../../shared/verdict/activity.ts';
+import { database } from '../../../../../test/fakes/shared/replicas.ts';
+import type { NodeState } from '../../../../../shared/model/lab.ts';
+import { syncReplica, type SyncFacts } from './replica.ts';
+import { readSyncStatus } from './status.ts';
+
+const backup = readSyncStatus('state: backup\nreplicating: tcp:10.1.0.11:6641\ndatabase: OVN_Northbound\n');
+const active = readSyncStatus('state: active\n');
+const answers: SyncFacts = {
+  answers: true,
+  absent: false,
+  stopped: false,
+  lastAnswerAt: 5,
+  status: backup,
+  connected: true,
+};
+
+const replica = (
+  source: Partial<SyncFacts> | null,
+  more: { state?: NodeState; name?: string; detached?: readonly string[] } = {},
+) => {
+  const { state = 'running', name = 'node-2', detached = [] } = more;
+  return syncReplica({
+    node: { id: 'x', name, state, since: null, detached },
+    source: source === null ? null : { ...answers, ...source },
+    asking: false,
+    behind: 0,
+    nodeAt: (address) => (address.includes('10.1.0.11') ? 'node-1' : null),
+  });
+};
+
+describe('syncReplica', () => {
+  test('a backup and an active server have the role and status that the software prints', () => {
+    expect(replica({})).toMatchObject({
+      kind: 'standby',
+      role: 'backup',
+      leads: false,
+      votes: false,
+      leader: 'node-1',
+      sync: { from: 'tcp:10.1.0.11:6641', node: 'node-1', connected: true, behind: 0, exclude: [] },
+    });
+    const one = replica({ status: active, connected: false }, { name: 'node-1' });
+    expect(one).toMatchObject({ kind: 'active', role: 'active', leads: true, leader: 'node-1' });
+    expect(one).not.toHaveProperty('sync');
+  });
+
+  test.each<[string, Partial<SyncFacts> | null, NodeState, string, boolean]>([
+    ['paused', {}, 'paused', 'frozen', false],
+    ['stopped', { answers: false }, 'stopped', 'gone', false],
+    ['a server that does not respond', { answers: false }, 'running', 'unknown', false],
+    ['a server that was stopped', { answers: false, absent: true, stopped: true }, 'running', 'stopped', false],
+    ['a node that never had a server', { answers: false, absent: true, status: null }, 'running', 'none', true],
+    ['not asked yet', null, 'running', 'unknown', false],
+    ['a status that is out of date', { status: null }, 'running', 'unknown', true],
+  ])('%s', (_name, source, state, kind, isKnown) => {
+    expect(replica(source, { state })).toMatchObject({ kind, answers: isKnown });
+  });
+
+  test('a backup can report `replicating` although its source is dead, or the connection broken', () => {
+    const dead = replica({ answers: false, status: active }, { name: 'node-1', state: 'stopped' });
+    expect(followingOf(replica({}), database([dead, replica({})], { protocol: 'ovsdb-sync' }))?.state).toBe(
+      'outOfSync',
+    );
+    const alive = replica({ status: active }, { name: 'node-1' });
+    const lost = replica({ connected: false });
+    expect(followingOf(lost, database([alive, lost], { protocol: 'ovsdb-sync' }))?.why).toBe('no connection to node-1');
+    const well = replica({});
+    expect(followingOf(well, database([alive, well], { protocol: 'ovsdb-sync' }))?.state).toBe('follows');
+  });
+
+  test('a node that is disconnected from its network is cut', () => {
+    expect(replica({}, { detached: ['10.1.0.12'] }).cut).toBe(true);
+    expect(replica({})).not.toHaveProperty('cut');
+  });
+});

@@ -1,0 +1,72 @@
+import type { Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
+import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { WatchedNode } from '../../../../observe/node-sources.ts';
+import type { SyncStatus } from './status.ts';
+
+/** The part of a SyncSource that a replica needs. */
+export interface SyncFacts {
+  readonly answers: boolean;
+  readonly absent: boolean;
+  /** No server listens, but there was one. */
+  readonly stopped: boolean;
+  readonly lastAnswerAt: Millis | null;
+  readonly status: SyncStatus | null;
+  readonly connected: boolean | null;
+}
+
+/**
+ * Combines what is known about one copy. If its server does not respond, the replica has the last known values, `answers` is false, and `kind` is the
+ * reason. A node that never had a server has no copy: this is known, so `answers` is true.
+ */
+export function syncReplica(facts: {
+  readonly node: WatchedNode;
+  readonly source: SyncFacts | null;
+  readonly asking: boolean;
+  readonly behind: number | null;
+  readonly nodeAt: (address: string) => string | null;
+}): Replica {
+  const { node, source, asking, behind, nodeAt } = facts;
+  const kind = kindOf(node, source);
+  const status = source?.status ?? null;
+  const isActive = status === null ? null : status.state === 'active';
+  const from = status?.from ?? null;
+  const sourceNode = from === null ? null : nodeAt(from);
+  return {
+    node: node.name,
+    kind,
+    role: status?.state ?? null,
+    status: status?.line ?? null,
+    connected: null,
+    leads: isActive,
+    votes: status === null ? null : false,
+    term: null,
+    index: null,
+    leader: isActive === true ? node.name : sourceNode,
+    vote: null,
+    serverId: null,
+    clusterId: null,
+    ...(node.detached.length > 0 ? { cut: true as const } : {}),
+    address: null,
+    log: null,
+    notCommitted: null,
+    connections: [],
+    servers: [],
+    ...(from === null || isActive === true || status === null
+      ? {}
+      : { sync: { from, node: sourceNode, connected: source?.connected ?? null, behind, exclude: status.exclude } }),
+    source: 'ovn-appctl ovsdb-server/sync-status',
+    observedAt: source?.lastAnswerAt ?? null,
+    answers: node.state === 'running' && (source?.answers === true || kind === 'none'),
+    ...(asking ? { asking: true as const } : {}),
+  };
+}
+
+function kindOf({ state }: WatchedNode, source: SyncFacts | null): ReplicaKind {
+  if (state === 'paused') return 'frozen';
+  if (state === 'stopped' || state === 'gone') return 'gone';
+  if (state !== 'running' || source === null) return 'unknown';
+  if (!source.answers && source.absent) return source.stopped ? 'stopped' : 'none';
+  if (!source.answers) return 'unknown';
+  if (source.status === null) return 'unknown';
+  return source.status.state === 'active' ? 'active' : 'standby';
+}

@@ -1,0 +1,115 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { SyncSource } from './source.ts';
+
+const database = {
+  id: 'nb',
+  title: 'OVN Northbound',
+  short: 'OVN NB',
+  name: 'OVN_Northbound',
+  socket: '/run/nb.sock',
+  ctl: '/run/nb.ctl',
+} as const;
+
+/** A server that answers at once: as OVSDB does on its database socket, and with this `sync-status` on its control socket. */
+function server(status = 'state: active\n') {
+  const asked: string[] = [];
+  const open = (path: string): NodeSocket => {
+    if (path.startsWith('sockets:')) return connections(() => asked.push('sockets'));
+    let text: (piece: string) => void = () => {};
+    return {
+      write: (line) => {
+        const { id, method } = JSON.parse(line) as { id: number; method: string };
+        asked.push(method);
+        const result = path === database.ctl ? status : {};
+        queueMicrotask(() => text(JSON.stringify({ id, result, error: null })));
+      },
+      onText: (listener) => (text = listener),
+      onAbsent: () => {},
+      onClose: () => {},
+      close: () => {},
+    };
+  };
+  return { asked, sockets: { open, patience: 1 } as unknown as NodeSockets };
+}
+
+/** One connection to 172.28.31.11 port 6641. */
+function connections(onAsked: () => void): NodeSocket {
+  return {
+    write: () => {},
+    onText: (listener) => listener('0C1F1CAC:B0F2 0B1F1CAC:19F1 01\n'),
+    onClose: (listener) => {
+      onAsked();
+      listener('end of file');
+    },
+    onAbsent: () => {},
+    close: () => {},
+  };
+}
+
+let source: SyncSource | null = null;
+afterEach(() => source?.close());
+
+test('a new server is asked for its role at once, even if its arrival causes more questions', async () => {
+  vi.useFakeTimers();
+  try {
+    const { asked, sockets } = server();
+    const made: SyncSource = new SyncSource({
+      ...{ sockets, node: 'node-1', database, now: () => 5 },
+      // As SyncWatch does after each change.
+      onChange: () => void source?.ask(),
+    });
+    source = made;
+    // No time passes. This only lets pending promises finish.
+    await vi.advanceTimersByTimeAsync(0);
+    expect(asked).toContain('ovsdb-server/sync-status');
+    expect([made.answers, made.status?.state]).toEqual([true, 'active']);
+  } finally {
+    vi.useRealTimers();
+  }
+});
+
+test('an established connection is checked every few seconds, and at once after a change', async () => {
+  vi.useFakeTimers();
+  try {
+    const { asked, sockets } = server('state: backup\nreplicating: tcp:172.28.31.11:6641\n');
+    const made = new SyncSource({ sockets, node: 'node-2', database, now: () => Date.now(), onChange: () => {} });
+    source = made;
+    await vi.advanceTimersByTimeAsync(500);
+    expect(made.connected).toBe(true);
+    const checks = () => asked.filter((one) => one === 'sockets').length;
+    const questions = () => asked.filter((one) => one === 'ovsdb-server/sync-status').length;
+    expect(checks()).toBe(1);
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect([checks(), questions()]).toEqual([2, 12]);
+    await made.ask();
+    expect(checks()).toBe(3);
+  } finally {
+    vi.useRealTimers();
+  }
+});
+
+test.each([
+  ['a database file', true],
+  ['no database file', false],
+])('if no server listens and there is %s, a server was stopped: %s', (_what, isThere) => {
+  const open = (path: string): NodeSocket => ({
+    write: () => {},
+    onText: (listener) => void (path === 'file:/nb.db' && isThere && listener('OVSDB JSON 1')),
+    onAbsent: (listener) => void (path === database.socket && setImmediate(listener)),
+    onClose: (listener) => void (path === 'file:/nb.db' && listener('No such file or directory')),
+    close: () => {},
+  });
+  return new Promise<void>((resolve) => {
+    const made: SyncSource = new SyncSource({
+      sockets: { open, patience: 1 } as unknown as NodeSockets,
+      ...{ node: 'node-1', database: { ...database, file: '/nb.db' }, now: () => 5 },
+      onChange: () => {
+        if (!made.settled) return;
+        expect([made.absent, made.stopped, made.asking]).toEqual([true, isThere, false]);
+        resolve();
+      },
+    });
+    source = made;
+  });
+});

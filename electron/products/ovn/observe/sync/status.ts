@@ -1,0 +1,38 @@
+import { LabError } from '../../../../../shared/errors.ts';
+
+/** The output of `ovn-appctl -t … ovsdb-server/sync-status`. */
+export interface SyncStatus {
+  /** As printed. */
+  readonly state: 'active' | 'backup';
+  /** The source as printed, e.g. `tcp:172.28.31.11:6641`; null for an active server. */
+  readonly from: string | null;
+  /** The line about the source as printed, e.g. `replicating: tcp:…`, `connecting: tcp:…`, `not connected to tcp:…`; null for an active server. */
+  readonly line: string | null;
+  /** The line begins with `replicating`. This is still the case long after the source died, so it does not prove anything. */
+  readonly replicating: boolean;
+  /** Tables that are not replicated, e.g. `OVN_Northbound:Address_Set`. Only printed with `replicating`. */
+  readonly exclude: readonly string[];
+}
+
+const sourceLine = /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s,)]+)/;
+
+/**
+ * Reads the output of `sync-status`. The order of the lines differs: `database:` is the last one in OVS 3.1, and the first one in 3.5.
+ * @throws LabError 'source/unreadable' without a line `state:`
+ * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/replication.c replication_status
+ */
+export function readSyncStatus(text: string): SyncStatus {
+  const lines = text.split('\n').map((line) => line.trim());
+  const field = (name: string) => lines.find((line) => line.startsWith(`${name}: `))?.slice(name.length + 2) ?? null;
+  const state = field('state');
+  if (state !== 'active' && state !== 'backup')
+    throw new LabError('source/unreadable', 'Unexpected output of sync-status', { detail: text.slice(0, 4000) });
+  const line = lines.find((one) => sourceLine.test(one)) ?? null;
+  return {
+    state,
+    from: line === null ? null : (sourceLine.exec(line)?.[1] ?? null),
+    line,
+    replicating: line?.startsWith('replicating: ') === true,
+    exclude: (field('exclude') ?? '').split(',').filter((table) => table !== ''),
+  };
+}

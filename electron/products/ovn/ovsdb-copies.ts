@@ -1,0 +1,99 @@
+import * as v from 'valibot';
+import { LabError } from '../../../shared/errors.ts';
+import type { Operator } from '../../steps/step.ts';
+import { difference, rowWords } from './observe/sync/behind.ts';
+import type { KnownRow, Rows } from './observe/sync/rows.ts';
+import { on } from '../../recipes/commands.ts';
+
+/** One of OVN's databases, in a recipe where backups copy an active server. */
+export interface Database {
+  readonly id: string;
+  readonly short: string;
+}
+
+/** Prints all rows in the format of a database file. `ovsdb-server` can start from it, and `ovsdb-client restore` reads it. */
+export const backupWords = ({ id }: Database): readonly string[] => [
+  'ovsdb-client',
+  '--timeout=20',
+  'backup',
+  `unix:/var/run/ovn/ovn${id}_db.sock`,
+];
+
+const transaction = v.record(v.string(), v.unknown());
+const table = v.record(v.string(), v.record(v.string(), v.unknown()));
+
+/**
+ * Reads the output of `ovsdb-client backup`: a header and a line of JSON for the schema, then the same for all rows, without ephemeral columns
+ * (ovsdb(5), OVS 3.1 and 3.5).
+ * @throws LabError 'source/unreadable'
+ */
+export function readBackup(text: string): Rows {
+  const [, data] = text.split('\n').filter((line) => line.startsWith('{'));
+  const rows = new Map<string, KnownRow>();
+  try {
+    for (const [name, content] of Object.entries(v.parse(transaction, JSON.parse(data ?? '')))) {
+      if (name.startsWith('_')) continue;
+      for (const [uuid, row] of Object.entries(v.parse(table, content))) {
+        const columns = Object.entries(row).filter(([column]) => !column.startsWith('_'));
+        const known = [row['name'], row['logical_port']].find((one) => typeof one === 'string');
+        const digest = JSON.stringify(columns.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+        rows.set(uuid, { table: name, name: known ?? '', digest });
+      }
+    }
+  } catch (cause) {
+    throw new LabError('source/unreadable', 'The output of `ovsdb-client backup` cannot be read.', { cause });
+  }
+  return rows;
+}
+
+/** All rows that the server of a node has. @throws LabError 'command/*' | 'source/unreadable' */
+export async function rowsOn(operator: Operator, node: string, database: Database): Promise<Rows> {
+  return readBackup(await operator.read(on(node, ...backupWords(database))));
+}
+
+/**
+ * The writes of an active server that a backup lacks, as a sentence without its full stop. Null if there are none. Rows that clients change meanwhile
+ * do not count, because they are on their way.
+ * @throws LabError 'command/*' | 'source/unreadable'
+ */
+export async function notCopied(
+  operator: Operator,
+  database: Database,
+  active: string,
+  backup: string,
+): Promise<string | null> {
+  const before = await rowsOn(operator, active, database);
+  const copy = await rowsOn(operator, backup, database);
+  if (Object.values(difference(before, copy)).flat().length === 0) return null;
+  const after = await rowsOn(operator, active, database);
+  // A row that has come and gone between the two readings is still on the backup, so that is read again, too.
+  const copyAfter = await rowsOn(operator, backup, database);
+  const differs = (uuid: string) =>
+    before.get(uuid)?.digest === after.get(uuid)?.digest &&
+    [copy, copyAfter].every((rows) => rows.get(uuid)?.digest !== after.get(uuid)?.digest);
+  const rows = [...new Map([...copy, ...after])].filter(([uuid]) => differs(uuid)).map(([, row]) => row);
+  return rows.length === 0 ? null : `${database.short} on ${backup} lacks writes of ${active} to ${rowWords(rows)}`;
+}
+
+/**
+ * What one copy has and another lacks, if neither follows the other. OVSDB has no positions in a log. So rows with different contents, and deleted ones,
+ * only count if the copy's file was written later.
+ * @throws LabError 'command/*' | 'source/unreadable'
+ */
+export async function onlyOn(
+  operator: Operator,
+  database: Database,
+  node: string,
+  other: string,
+): Promise<string | null> {
+  const { missing, changed, surplus } = difference(
+    await rowsOn(operator, node, database),
+    await rowsOn(operator, other, database),
+  );
+  const writtenAt = async (where: string) =>
+    Number(await operator.run(on(where, 'stat', '--format=%.3Y', `/var/lib/ovn/ovn${database.id}_db.db`)));
+  const unclear = [...changed, ...surplus];
+  const isNewer = unclear.length > 0 && (await writtenAt(node)) > (await writtenAt(other));
+  const rows = [...missing, ...(isNewer ? unclear : [])];
+  return rows.length === 0 ? null : `${database.short} on ${other} lacks writes of ${node} to ${rowWords(rows)}`;
+}

@@ -1,0 +1,61 @@
+import { describe, expect, it } from 'vitest';
+import type { Setting } from '../../../../../shared/model/request.ts';
+import { ovnPacemaker } from '../ovn-pacemaker.ts';
+import { address, lines, names, requestFor, resource, running, runsOn, subnets, viewOf } from '../../../../../test/fakes/products/pacemaker-plans.ts';
+
+describe('the flows of Pacemaker', () => {
+  const plan = (
+    id: string,
+    node: string | null = null,
+    settings: Readonly<Record<string, Setting>> = {},
+    view = viewOf(names),
+  ) => {
+    const flow = ovnPacemaker.flows.find(({ info }) => info.id === id);
+    if (flow === undefined) throw new Error(`No flow ${id}`);
+    const own = Object.fromEntries(flow.info.parameters.map(({ key, default: value }) => [key, value]));
+    return flow.plan({
+      ...{ request: requestFor(), subnets, image: 'tag', found: running, view, node },
+      settings: { ...own, ...settings },
+    });
+  };
+
+  it.each([
+    ['standby', 'node-2', {}, ['node-1: pcs node standby node-2']],
+    ['unstandby', 'node-2', {}, ['node-1: pcs node unstandby node-2']],
+    ['stop-cluster', 'node-1', {}, ['node-2: pcs cluster stop node-1']],
+    ['start-cluster', 'node-3', {}, ['node-3: pcs cluster start']],
+    ['move', 'node-2', {}, ['node-1: pcs resource move ovndb_servers-master node-2 --promoted --wait=60']],
+    [
+      'move',
+      'node-3',
+      { keep: true },
+      ['node-1: pcs resource move-with-constraint ovndb_servers-master node-3 --promoted --wait=60'],
+    ],
+    ['clear', null, {}, ['node-1: pcs resource clear ovndb_servers-master', 'node-1: pcs constraint']],
+    ['cleanup', null, {}, ['node-1: pcs resource cleanup']],
+    ['why-here', null, {}, ['node-1: crm_simulate -sL']],
+    ['kill-server', 'node-2', { database: 'sb' }, ['node-2: pkill -KILL -F /var/run/ovn/ovnsb_db.pid']],
+  ] as const)('%s on %s %o', (id, node, settings, expected) => {
+    expect(lines(plan(id, node, settings))).toEqual(expected);
+  });
+
+  it('run on a node with Pacemaker, except for the start of the cluster', () => {
+    expect(lines(plan('standby', 'node-3', {}, runsOn('node-2', 'node-3')))).toEqual([
+      'node-2: pcs node standby node-3',
+    ]);
+    expect(lines(plan('start-cluster', 'node-1', {}, runsOn()))).toEqual(['node-1: pcs cluster start']);
+    expect(() => plan('standby', 'node-3', {}, runsOn())).toThrow('Pacemaker does not run on any connected node.');
+  });
+
+  it('are refused if they cannot work', () => {
+    expect(() => plan('move', 'node-1')).toThrow('is already promoted on node-1');
+    const away = viewOf(names, [resource, address], { 'node-2': 'standby', 'node-3': 'OFFLINE' });
+    expect(() => plan('move', 'node-3', {}, away)).toThrow('node-3 is OFFLINE, so nothing can move to it.');
+    expect(() => plan('standby', 'node-2', {}, away)).toThrow('node-2 is already in standby.');
+  });
+
+  it('are all listed in the info of the recipe', () => {
+    expect(ovnPacemaker.info.flows).toEqual(ovnPacemaker.flows.map(({ info }) => info));
+    expect(new Set(ovnPacemaker.info.flows.map(({ id }) => id)).size).toBe(ovnPacemaker.flows.length);
+  });
+});

@@ -1,0 +1,159 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import type { RecipeFlow } from '../../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../../recipes/commands.ts';
+import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import { clone, pcs, resource, virtualIp } from '../commands.ts';
+import { promotedIn, missingPromotion } from '../health.ts';
+import { unmetResponse } from '../unresponsive.ts';
+import { nodeOf, settled, statusOf, controlNode } from './asked.ts';
+import { compareSteps } from '../keep-rows.ts';
+
+/** Where resources run, why, and how an operator moves them. */
+export const resourceFlows: readonly RecipeFlow[] = [
+  {
+    info: {
+      id: 'move',
+      title: 'Promote NODE',
+      help: 'Moves the promoted role, and with it the address, to this node. Pacemaker uses a temporary constraint for this.',
+      group: 'Resources',
+      on: 'node',
+      parameters: [
+        {
+          key: 'keep',
+          title: 'Keep the constraint',
+          help: 'As `move` did before pcs 0.11 (now `move-with-constraint`). Until the constraint is cleared, the role returns to this node whenever it can.',
+          type: 'boolean',
+          default: false,
+        },
+        forceParameter,
+      ],
+    },
+    needs: 'corosync',
+    plan: (asked) => {
+      const node = nodeOf(asked);
+      const by = controlNode(asked);
+      const { view } = asked;
+      const status = statusOf(view, node);
+      if (status !== 'online')
+        throw new LabError(
+          'input/invalid',
+          `${node} is ${status ?? 'not a member of the cluster'}, so nothing can move to it.`,
+          {
+            field: 'node',
+          },
+        );
+      if (view !== null && promotedIn(view).includes(node))
+        throw new LabError('input/invalid', `${resource} is already promoted on ${node}.`, {
+          field: 'node',
+          fix: `Choose ${view.members
+            .map(({ name }) => name)
+            .filter((name) => name !== node)
+            .join(' or ')}.`,
+        });
+      const verb = asked.settings['keep'] === true ? 'move-with-constraint' : 'move';
+      return [
+        ...compareSteps(view, { to: node }, consentTo('move', asked, verb === 'move' ? {} : { keep: true })),
+        commandsStep(
+          'move',
+          `Move the promoted role to ${node}`,
+          [[pcs(by, `resource ${verb} ${clone}`, node, '--promoted', '--wait=60')]],
+          { timeout: 90_000 },
+        ),
+        settled(
+          by,
+          `Wait until ${node} is promoted and has the address`,
+          (now) =>
+            promotedIn(now).includes(node)
+              ? missingPromotion(now)
+              : (unmetResponse(now) ?? `promoted on ${promotedIn(now).join() || 'no node'}`),
+          () => `${node} is promoted`,
+        ),
+      ];
+    },
+  },
+  {
+    info: {
+      id: 'clear',
+      title: 'Clear leftover move constraints',
+      help: 'Removes the constraints that `move-with-constraint` and `ban` left behind.',
+      group: 'Resources',
+      on: 'lab',
+      parameters: [],
+    },
+    plan: (asked) => {
+      const by = controlNode(asked);
+      return [
+        commandsStep('clear', 'Clear the constraints of moves', [[pcs(by, `resource clear ${clone}`)]]),
+        commandsStep('list', 'List the constraints', [[pcs(by, 'constraint')]]),
+      ];
+    },
+  },
+  {
+    info: {
+      id: 'cleanup',
+      title: 'Clean up failures',
+      help: 'Clears the failures and fail counts, and lets Pacemaker check the resources again. Until then, a resource that failed to start on a node cannot run there.',
+      group: 'Resources',
+      on: 'lab',
+      parameters: [],
+    },
+    plan: (asked) => {
+      const by = controlNode(asked);
+      return [
+        commandsStep('cleanup', 'Clean up all resources', [[pcs(by, 'resource cleanup')]]),
+        settled(
+          by,
+          'Wait until there are no failures and one node is promoted',
+          (now) => {
+            const silent = unmetResponse(now);
+            if (silent !== null) return silent;
+            const failed = now.warnings.filter(({ code }) => code === 'resource/failed').length;
+            return failed > 0
+              ? `${failed} ${failed === 1 ? 'failure is' : 'failures are'} still listed`
+              : missingPromotion(now);
+          },
+          (now) => `${promotedIn(now).join()} is promoted`,
+        ),
+      ];
+    },
+  },
+  {
+    info: {
+      id: 'why-here',
+      title: 'Explain the placement of resources',
+      help: 'Shows the scores with which Pacemaker decides where resources run, and explains the result in a sentence.',
+      group: 'Resources',
+      on: 'lab',
+      parameters: [],
+    },
+    plan: (asked) => {
+      const by = controlNode(asked);
+      return [
+        commandsStep('scores', 'Show the scores', [[on(by, 'crm_simulate', '-sL')]]),
+        {
+          ...settled(
+            by,
+            'Explain the result',
+            (now) => (whyIn(now.entities?.entities ?? []) === '' ? 'the scores are not known yet' : null),
+            (now) => whyIn(now.entities?.entities ?? []),
+          ),
+          timeout: 20_000,
+        },
+      ];
+    },
+  },
+];
+
+function whyIn(
+  entities: readonly {
+    readonly name: string;
+    readonly facts: readonly { readonly label: string; readonly value: string }[];
+  }[],
+): string {
+  return [resource, virtualIp]
+    .flatMap((name) => {
+      const why = entities.find((one) => one.name === name)?.facts.find(({ label }) => label === 'Why here')?.value;
+      return why === undefined ? [] : [`${name}: ${why}`];
+    })
+    .join(' ');
+}

@@ -1,0 +1,88 @@
+import type { NodeCommand, Word } from '../../../steps/step.ts';
+import type { OvnPlace, OvnSubnets } from '../info.ts';
+import { workloadPort } from '../raft/commands.ts';
+import { on } from '../../../recipes/commands.ts';
+import type { PacemakerSettings } from './settings.ts';
+
+/** Names of the resources, as in OVN's documentation. */
+export const resource = 'ovndb_servers';
+export const clone = 'ovndb_servers-master';
+export const virtualIp = 'VirtualIP';
+
+/** `pcs` with the words of a line, and further arguments that may contain spaces. */
+export const pcs = (node: string, line: string, ...more: readonly Word[]): NodeCommand =>
+  on(node, 'pcs', ...line.split(' '), ...more);
+
+/** The address that clients connect to. */
+export const masterIp = (subnets: OvnSubnets, { masterIp: host }: PacemakerSettings) => `${subnets.mgmt}.${host}`;
+
+/** Where clients find the Northbound and the Southbound, e.g. `tcp:172.28.31.100:6641`. */
+export const remotes = (ip: string, { nbPort, sbPort, nbProtocol, sbProtocol }: PacemakerSettings) => ({
+  nb: `${nbProtocol}:${ip}:${nbPort}`,
+  sb: `${sbProtocol}:${ip}:${sbPort}`,
+});
+
+/** Generates the password of pcs's user. Only `pcs host auth` needs it. */
+export const makePassword = (node: string): NodeCommand => ({
+  ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
+  capture: { name: 'hacluster', secret: true },
+});
+
+/** Sets the password, and waits until pcsd on the node accepts requests. */
+export const openPcsd = (node: string): readonly NodeCommand[] => [
+  { ...on(node, 'chpasswd'), stdin: ['hacluster:', { captured: 'hacluster' }] },
+  on(node, 'socat', '-u', 'OPEN:/dev/null', 'TCP:127.0.0.1:2224,retry=1000,interval=0.02'),
+];
+
+/** Lets pcs on one node control others. The password is read from stdin, because `ps` shows arguments. */
+export const authorise = (node: string, places: readonly OvnPlace[]): NodeCommand => ({
+  ...pcs(
+    node,
+    'host auth',
+    ...places.flatMap((place) => [place.node, `addr=${place.address.mgmt}`]),
+    ...['-u', 'hacluster'],
+  ),
+  stdin: [{ captured: 'hacluster' }],
+});
+
+/** Waits up to 30 s until Pacemaker has its configuration. Looking for its socket first takes less processor time than asking. */
+export const waitForCib = (node: string): NodeCommand =>
+  on(
+    node,
+    ...['timeout', '30', 'sh', '-c'],
+    'until grep -q @cib_rw /proc/net/unix && cibadmin --query >/dev/null 2>&1; do sleep 0.2; done',
+  );
+
+/**
+ * Makes Pacemaker on one node forget a removed node, and repeats this for up to 30 s until it worked. `crm_node --remove` sends its request to the
+ * controller without waiting for an answer (Pacemaker 2.1.5): 12 of 20 requests were lost, and pcs runs the same command. A node that a controller
+ * still knows returns to the configuration with the next change of membership.
+ */
+export const forgetMember = (by: string, node: string): NodeCommand =>
+  on(
+    by,
+    ...['timeout', '30', 'sh', '-c'],
+    'until crm_node --force --remove "$1" && ! crm_node --list | grep -w "$1"; do sleep 0.2; done',
+    ...['sh', node],
+  );
+
+/** Configures a node as a chassis that connects to the virtual IP address. With `demo`, also adds its workload port. */
+export function chassisSettings(place: OvnPlace, ip: string, settings: PacemakerSettings): NodeCommand {
+  const { nb, sb } = remotes(ip, settings);
+  return on(
+    place.node,
+    ...'ovs-vsctl --timeout=20 set open_vswitch .'.split(' '),
+    `external-ids:system-id=${place.node}`,
+    `external-ids:hostname=${place.node}`,
+    `external-ids:ovn-remote="${sb}"`,
+    `external-ids:ovn-nb="${nb}"`,
+    'external-ids:ovn-encap-type=geneve',
+    `external-ids:ovn-encap-ip=${place.address.underlay}`,
+    ...'-- --may-exist add-br br-int -- set bridge br-int datapath_type=netdev fail_mode=secure'.split(' '),
+    ...(settings.demo ? workloadPort(place) : []),
+  );
+}
+
+/** Daemons that are clients of the databases. After `sv up` they also start with the node. */
+export const clients = ({ manageNorthd }: PacemakerSettings): readonly string[] =>
+  manageNorthd ? ['ovn-controller'] : ['ovn-northd', 'ovn-controller'];

@@ -1,0 +1,38 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { recorded } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import { BalancerSource } from './balancer-source.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+it('a balancer is late for a while before it counts as not responding', async () => {
+  let answers = true;
+  const open = (): NodeSocket => {
+    let emit: (text: string) => void = () => {};
+    let ended: (reason: string) => void = () => {};
+    return {
+      write: () => {
+        if (!answers) return;
+        queueMicrotask(() => {
+          emit(recorded('show-stat.csv'));
+          ended('end of file');
+        });
+      },
+      onText: (listener) => (emit = listener),
+      onClose: (listener) => (ended = listener),
+      onAbsent: () => {},
+      close: () => {},
+    };
+  };
+  const sockets = { open, patience: 1 } as unknown as NodeSockets;
+  const source = new BalancerSource({ sockets, node: 'balancer', now: () => Date.now(), onChange: () => {} });
+  await vi.advanceTimersByTimeAsync(100);
+  expect([source.answers, source.late]).toEqual([true, false]);
+  answers = false;
+  await vi.advanceTimersByTimeAsync(5000);
+  expect([source.answers, source.late]).toEqual([false, true]);
+  await vi.advanceTimersByTimeAsync(6000);
+  expect([source.answers, source.late]).toEqual([false, false]);
+  source.close();
+});

@@ -1,0 +1,62 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { readShowStat } from './show-stat.ts';
+
+const recorded = readFileSync(new URL('../../../../../test/fixtures/ha/show-stat.csv', import.meta.url), 'utf8');
+
+/** The output of `echo 'show stat' | socat - /run/haproxy.sock | cut -d, -f1,2,18,37` (HAProxy 2.6.12). */
+const cut = (...rows: string[]) =>
+  ['# pxname,svname,status,check_status', 'ovn_nb,FRONTEND,OPEN,', ...rows, ''].join('\n');
+
+describe('show stat', () => {
+  it('reads the servers of each backend, with their checks, sessions and last change (HAProxy 2.6.12)', () => {
+    const backends = readShowStat(recorded);
+    expect(backends.map(({ name, status }) => [name, status])).toEqual([
+      ['nb', 'UP'],
+      ['sb', 'UP'],
+    ]);
+    expect(backends[0]?.servers).toEqual([
+      { name: 'node-1', status: 'UP', up: true, check: 'L7OK', lastChange: 34, sessions: 3 },
+      { name: 'node-2', status: 'DOWN', up: false, check: 'L7TOUT', lastChange: 34, sessions: 0 },
+    ]);
+  });
+
+  it('reads columns by their names, so that some may be missing', () => {
+    const rows = ['nb,p1,UP,L7OK', 'nb,p2,DOWN,* L7TOUT', 'nb,p3,DOWN,L4CON', 'nb,BACKEND,UP,', 'stats,FRONTEND,OPEN,'];
+    expect(readShowStat(cut(...rows))).toEqual([
+      {
+        name: 'nb',
+        status: 'UP',
+        servers: [
+          { name: 'p1', status: 'UP', up: true, check: 'L7OK', lastChange: null, sessions: null },
+          { name: 'p2', status: 'DOWN', up: false, check: 'L7TOUT', lastChange: null, sessions: null },
+          { name: 'p3', status: 'DOWN', up: false, check: 'L4CON', lastChange: null, sessions: null },
+        ],
+      },
+    ]);
+  });
+
+  it.each([
+    ['UP 1/2', true],
+    ['no check', true],
+    ['DOWN 1/2', false],
+    ['MAINT', false],
+    ['DRAIN', false],
+    ['NOLB', false],
+  ])('sends to a server that is %s: %s', (status, up) => {
+    expect(readShowStat(cut(`nb,p1,${status},`, 'nb,BACKEND,UP,'))[0]?.servers[0]).toMatchObject({
+      status,
+      up,
+      check: null,
+    });
+  });
+
+  it('reads quoted values', () => {
+    const text = '# pxname,svname,last_chk,status\nnb,p1,"closed, at ""step"" 2",DOWN\nnb,BACKEND,,DOWN\n';
+    expect(readShowStat(text)[0]?.servers[0]?.status).toBe('DOWN');
+  });
+
+  it.each(['', 'Unknown command.', '{"a":1}'])('refuses other output (%j)', (text) => {
+    expect(() => readShowStat(text)).toThrow(expect.objectContaining({ code: 'source/unreadable' }));
+  });
+});

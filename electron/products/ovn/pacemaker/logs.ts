@@ -1,0 +1,24 @@
+import type { LogFile, LogFormat } from '../../../logs/log-file.ts';
+import { ovnLogs } from '../logs.ts';
+
+/** What libqb writes for Corosync 3 and Pacemaker 3: a time without a year, and the priorities of syslog. */
+const libqb = (level: RegExp): LogFormat => ({
+  time: /^(\w{3} [ \d]\d [\d:.]+) /,
+  level,
+  levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', crit: 'error', alert: 'error' },
+});
+
+/** The logs of the members. HAProxy writes no file: its log is the output of its container. */
+export const logs: readonly LogFile[] = [
+  // `node-1 pacemaker-controld [123] (do_state_transition) notice: …`
+  { name: 'pacemaker', path: '/var/log/pacemaker/pacemaker.log', format: libqb(/\s([a-z]+): /) },
+  // `[123] node-1 corosync notice  [QUORUM] …`
+  { name: 'corosync', path: '/var/log/corosync/corosync.log', format: libqb(/ corosync (\w+)/) },
+  // `Sat Dec 26 03:10:36 2026: stood still for 4.0 s, …: reset`
+  {
+    name: 'watchdog',
+    path: '/var/log/watchdog.log',
+    format: { time: /^\w{3} (\w{3} [ \d]\d [\d:]+) \d{4}: /, level: /(reset)$/, levels: { reset: 'warning' } },
+  },
+  ...ovnLogs,
+];

@@ -1,0 +1,16 @@
+import type { Privilege } from '../../../../shared/model/recipe.ts';
+import type { NodeKind } from '../../../recipes/lab-objects.ts';
+import { ovnNode, switchPrivileges } from '../info.ts';
+
+/** A node with OVN, Corosync and Pacemaker. Each of its privileges was tested by leaving it out. */
+export function pacemakerNode(image: string): NodeKind {
+  const node = ovnNode(image);
+  return { ...node, needs: [...node.needs, 'all-files', 'other-users', 'file-modes', 'shared-memory'] };
+}
+
+export const privileges: readonly Privilege[] = [
+  ...switchPrivileges,
+  { text: "CHOWN, DAC_OVERRIDE, FOWNER: Pacemaker's files belong to hacluster" },
+  { text: 'SETUID, SETGID, KILL: the daemons of Pacemaker run as hacluster' },
+  { text: '256 MiB of /dev/shm: Corosync and Pacemaker communicate through it' },
+];

@@ -1,0 +1,113 @@
+import { LabError } from '../../../../../shared/errors.ts';
+
+/** A member of a node's partition. */
+export interface CorosyncMember {
+  readonly id: string;
+  readonly votes: number;
+  readonly name: string;
+  readonly local: boolean;
+}
+
+/** Membership and votes, as seen by Corosync on one node. */
+export interface Quorumtool {
+  /** ID of the node itself. */
+  readonly nodeId: string;
+  /** ID of the membership, e.g. `1.9`: its representative and a hexadecimal sequence number. */
+  readonly ringId: string;
+  readonly quorate: boolean;
+  readonly expectedVotes: number;
+  readonly totalVotes: number;
+  /** Number of votes needed for quorum. */
+  readonly needed: number;
+  /** As printed, e.g. `2Node`, `Quorate`, `WaitForAll`. */
+  readonly flags: readonly string[];
+  /** It prints `Activity blocked`, because it has no quorum. */
+  readonly blocked: boolean;
+  readonly members: readonly CorosyncMember[];
+}
+
+/**
+ * `corosync-quorumtool -s` of Corosync 3.1 (tools/corosync-quorumtool.c): lines `Key: value`, then a table. Its exit code only says whether
+ * there is quorum, not whether the tool worked.
+ * @throws LabError 'source/unreadable'
+ */
+export function readQuorumtool(text: string): Quorumtool {
+  const field = (key: string): string => {
+    const value = new RegExp(`^${key}:[ \\t]*(.*?)[ \\t]*$`, 'm').exec(text)?.[1];
+    if (value === undefined) throw unreadable('corosync-quorumtool', text);
+    return value;
+  };
+  return {
+    nodeId: field('Node ID'),
+    ringId: field('Ring ID'),
+    quorate: field('Quorate') === 'Yes',
+    expectedVotes: Number(field('Expected votes')),
+    totalVotes: Number(field('Total votes')),
+    needed: parseInt(field('Quorum'), 10),
+    flags: field('Flags').split(/\s+/).filter(Boolean),
+    blocked: /^Quorum:.*Activity blocked/m.test(text),
+    members: [...text.matchAll(/^ +([0-9]+) +([0-9]+) +(\S+)( \(local\))?$/gm)].map(
+      ([, id = '', votes, name = '', local]) => ({
+        id,
+        votes: Number(votes),
+        name,
+        local: local !== undefined,
+      }),
+    ),
+  };
+}
+
+/** A link between the nodes, formerly called ring, as seen by one node. */
+export interface Link {
+  readonly id: string;
+  /** The node's own address on this link. */
+  readonly address: string;
+  /** State of each node on this link: `localhost`, `connected` or `disconnected`. */
+  readonly nodes: readonly { readonly id: string; readonly state: string }[];
+}
+
+export interface Cfgtool {
+  /** E.g. `knet`. */
+  readonly transport: string;
+  readonly links: readonly Link[];
+}
+
+/**
+ * `corosync-cfgtool -s` of Corosync 3.1: a paragraph for each link, which lists all configured nodes, connected or not.
+ * @throws LabError 'source/unreadable'
+ */
+export function readCfgtool(text: string): Cfgtool {
+  const transport = /^Local node ID [0-9]+, transport (\S+)$/m.exec(text)?.[1];
+  if (transport === undefined) throw unreadable('corosync-cfgtool', text);
+  const [, ...paragraphs] = text.split(/^LINK ID /m);
+  return {
+    transport,
+    links: paragraphs.map((paragraph) => ({
+      id: /^[0-9]+/.exec(paragraph)?.[0] ?? '',
+      address: /^\s*addr\s*=\s*(\S+)$/m.exec(paragraph)?.[1] ?? '',
+      nodes: [...paragraph.matchAll(/^\s*nodeid:\s*([0-9]+):\s*(\S+)$/gm)].map(([, id = '', state = '']) => ({
+        id,
+        state,
+      })),
+    })),
+  };
+}
+
+/** A node in Corosync's configuration. */
+export interface ConfiguredNode {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** The nodes in `corosync.conf`(5): the sections `node { … }` of its `nodelist`, each with `nodeid` and `name`, as pcs writes them. */
+export function readConfiguredNodes(text: string): readonly ConfiguredNode[] {
+  return [...text.matchAll(/^\s*node \{([^}]*)\}/gm)].flatMap(([, section = '']) => {
+    const field = (key: string) => new RegExp(`^\\s*${key}:\\s*(\\S+)\\s*$`, 'm').exec(section)?.[1];
+    const [id, name] = [field('nodeid'), field('name')];
+    return id === undefined || name === undefined ? [] : [{ id, name }];
+  });
+}
+
+function unreadable(tool: string, text: string): LabError {
+  return new LabError('source/unreadable', `${tool} cannot be read: ${text.trim().slice(0, 200)}`);
+}

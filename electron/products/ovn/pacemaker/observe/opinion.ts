@@ -1,0 +1,114 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import { readCib, type Cib } from './cib.ts';
+import {
+  readCfgtool,
+  readConfiguredNodes,
+  readQuorumtool,
+  type Cfgtool,
+  type ConfiguredNode,
+  type Quorumtool,
+} from './corosync.ts';
+import { readCrmMon, type CrmMon } from './crm-mon.ts';
+import { readParts, textOf, type Part } from './parts.ts';
+import { readScores, type Scores } from './scores.ts';
+
+/** The two daemons of a node of the cluster. */
+export type ClusterDaemon = 'corosync' | 'pacemaker';
+
+/** One node's view of its cluster. A part is null if its program does not run or its output could not be read. */
+export interface Opinion {
+  /** All IPv4 addresses on the node's interfaces. */
+  readonly addresses: readonly string[];
+  /** Nodes in its `corosync.conf`, which exists even while Corosync is stopped. Empty if there is no such file. */
+  readonly configured: readonly ConfiguredNode[];
+  /** Services that were never started on the node. The last one that a deploy starts is `ovn-controller`. */
+  readonly unstarted: readonly string[];
+  readonly corosync: Quorumtool | null;
+  readonly links: Cfgtool | null;
+  readonly pacemaker: CrmMon | null;
+  /** Daemons that do not run, according to the node. A daemon that is neither here nor in `silent` responded, or it is unknown whether it runs. */
+  readonly stopped: readonly ClusterDaemon[];
+  /** Daemons that run but did not respond, because they are starting or hang, or because the machine is busy. */
+  readonly silent: readonly ClusterDaemon[];
+  /** The configuration that Pacemaker has on disk. Only set while Pacemaker does not respond. */
+  readonly stored: Cib | null;
+}
+
+/** The data from which Pacemaker decides where to run resources. */
+export interface Reasons {
+  readonly cib: Cib | null;
+  readonly scores: Scores | null;
+}
+
+/** The answer of `cluster-state` to `state`. */
+export function readOpinion(report: string): Opinion {
+  const parts = readParts(report);
+  // Its exit code is not checked, because it only says whether there is quorum.
+  const quorumtool = parts.get('corosync-quorumtool')?.text ?? '';
+  const corosync = quorumtool.startsWith('Quorum information') ? readQuorumtool(quorumtool) : null;
+  const pacemaker = parsed(parts, 'crm_mon', readCrmMon);
+  return {
+    addresses: readAddresses(textOf(parts, 'addresses') ?? ''),
+    configured: readConfiguredNodes(textOf(parts, 'corosync-conf') ?? ''),
+    unstarted: readUnstarted(textOf(parts, 'down') ?? ''),
+    corosync,
+    links: parsed(parts, 'corosync-cfgtool', readCfgtool),
+    pacemaker,
+    ...silentDaemons(parts, corosync !== null, pacemaker !== null),
+    stored: parsed(parts, 'cib-stored', readCib),
+  };
+}
+
+/** Exit codes of timeout(1) for a tool that did not finish in time. */
+const timedOut: readonly (number | undefined)[] = [124, 137];
+
+/**
+ * Which daemons do not run, and which run but do not respond. `cluster-state` only asks daemons that run. In older node images it always asks:
+ * a refused connection then says nothing about Corosync. For Pacemaker it means "does not respond" if Corosync runs, which is started first.
+ */
+function silentDaemons(
+  parts: ReadonlyMap<string, Part>,
+  corosync: boolean,
+  pacemaker: boolean,
+): Pick<Opinion, 'stopped' | 'silent'> {
+  const codes = { corosync: parts.get('corosync-quorumtool')?.code, pacemaker: parts.get('crm_mon')?.code };
+  const missing: ClusterDaemon[] = [
+    ...(corosync ? [] : (['corosync'] as const)),
+    ...(pacemaker ? [] : (['pacemaker'] as const)),
+  ];
+  return {
+    stopped: missing.filter((daemon) => codes[daemon] === undefined),
+    silent: missing.filter(
+      (daemon) =>
+        timedOut.includes(codes[daemon]) || (daemon === 'pacemaker' && corosync && codes.pacemaker !== undefined),
+    ),
+  };
+}
+
+/** The answer of `cluster-state` to `why`. */
+export function readReasons(report: string): Reasons {
+  const parts = readParts(report);
+  return { cib: parsed(parts, 'cibadmin', readCib), scores: parsed(parts, 'crm_simulate', readScores) };
+}
+
+/** `ip -4 -o address show` of iproute2: one line for each address, e.g. `2: eth0    inet 172.28.31.11/24 brd …`. */
+function readAddresses(text: string): readonly string[] {
+  return [...text.matchAll(/ inet ([0-9.]+)/g)].map(([, address = '']) => address);
+}
+
+/** The files that keep runit from starting a service, e.g. `/etc/service/ovn-controller/down`. OVN's services remove theirs on their first start. */
+function readUnstarted(text: string): readonly string[] {
+  return [...text.matchAll(/^\/etc\/service\/([^/]+)\/down$/gm)].map(([, service = '']) => service);
+}
+
+/** The parsed output of a tool. Null if the tool failed or printed something else. */
+function parsed<T>(parts: ReadonlyMap<string, Part>, name: string, read: (text: string) => T): T | null {
+  const text = textOf(parts, name);
+  if (text === null) return null;
+  try {
+    return read(text);
+  } catch (error) {
+    if (error instanceof LabError && error.code === 'source/unreadable') return null;
+    throw error;
+  }
+}

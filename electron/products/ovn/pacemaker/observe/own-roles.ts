@@ -1,0 +1,26 @@
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+
+/** The role of a database server according to the server itself: `active`, or `backup` and what it replicates. */
+export interface OwnRole {
+  readonly database: string;
+  readonly short: string;
+  readonly node: string;
+  readonly state: 'active' | 'backup';
+  /** The line of `sync-status` about its source. Null for an active server. */
+  readonly line: string | null;
+}
+
+/** The role of each database server that responds. */
+export function ownRoles(databases: readonly DatabaseView[]): readonly OwnRole[] {
+  return databases
+    .filter(({ protocol }) => protocol === 'ovsdb-sync')
+    .flatMap(({ id, short, replicas }) =>
+      replicas
+        .filter(({ answers, role }) => answers && (role === 'active' || role === 'backup'))
+        .map(({ node, role, status }) => ({
+          ...{ database: id, short, node },
+          state: role === 'active' ? ('active' as const) : ('backup' as const),
+          line: role === 'active' ? null : status,
+        })),
+    );
+}

@@ -1,0 +1,142 @@
+import { describe, expect, it } from 'vitest';
+import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
+import { healthy, isolated, opinionOf, reportsOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import type { OwnRole } from './own-roles.ts';
+import { factsOf, warningsAtOnce, warningsLater } from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
+import { PacemakerWarnings } from './warnings.ts';
+
+const codesOf = (warnings: readonly { readonly code: string }[]) => warnings.map(({ code }) => code);
+
+it('shows no warning for a healthy cluster', () => {
+  expect(warningsLater(factsOf(reportsOf()))).toEqual([]);
+});
+
+it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
+  const silent = (node: string) => ({ opinion: opinionOf(node, { pacemaker: null, silent: ['pacemaker'] }) });
+  const reports = reportsOf({ p1: silent('p1'), p2: silent('p2'), p3: null });
+  const warnings = new PacemakerWarnings();
+  expect([warnings.of(factsOf(reports)), warnings.waiting]).toEqual([[], true]);
+  expect(warnings.of(factsOf(reports, { now: 5000 }))).toEqual([
+    {
+      code: 'cluster/silent',
+      message: 'Pacemaker runs on p1 and p2 but has not responded for 5 s, so the state of the cluster is unknown.',
+      fix: 'On p1: crm_mon -1',
+      node: 'p1',
+    },
+  ]);
+  // One node is enough to know the cluster.
+  expect(warningsLater(factsOf(reportsOf({ p1: silent('p1') })))).toEqual([]);
+});
+
+it('warns about two promoted nodes, and about two nodes with the same address', () => {
+  const mon = healthy();
+  const moved = {
+    ...mon,
+    instances: mon.instances.map((one) => {
+      if (one.id === 'VirtualIP') return { ...one, nodes: ['p2'] };
+      if (one.nodes.includes('p2')) return { ...one, role: 'Promoted' };
+      return one.nodes.includes('p1') ? { ...one, role: 'Stopped', nodes: [] } : one;
+    }),
+  };
+  const other = (node: string, addresses: readonly string[] = []) => ({
+    opinion: opinionOf(node, { pacemaker: moved, addresses }),
+  });
+  const warned = (...addresses: readonly string[]) =>
+    warningsAtOnce(
+      factsOf(reportsOf({ p1: { cut: true, opinion: isolated('p1') }, p2: other('p2', addresses), p3: other('p3') })),
+    );
+  const warnings = warned('10.233.0.22', '10.233.0.100');
+  expect(warnings.find(({ code }) => code === 'resource/two-promoted')?.message).toContain(
+    'ovndb_servers is promoted on p1 and p2 at the same time',
+  );
+  expect(warnings.find(({ code }) => code === 'address/twice')?.message).toContain(
+    'p1 and p2 both have the address of VirtualIP.',
+  );
+  // Pacemaker is starting it there, but the node does not have it yet.
+  expect(codesOf(warned('10.233.0.22'))).not.toContain('address/twice');
+});
+
+describe('a database server whose role differs from what Pacemaker says', () => {
+  const role = (node: string, state: OwnRole['state'], line: string | null): OwnRole => ({
+    ...{ database: 'nb', short: 'OVN NB', node, state, line },
+  });
+
+  it('has a warning once this lasts', () => {
+    const idle = factsOf(reportsOf(), {
+      roles: [
+        role('p1', 'active', null),
+        role('p2', 'backup', 'connecting: tcp:192.0.2.254:6641'),
+        role('p3', 'backup', 'replicating: tcp:10.233.0.100:6641'),
+      ],
+    });
+    expect(warningsAtOnce(idle)).toEqual([]);
+    expect(warningsLater(idle)).toEqual([
+      {
+        code: 'resource/role-differs',
+        message:
+          'OVN NB on p2 replicates nothing, and Pacemaker does not notice. Its status is `connecting: tcp:192.0.2.254:6641`.',
+        fix: 'pcs resource restart ovndb_servers-master p2',
+        remedies: [{ do: 'type', command: 'pcs resource restart ovndb_servers-master p2' }],
+        ...{ node: 'p2', database: 'nb' },
+      },
+    ]);
+    const active = warningsLater(factsOf(reportsOf(), { roles: [role('p3', 'active', null)] }));
+    expect(active[0]?.message).toBe('OVN NB on p3 is active, but Pacemaker lists ovndb_servers there as Unpromoted.');
+  });
+});
+
+it('warns if no node has the address of the databases', () => {
+  const databases = [activeBackup(['active', 'backup', 'backup'])];
+  const withAddresses = (...addresses: string[]) =>
+    factsOf(reportsOf({ p1: { opinion: opinionOf('p1', { addresses }) } }), { databases });
+  expect(warningsLater(withAddresses('10.233.0.100'))).toEqual([]);
+  expect(warningsAtOnce(withAddresses())).toEqual([]);
+  expect(warningsLater(withAddresses())).toEqual([
+    {
+      code: 'address/nowhere',
+      message: 'No node has the address of VirtualIP, so clients cannot reach the databases.',
+      fix: 'pcs resource refresh VirtualIP',
+      remedies: [{ do: 'type', command: 'pcs resource refresh VirtualIP' }],
+    },
+  ]);
+});
+
+it('shows why a node cannot take over only once, and not if another warning has the same fix', () => {
+  const impaired = {
+    cause: 'blocked',
+    message: 'p3 cannot take over: it is in standby',
+    fix: 'pcs node unstandby p3',
+  } as const;
+  const base = activeBackup(['active', 'backup', 'backup']);
+  const withFix = (fix: string) => ({
+    ...base,
+    replicas: base.replicas.map((one, index) => (index === 2 ? { ...one, impaired: { ...impaired, fix } } : one)),
+  });
+  const nb = withFix(impaired.fix);
+  expect(warningsAtOnce(factsOf(reportsOf(), { databases: [nb, { ...nb, id: 'sb' }] }))).toEqual([
+    { code: 'replica/blocked', message: `${impaired.message}.`, fix: impaired.fix, node: 'node-3', database: 'nb' },
+  ]);
+  const mon = healthy();
+  const pacemaker = {
+    ...mon,
+    nodes: mon.nodes.map((one) => (one.name === 'p3' ? { ...one, status: 'maintenance' } : one)),
+    instances: mon.instances.map((one) => ({ ...one, managed: one.nodes[0] !== 'p3' })),
+  };
+  const reports = reportsOf({
+    p1: { opinion: opinionOf('p1', { pacemaker }) },
+    p2: { opinion: opinionOf('p2', { pacemaker }) },
+  });
+  const databases = [withFix('pcs node unmaintenance p3')];
+  expect(codesOf(warningsAtOnce(factsOf(reports, { databases })))).toEqual(['resource/unmanaged']);
+});
+
+it('warns about a lost quorum with the effect of the policy, and about a node outside the cluster', () => {
+  const reports = reportsOf({ p1: { opinion: isolated('p1') }, p2: { answers: false }, p3: { answers: false } });
+  const lost = warningsAtOnce(factsOf(reports)).find(({ code }) => code === 'database/no-quorum');
+  expect(lost?.message).toBe(
+    'The cluster has no quorum: 1 of 3 nodes responds, 2 are needed. Pacemaker continues anyway (no-quorum-policy=ignore).',
+  );
+  expect(warningsLater(factsOf(reportsOf(), { running: ['p1', 'p9'] }))).toMatchObject([
+    { code: 'node/not-a-member', node: 'p9' },
+  ]);
+});

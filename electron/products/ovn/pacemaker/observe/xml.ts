@@ -1,0 +1,39 @@
+import { DOMParser, type Element } from '@xmldom/xmldom';
+import { LabError } from '../../../../../shared/errors.ts';
+
+/**
+ * The root element of the output of one of Pacemaker's tools.
+ * @throws LabError 'source/unreadable' if the text is not XML, or has a different root
+ */
+export function readXml(text: string, root: string): Element {
+  try {
+    const element = new DOMParser({ onError: () => {} }).parseFromString(text, 'text/xml').documentElement;
+    if (element?.tagName === root) return element;
+    throw new Error(`<${element?.tagName ?? ''}> instead of <${root}>`);
+  } catch (cause) {
+    throw new LabError('source/unreadable', `Pacemaker's XML cannot be read: ${text.trim().slice(0, 200)}`, { cause });
+  }
+}
+
+/** Child elements with this name, in order. */
+export function children(parent: Element | null, name: string): readonly Element[] {
+  return Array.from(parent?.childNodes ?? []).filter((node): node is Element => node.nodeName === name);
+}
+
+/** The first child element with this name. */
+export function child(parent: Element | null, name: string): Element | null {
+  return children(parent, name)[0] ?? null;
+}
+
+/** All elements with this name at any depth, in order. */
+export const descendants = (parent: Element | null, name: string): readonly Element[] =>
+  Array.from(parent?.getElementsByTagName(name) ?? []);
+
+/** The value of an attribute, or `''` if it is missing. */
+export const attribute = (element: Element | null, name: string): string => element?.getAttribute(name) ?? '';
+
+/** Whether Pacemaker reads this value of the configuration as true. Case does not matter (lib/common/strings.c, `crm_str_to_boolean`). */
+export const isTrueValue = (value: string): boolean => ['true', 'on', 'yes', 'y', '1'].includes(value.toLowerCase());
+
+/** Whether an attribute is `true`. Pacemaker's tools print no other word for it. */
+export const isTrue = (element: Element | null, name: string): boolean => attribute(element, name) === 'true';

@@ -1,0 +1,103 @@
+import { observeBalancer } from './haproxy/observe-balancer.ts';
+import { membership } from './observe/membership.ts';
+import { observePacemaker } from './observe/observe-pacemaker.ts';
+import { observeOvn } from '../observe/observe-ovn.ts';
+import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
+import type { Observer, ObserveContext } from '../../../observe/observer.ts';
+import { untilEnded } from '../../../recipes/commands.ts';
+import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
+import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
+import { on } from '../../../recipes/commands.ts';
+import { backends, balancer, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
+import { masterIp, remotes, resource } from './commands.ts';
+import { deploySteps } from './deploy.ts';
+import { pacemakerFlows } from './actions/index.ts';
+import { privileges } from './nodes.ts';
+import { addSteps, removeSteps } from './resize.ts';
+import { parameters, readSettings, settingsOf } from './settings.ts';
+import { certificateOf } from './tls.ts';
+import { logs } from './logs.ts';
+
+const info: Omit<RecipeInfo, 'flows'> = {
+  kind: 'ovn-pacemaker',
+  title: 'OVN on Pacemaker',
+  purpose: "Pacemaker moves services, such as OVN's databases, off failed nodes.",
+  summary: 'Pacemaker promotes a server. Clients reach it by virtual IP or HAProxy.',
+  defaultNodes: 3,
+  memoryMiB: 512,
+  databases: [membership, { ...northbound, protocol: 'ovsdb-sync' }, { ...southbound, protocol: 'ovsdb-sync' }],
+  parameters,
+  console: [
+    'pcs status',
+    'crm_mon -1',
+    'pcs resource config',
+    'pcs constraint',
+    'corosync-quorumtool -s',
+    'corosync-cfgtool -s',
+    'crm_simulate -sL',
+    'ovn-nbctl show',
+    'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/sync-status',
+    'ip -4 -o address show',
+    'ping -c 3 -I vm1 10.0.0.2',
+  ],
+  asideConsole: {
+    [balancer]: [
+      "echo 'show stat' | socat - /var/lib/haproxy/stats.sock | cut -d, -f1,2,5,18,24,37",
+      "echo 'show servers state' | socat - /var/lib/haproxy/stats.sock",
+      'cat /etc/haproxy/haproxy.cfg',
+      'haproxy -c -f /etc/haproxy/haproxy.cfg && sv 2 haproxy',
+      'sv status haproxy',
+    ],
+  },
+  privileges,
+  canResize: true,
+  hasNetwork: true,
+  documents: {
+    title: 'HAProxy configuration',
+    help: 'The load balancer gets it when the lab is deployed, and again when a node is added or removed. "Let HAProxy only connect" replaces it temporarily.',
+    none: 'This lab has no load balancer, because IPaddr2 moves its address.',
+    where: { setting: 'address', is: 'haproxy' },
+  },
+};
+
+/** Clients only know one address, which moves. */
+const canary: Canary = {
+  database: northbound.id,
+  schema: 'OVN_Northbound',
+  remotes: ({ request, subnets }) => {
+    const settings = settingsOf(request);
+    return [{ address: remotes(masterIp({ mgmt: '', underlay: '', ...subnets }, settings), settings).nb, node: null }];
+  },
+  way: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),
+  tls: ({ settings }, node) => (settings['nb_master_protocol'] === 'ssl' ? certificateOf(node) : null),
+  killServer: (node) => on(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
+};
+
+const observeCluster = (context: ObserveContext): Observer =>
+  observePacemaker(context, {
+    resource,
+    managed: (inner) => observeOvn(inner, { ...ovnSources, sync: { promotedBy: 'Pacemaker' } }),
+  });
+
+/** OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation. */
+export const ovnPacemaker = defineRecipe({
+  info,
+  image: 'pacemaker',
+  otherImages: [balancerImage],
+  logs,
+  check: (request) => void readSettings(request),
+  networks: () => ovnNetworks,
+  deploy: deploySteps,
+  addMember: addSteps,
+  removeMember: removeSteps,
+  // The time limit for pcs to set up a cluster.
+  waitUntilIdle: untilEnded('pcs', 180),
+  flows: pacemakerFlows,
+  canary,
+  documents: ({ request, subnets, found }) =>
+    balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),
+  observe: (context) =>
+    hasBalancer(context.request)
+      ? observeBalancer(context, { node: balancer, backends, resource, behind: observeCluster })
+      : observeCluster(context),
+});

@@ -1,0 +1,188 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Step } from '../../../steps/step.ts';
+import { membership } from './observe/membership.ts';
+import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../../../recipes/database-health.ts';
+import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
+import { consentToRemove } from '../../../recipes/losses.ts';
+import type { LabNow } from '../../../recipes/recipe.ts';
+import type { OvnLab } from '../info.ts';
+import { joinedPacketStep } from '../packet.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { balancer, configureStep, membersOf, refuseWithoutBalancer } from './balancer.ts';
+import { forgetMember, masterIp, pcs } from './commands.ts';
+import { authSteps, joinStep, shareSteps, startStep, withoutFile } from './cluster.ts';
+import { clientsStep, configuredOf } from './deploy.ts';
+import { healthStep, missingCopies, missingPromotion } from './health.ts';
+import { compareSteps } from './keep-rows.ts';
+import { pacemakerNode } from './nodes.ts';
+import { settingsOf } from './settings.ts';
+import { refuseUnresponsive } from './unresponsive.ts';
+import { refuseAuthority, tlsSteps } from './tls.ts';
+
+/** Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the new one. */
+export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
+  const { request, subnets, image, node } = lab;
+  const settings = settingsOf(request);
+  const place = placeOf(node, subnets);
+  refuseWithoutBalancer(request, lab.found);
+  const configured = configuredOf(lab);
+  const peer = peerOf(lab, configured, node);
+  const { demo } = settings;
+  const names = [...new Set([...configured, node])].toSorted();
+  return [
+    nodesStep(request, [place], pacemakerNode(image)),
+    ...(configured.has(node)
+      ? [...shareSteps(peer, withoutFile(lab, configured)), startStep([node])]
+      : [
+          ...tlsSteps(settings, [place], false),
+          ...authSteps(peer, [place]),
+          {
+            ...joinStep(peer, place),
+            undo: [
+              pcs(peer, 'cluster node remove', node, '--force', '--skip-offline'),
+              ...connectedMembers(lab, configured, node).map((by) => forgetMember(by, node)),
+            ],
+          },
+        ]),
+    ...(settings.balanced
+      ? [
+          configureStep(`Add ${node} to HAProxy`, names, subnets, settings, {
+            reload: true,
+            before: [...configured].toSorted(),
+          }),
+        ]
+      : []),
+    clientsStep([place], masterIp(subnets, settings), settings),
+    healthStep(names, demo),
+    joinedPacketStep(place, placeOf(peer, subnets)),
+  ];
+}
+
+/**
+ * Removes a node with `pcs cluster node remove`, which also deletes the cluster's files there, and makes the others forget it. The container is removed
+ * last, so that an interrupted removal can be seen and repeated.
+ * @throws LabError 'input/invalid' if the cluster would lose its quorum
+ */
+export function removeSteps(lab: OvnLab & { readonly node: string; readonly force: boolean }): readonly Step[] {
+  const { request, subnets, node, force } = lab;
+  if (node === balancer)
+    throw new LabError('input/invalid', `All clients and backups of ${request.name} connect through the ${balancer}.`, {
+      field: 'node',
+      fix: `Remove a member, or destroy ${request.name}.`,
+    });
+  refuseWithoutBalancer(request, lab.found);
+  const view = viewOf(lab);
+  refuseUnresponsive(lab);
+  const configured = configuredOf(lab);
+  const runs = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  if (configured.has(node) || membersOf(lab.found).nodes.length <= 1) refuseQuorumLoss(view, node, ['corosync']);
+  const peer = peerOf(lab, configured, node);
+  const settings = settingsOf(request);
+  const { demo } = settings;
+  refuseAuthority(settings, node);
+  const others = [...configured].filter((name) => name !== node);
+  return [
+    ...compareSteps(view, { from: node }, consentToRemove(request.name, node, force)),
+    ...(configured.has(node)
+      ? [
+          commandsStep(
+            `leave:${node}`,
+            `Remove ${node} from the cluster`,
+            [[pcs(peer, 'cluster node remove', node, ...(force || !runs ? ['--force', '--skip-offline'] : []))]],
+            { timeout: 120_000 },
+          ),
+        ]
+      : []),
+    ...(runs
+      ? [
+          {
+            kind: 'power-cut' as const,
+            id: `end:${node}`,
+            title: `Kill ${node}`,
+            timeout: 30_000,
+            note: 'Otherwise its ovn-controller would create its chassis again.',
+            nodes: [node],
+          },
+        ]
+      : []),
+    commandsStep(
+      `forget-member:${node}`,
+      `Remove ${node} from Pacemaker's memory`,
+      connectedMembers(lab, configured, node).map((by) => [forgetMember(by, node)]),
+      { note: 'The request of pcs can get lost. Then the node would come back.' },
+    ),
+    ...(settings.balanced
+      ? [configureStep(`Remove ${node} from HAProxy`, others.toSorted(), subnets, settings, { reload: true })]
+      : []),
+    {
+      kind: 'wait',
+      id: `without:${node}`,
+      title: `Wait until the cluster no longer counts ${node}`,
+      timeout: 60_000,
+      unmet: (now) => missingRemoval(now, node, others),
+      script: [on(peer, 'crm_resource', '--wait', '--timeout=60')],
+    },
+    commandsStep(`forget:${node}`, `Remove ${node} from OVN`, [
+      [
+        on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
+        ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))] : []),
+      ],
+    ]),
+    {
+      kind: 'remove-nodes',
+      id: `remove:${node}`,
+      title: `Remove the container of ${node}`,
+      timeout: 60_000,
+      nodes: [node],
+    },
+  ];
+}
+
+/** Also waits until the databases are promoted elsewhere, because the next step writes to them. */
+function missingRemoval(view: LabView, node: string, others: readonly string[]): string | null {
+  // It keeps its copies of the databases until its container is removed.
+  const counted = missingVoteRemoval(
+    { ...view, databases: view.databases.filter(({ id }) => id === membership.id) },
+    node,
+  );
+  if (counted !== null) return counted;
+  const online = view.members.filter(({ name, status }) => others.includes(name) && status === 'online');
+  return (
+    missingMembership(view, others) ??
+    missingPromotion(view) ??
+    missingCopies(
+      view,
+      online.map(({ name }) => name),
+    )
+  );
+}
+
+/** Connected members on which Pacemaker runs, so that commands there reach the cluster. */
+function connectedMembers({ found, view }: LabNow, configured: ReadonlySet<string>, but: string): readonly string[] {
+  return (
+    found.nodes
+      .filter((one) => one.state === 'running' && one.node !== but && configured.has(one.node))
+      .map((one) => one.node)
+      .toSorted()
+      // A disconnected node responds, but cannot reach the others.
+      .filter(
+        (name) =>
+          view === null ||
+          view.nodes.some((node) => node.name === name && node.services.includes('pacemaker') && !node.cut),
+      )
+  );
+}
+
+/** A node on which commands for the cluster can run. @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown */
+export function peerOf(lab: LabNow, configured: ReadonlySet<string>, but: string): string {
+  refuseUnresponsive(lab);
+  const [peer] = connectedMembers(lab, configured, but);
+  if (peer === undefined)
+    throw new LabError(
+      'node/not-running',
+      `Pacemaker does not run on any ${lab.found.nodes.some(({ node }) => node === but) ? 'other ' : ''}connected node.`,
+      { fix: 'Start the cluster on a node.' },
+    );
+  return peer;
+}

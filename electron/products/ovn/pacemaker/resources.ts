@@ -1,0 +1,127 @@
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Step } from '../../../steps/step.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { clone, pcs, resource, virtualIp } from './commands.ts';
+import type { PacemakerSettings } from './settings.ts';
+import { agentCertificates } from './tls.ts';
+
+/** The old and the new configuration. Both files stay on the node, so that users can read them. */
+const [before, prepared] = ['/root/cluster-before.xml', '/root/cluster.xml'];
+
+/** The 20 to 30 s of the agents are too short for a busy machine. */
+const patience = 'op start timeout=90s op stop timeout=60s';
+const patienceNote =
+  'The longer timeouts are for busy machines, because Pacemaker does not repeat a start or stop that took too long.';
+
+/**
+ * The resources from OVN's documentation (for pcs 0.9) in the syntax of pcs 0.11. The notes of the steps show the differences. The configuration is
+ * prepared in a file and pushed as a whole ({@link pushStep}), as pcs(8) recommends. So Pacemaker decides only once, and an interrupted plan leaves
+ * nothing behind.
+ * @param runs whether the cluster runs. A new one is configured before it starts
+ * @param view resources that exist in it are left out. Null if there are none
+ */
+export function prepareSteps(
+  by: string,
+  ip: string,
+  settings: PacemakerSettings,
+  runs: boolean,
+  view: LabView | null,
+): readonly Step[] {
+  const entities = view?.entities?.entities ?? [];
+  const there = (name: string) => entities.some((one) => one.name === name);
+  const says = (name: string, label: string, text: string) =>
+    entities.some(
+      (one) => one.name === name && one.facts.some((fact) => fact.label === label && fact.value.includes(text)),
+    );
+  const { monitor } = settings;
+  const step = (done: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
+    done ? [] : [commandsStep(id, title, [[pcs(by, `-f ${prepared} ${line}`)]], { note })];
+  const addressSteps = () => [
+    ...step(
+      there(virtualIp),
+      'address',
+      'Create the resource for the address',
+      `resource create ${virtualIp} ocf:heartbeat:IPaddr2 ip=${ip} ${patience} op monitor interval=${monitor.address}s`,
+      `In the documentation: op monitor interval=30s. ${patienceNote}`,
+    ),
+    ...step(
+      says(virtualIp, 'Constraints', `promote ${clone}`),
+      'order',
+      'Promote first, then start the address',
+      `constraint order promote ${clone} then ${virtualIp}`,
+      'As in the documentation.',
+    ),
+    ...step(
+      says(virtualIp, 'Constraints', `${virtualIp} with`),
+      'colocation',
+      'Keep the address with the promoted server',
+      `constraint colocation add ${virtualIp} with Promoted ${clone} score=INFINITY`,
+      `In the documentation: pcs constraint colocation add ${virtualIp} with master ${clone} score=INFINITY. The word "master" is deprecated.`,
+    ),
+  ];
+  return [
+    commandsStep(
+      'prepare',
+      runs ? 'Save the configuration to a file' : 'Create an empty configuration in a file',
+      [[on(by, 'sh', '-c', `cibadmin ${runs ? '--query' : '--empty'} >${before}`), on(by, 'cp', before, prepared)]],
+      { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
+    ),
+    ...(there(resource)
+      ? repairSteps(step, says(resource, 'Clone', clone))
+      : step(
+          false,
+          'resource',
+          'Create the promotable resource for the databases',
+          [
+            `resource create ${resource} ocf:ovn:ovndb-servers`,
+            ...agentParameters(ip, settings),
+            patience,
+            `op monitor interval=${monitor.unpromoted}s`,
+            `op monitor role=Promoted interval=${monitor.promoted}s`,
+            `promotable ${clone} notify=true`,
+          ].join(' '),
+          `In the documentation: pcs resource create ${resource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.balanced ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${clone} ${resource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${patienceNote}`,
+        )),
+    ...(settings.balanced ? [] : addressSteps()),
+  ];
+}
+
+/** Pushes the prepared configuration. Only the differences, because the nodes add themselves to the configuration in the meantime. */
+export const pushStep = (by: string): Step =>
+  commandsStep(
+    'push',
+    'Push the configuration to the cluster',
+    [[pcs(by, `cluster cib-push ${prepared} diff-against=${before}`)]],
+    { note: 'The documentation changes the cluster one command at a time.' },
+  );
+
+/** In an incomplete lab of an older Quorate, the resource may be disabled and not promotable. */
+const repairSteps = (
+  step: (done: boolean, id: string, title: string, line: string, note: string) => readonly Step[],
+  promotable: boolean,
+): readonly Step[] => [
+  ...step(
+    promotable,
+    'promotable',
+    'Make it promotable',
+    `resource promotable ${resource} ${clone} meta notify=true`,
+    `In the documentation: pcs resource master ${clone} ${resource} meta notify="true". The command no longer exists, and the order of the arguments has changed.`,
+  ),
+  ...step(false, 'enable', 'Enable it', `resource enable ${resource}`, 'It may have been created in a disabled state.'),
+];
+
+/** Required parameters, and those that differ from the defaults of the agent. */
+function agentParameters(ip: string, settings: PacemakerSettings): readonly string[] {
+  const { ovnCtl, nbPort, sbPort, nbProtocol, sbProtocol, manageNorthd, probeInterval } = settings;
+  return [
+    `master_ip=${ip}`,
+    ...(settings.balanced ? ['listen_on_master_ip_only=no'] : []),
+    `ovn_ctl=${ovnCtl}`,
+    ...(nbPort === 6641 ? [] : [`nb_master_port=${nbPort}`]),
+    ...(nbProtocol === 'tcp' ? [] : [`nb_master_protocol=${nbProtocol}`, ...agentCertificates('nb')]),
+    ...(sbPort === 6642 ? [] : [`sb_master_port=${sbPort}`]),
+    ...(sbProtocol === 'tcp' ? [] : [`sb_master_protocol=${sbProtocol}`, ...agentCertificates('sb')]),
+    ...(manageNorthd ? ['manage_northd=yes'] : []),
+    ...(probeInterval === 5000 ? [] : [`inactive_probe_interval=${probeInterval}`]),
+  ];
+}

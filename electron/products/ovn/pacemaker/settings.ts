@@ -1,0 +1,237 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabRequest, Parameter } from '../../../../shared/model/request.ts';
+import { demoParameter } from '../info.ts';
+import type { Transport } from '../raft/commands.ts';
+import { statsPort } from './haproxy-config.ts';
+
+/** The parsed settings of this recipe. */
+export interface PacemakerSettings {
+  /** Milliseconds without a response after which Corosync considers a node lost. */
+  readonly token: number;
+  /** Last number of the virtual IP address, or of the balancer's address. */
+  readonly masterIp: number;
+  /** The address belongs to a load balancer on its own node. If not, it moves with the promoted server. */
+  readonly balanced: boolean;
+  readonly ovnCtl: string;
+  readonly nbPort: number;
+  readonly sbPort: number;
+  readonly nbProtocol: Transport;
+  readonly sbProtocol: Transport;
+  readonly manageNorthd: boolean;
+  /** Milliseconds. */
+  readonly probeInterval: number;
+  /** Seconds. */
+  readonly monitor: { readonly unpromoted: number; readonly promoted: number; readonly address: number };
+  readonly noQuorumPolicy: string;
+  readonly demo: boolean;
+}
+
+const integer = (
+  key: string,
+  title: string,
+  help: string,
+  range: { default: number; min: number; max: number; unit: string },
+): Parameter => ({
+  ...{ key, title, help, type: 'integer' as const },
+  ...range,
+});
+
+const protocol = (key: string, of: string): Parameter => ({
+  key,
+  title: `${of} protocol`,
+  help: `Protocol between the ${of} server and its clients and backups (${key}). With ssl, every node gets a certificate, issued by ovs-pki on node-1.`,
+  type: 'choice',
+  default: 'tcp',
+  choices: [
+    { value: 'tcp', title: 'tcp' },
+    { value: 'ssl', title: 'ssl' },
+  ],
+});
+
+/** Parameters of the resource agent `ocf:ovn:ovndb-servers` (OVN 23.03) keep their original names. */
+const all: readonly Parameter[] = [
+  integer(
+    'token',
+    'Token timeout',
+    'If a node does not respond for this long, Corosync considers it lost. The third node adds 650 ms. The default of Corosync is 3000 ms.',
+    {
+      ...{ default: 1000, min: 500, max: 60_000, unit: 'ms' },
+    },
+  ),
+  integer(
+    'master_ip',
+    'Last number of the shared address',
+    'The address that clients and backups connect to, in the management network (master_ip). It moves with the promoted server, or belongs to the load balancer.',
+    {
+      ...{ default: 100, min: 20, max: 250, unit: '' },
+    },
+  ),
+  {
+    key: 'address',
+    title: 'Who has the shared address',
+    help: 'The two setups in the documentation of OVN. HAProxy runs on its own node without privileges and checks which server is active. The agent then gets listen_on_master_ip_only=no.',
+    type: 'choice',
+    default: 'vip',
+    choices: [
+      { value: 'vip', title: 'vip: the promoted node, by IPaddr2' },
+      { value: 'haproxy', title: 'haproxy: a load balancer' },
+    ],
+  },
+  {
+    key: 'ovn_ctl',
+    title: 'Path of ovn-ctl',
+    help: 'The script with which the agent starts and stops the servers (ovn_ctl).',
+    type: 'text',
+    default: '/usr/share/ovn/scripts/ovn-ctl',
+    max: 200,
+    required: true,
+  },
+  integer(
+    'nb_master_port',
+    'Northbound port',
+    'The port on which clients and backups reach the Northbound server (nb_master_port).',
+    {
+      default: 6641,
+      min: 1024,
+      max: 65_535,
+      unit: '',
+    },
+  ),
+  protocol('nb_master_protocol', 'Northbound'),
+  integer(
+    'sb_master_port',
+    'Southbound port',
+    'The port on which clients and backups reach the Southbound server (sb_master_port).',
+    {
+      default: 6642,
+      min: 1024,
+      max: 65_535,
+      unit: '',
+    },
+  ),
+  protocol('sb_master_protocol', 'Southbound'),
+  {
+    key: 'manage_northd',
+    title: 'Let Pacemaker run ovn-northd',
+    help: 'The agent runs ovn-northd on the promoted node (manage_northd). Otherwise every node runs one, and all but one of them wait.',
+    type: 'boolean',
+    default: false,
+  },
+  integer(
+    'inactive_probe_interval',
+    'Probe interval for idle clients',
+    'After this time without a message, the servers check whether a client still responds (inactive_probe_interval).',
+    {
+      ...{ default: 5000, min: 1000, max: 600_000, unit: 'ms' },
+    },
+  ),
+  integer('monitorInterval', 'Monitor interval, backups', 'How often Pacemaker checks the backup servers.', {
+    default: 10,
+    min: 1,
+    max: 600,
+    unit: 's',
+  }),
+  integer(
+    'monitorPromoted',
+    'Monitor interval, promoted',
+    'How often Pacemaker checks the promoted servers. It can take this long until it notices a killed server. The value must differ from that for backups.',
+    {
+      ...{ default: 15, min: 1, max: 600, unit: 's' },
+    },
+  ),
+  integer(
+    'monitorAddress',
+    'Monitor interval, address',
+    'How often Pacemaker checks that the address is still on its node. It can take this long until a disconnected node notices that it lost it. If the network returns earlier, either of two promoted nodes can win.',
+    {
+      ...{ default: 30, min: 1, max: 600, unit: 's' },
+    },
+  ),
+  {
+    key: 'noQuorumPolicy',
+    title: 'What nodes without quorum do',
+    help: 'The cluster property no-quorum-policy. It has no effect with two nodes, because each of them has quorum alone (two_node).',
+    type: 'choice',
+    default: 'stop',
+    choices: [
+      { value: 'stop', title: 'stop: stops all resources' },
+      { value: 'demote', title: 'demote: demotes promoted resources, stops the rest' },
+      { value: 'freeze', title: 'freeze: keeps running resources, starts no others' },
+      { value: 'ignore', title: 'ignore: continues, so a network failure leaves two promoted nodes' },
+    ],
+  },
+  demoParameter,
+];
+const often: readonly string[] = ['address', 'demo'];
+export const parameters = all.map((one): Parameter => (often.includes(one.key) ? one : { ...one, rare: true }));
+
+/** The settings of a lab that is there: it may have shrunk to one node, with which none is formed. */
+export function settingsOf(request: LabRequest): PacemakerSettings {
+  return readSettings({ ...request, nodes: Math.max(2, request.nodes) });
+}
+
+/** @throws LabError 'input/invalid' with field `nodes` or `settings.KEY` for what cannot form a lab */
+export function readSettings(request: LabRequest): PacemakerSettings {
+  const { settings, nodes } = request;
+  if (nodes < 2) {
+    throw new LabError('input/invalid', 'A cluster with one node cannot fail over.', {
+      field: 'nodes',
+      fix: 'Use 2 or 3.',
+    });
+  }
+  const ovnCtl = String(settings['ovn_ctl']);
+  if (!/^\/[\w./-]+$/.test(ovnCtl))
+    throw new LabError('input/invalid', `"${ovnCtl.slice(0, 40)}" is not an absolute path.`, {
+      field: 'settings.ovn_ctl',
+      fix: 'Use /usr/share/ovn/scripts/ovn-ctl',
+    });
+  const [nbPort, sbPort] = [Number(settings['nb_master_port']), Number(settings['sb_master_port'])];
+  if (nbPort === sbPort)
+    throw new LabError('input/invalid', `Both servers cannot listen on port ${sbPort}.`, {
+      field: 'settings.sb_master_port',
+      fix: `Use ${nbPort + 1}`,
+    });
+  const monitor = {
+    unpromoted: Number(settings['monitorInterval']),
+    promoted: Number(settings['monitorPromoted']),
+    // Labs from before this setting existed use the value from OVN's documentation.
+    address: Number(settings['monitorAddress'] ?? 30),
+  };
+  if (monitor.unpromoted === monitor.promoted)
+    throw new LabError(
+      'input/invalid',
+      'The monitors for backups and for promoted servers must have different intervals.',
+      {
+        field: 'settings.monitorPromoted',
+        fix: `Use ${monitor.promoted + 1}`,
+      },
+    );
+  const balanced = settings['address'] === 'haproxy';
+  if (balanced) refuseBalanced(request, nbPort, sbPort);
+  return {
+    balanced,
+    ...{ token: Number(settings['token']), masterIp: Number(settings['master_ip']), ovnCtl, nbPort, sbPort, monitor },
+    nbProtocol: settings['nb_master_protocol'] === 'ssl' ? 'ssl' : 'tcp',
+    sbProtocol: settings['sb_master_protocol'] === 'ssl' ? 'ssl' : 'tcp',
+    manageNorthd: settings['manage_northd'] === true,
+    probeInterval: Number(settings['inactive_probe_interval']),
+    noQuorumPolicy: String(settings['noQuorumPolicy']),
+    demo: settings['demo'] === true,
+  };
+}
+
+/** OVN's documentation: "code for load balancer have been tested to work with tcp protocol". HAProxy's check uses plain text, too. */
+function refuseBalanced({ settings }: LabRequest, ...ports: readonly number[]): void {
+  for (const key of ['nb_master_protocol', 'sb_master_protocol'])
+    if (settings[key] === 'ssl')
+      throw new LabError('input/invalid', 'HAProxy checks the servers in plain text, so they must use tcp.', {
+        field: `settings.${key}`,
+        fix: 'Use tcp, or address=vip.',
+      });
+  const taken = ports.indexOf(statsPort);
+  if (taken >= 0)
+    throw new LabError('input/invalid', `HAProxy uses port ${statsPort} for its statistics.`, {
+      field: `settings.${taken === 0 ? 'nb' : 'sb'}_master_port`,
+      fix: `Use ${statsPort + 1}.`,
+    });
+}

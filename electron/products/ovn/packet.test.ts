@@ -1,0 +1,56 @@
+import { describe, expect, test } from 'vitest';
+import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
+import type { Step } from '../../steps/step.ts';
+import { recipes } from '../index.ts';
+import { joinedPacketStep } from './packet.ts';
+import { placeOf } from '../../recipes/lab-objects.ts';
+import { found, labOf, names, running, subnets, typed, viewOf } from '../../../test/fakes/products/plans.ts';
+import type { Lab } from '../../recipes/recipe.ts';
+
+const fresh = { found: found(), view: null };
+const deploy = (lab: Lab): readonly Step[] => recipes.get(lab.request.recipe)?.deploy(lab) ?? [];
+
+describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind) => {
+  test('ends with a ping to every other node', () => {
+    expect(typed(deploy(labOf(kind, fresh))).slice(-2)).toEqual([
+      'node-1: ping -q -c 1 -i 0.02 -w 30 -I vm1 10.0.0.2',
+      'node-1: ping -q -c 1 -i 0.02 -w 30 -I vm1 10.0.0.3',
+    ]);
+  });
+
+  test('tests the tunnels without a ping if there are no workloads', () => {
+    expect(deploy(labOf(kind, fresh, { demo: false })).at(-1)).toMatchObject({ id: 'packet', kind: 'wait' });
+  });
+});
+
+test('a lab that has been in use is finished without a ping, which its ACLs could drop', () => {
+  const steps = deploy(labOf('ovn-raft', { found: running, view: viewOf(names) }));
+  expect(steps.at(-1)).toMatchObject({ id: 'packet', kind: 'wait' });
+});
+
+test('no packet is sent with one node, or without a cluster', () => {
+  const lab = labOf('ovn-raft', fresh);
+  const plans = [{ ...lab, request: { ...lab.request, nodes: 1 } }, labOf('microovn', fresh, { form: false })];
+  expect(plans.map((one) => deploy(one).at(-1)?.id)).toEqual(['health', 'ready']);
+});
+
+describe('a new node', () => {
+  const step = joinedPacketStep(placeOf('node-3', subnets), placeOf('node-1', subnets));
+  const unmet = (states: readonly TunnelView['state'][], cut: readonly string[] = []) => {
+    const view = {
+      nodes: names.map((name) => ({ name, state: 'running', cut: cut.includes(name) })),
+      tunnels: states.map((state, index) => ({ from: names[index], to: 'node-3', state })),
+      logical: { chassis: names.map((name) => ({ name, hostname: name })), sb: { answers: true } },
+    };
+    return step.unmet(view as unknown as LabView);
+  };
+
+  test('needs one tunnel that is up, whatever is wrong with other nodes', () => {
+    expect(unmet(['down', 'up'])).toBeNull();
+    expect(unmet(['down', 'unknown'])).toBe('no packet has crossed the tunnel between node-3 and any other node');
+  });
+
+  test('needs none if no other chassis can answer', () => {
+    expect(unmet(['down', 'down'], ['node-1', 'node-2'])).toBeNull();
+  });
+});

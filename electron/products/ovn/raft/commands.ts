@@ -1,0 +1,119 @@
+import type { DatapathType } from '../datapath.ts';
+import type { OvnPlace } from '../info.ts';
+import { on } from '../../../recipes/commands.ts';
+
+/** One of OVN's two databases, with the names and ports that OVN uses (ovn-ctl(8)). */
+export interface OvnDatabase {
+  readonly id: 'nb' | 'sb';
+  /** Name inside OVSDB. */
+  readonly name: 'OVN_Northbound' | 'OVN_Southbound';
+  readonly raftPort: number;
+}
+
+export const databases: readonly OvnDatabase[] = [
+  { id: 'nb', name: 'OVN_Northbound', raftPort: 6643 },
+  { id: 'sb', name: 'OVN_Southbound', raftPort: 6644 },
+];
+
+/** The services of a member besides Open vSwitch: its database servers and their clients. After `sv up`, they also start with the node. */
+export const services = { servers: ['ovn-nb', 'ovn-sb'], clients: ['ovn-northd', 'ovn-controller'] } as const;
+
+/** This file exists as soon as runit supervises a service. Before that, `sv` fails (runsv(8), `supervise/ok`). */
+export const supervised = (service: string) => `/etc/service/${service}/supervise/ok`;
+
+export type Transport = 'tcp' | 'ssl';
+
+export interface OvnSettings {
+  readonly transport: Transport;
+  /** Milliseconds. */
+  readonly electionTimer: number;
+  readonly datapath: DatapathType;
+  readonly demo: boolean;
+}
+
+export const databaseFile = (database: OvnDatabase) => `/var/lib/ovn/ovn${database.id}_db.db`;
+export const controlSocket = (database: OvnDatabase) => `/var/run/ovn/ovn${database.id}_db.ctl`;
+export const clientSocket = (database: OvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
+
+/** E.g. `tcp:172.28.31.12:6643`. */
+export const raftAddress = (database: OvnDatabase, place: OvnPlace, transport: Transport) =>
+  `${transport}:${place.address.mgmt}:${database.raftPort}`;
+
+/** Creates the database file of the first server. @param electionTimer in milliseconds */
+export function createCluster(database: OvnDatabase, place: OvnPlace, transport: Transport, electionTimer: number) {
+  return on(
+    place.node,
+    'ovsdb-tool',
+    `--election-timer=${electionTimer}`,
+    'create-cluster',
+    databaseFile(database),
+    `/usr/share/ovn/ovn-${database.id}.ovsschema`,
+    raftAddress(database, place, transport),
+  );
+}
+
+/** Creates the database file of another server. When this server starts, it joins the cluster of `remote`. */
+export function joinCluster(database: OvnDatabase, place: OvnPlace, remote: OvnPlace, transport: Transport) {
+  return on(
+    place.node,
+    'ovsdb-tool',
+    'join-cluster',
+    databaseFile(database),
+    database.name,
+    raftAddress(database, place, transport),
+    raftAddress(database, remote, transport),
+  );
+}
+
+/** The addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb` for ovn-northd and ovn-nbctl. */
+export function remoteSettings(places: readonly OvnPlace[], transport: Transport): readonly string[] {
+  const all = (port: number) => places.map((place) => `${transport}:${place.address.mgmt}:${port}`).join(',');
+  return [`external-ids:ovn-remote="${all(6642)}"`, `external-ids:ovn-nb="${all(6641)}"`];
+}
+
+/** Makes a node a chassis. With the demo, it also gets its workload port in the same transaction. */
+export function chassisSettings(
+  place: OvnPlace,
+  places: readonly OvnPlace[],
+  { transport, datapath, demo }: OvnSettings,
+) {
+  return on(
+    place.node,
+    ...words('ovs-vsctl --timeout=20 set'),
+    'open_vswitch',
+    '.',
+    `external-ids:system-id=${place.node}`,
+    `external-ids:hostname=${place.node}`,
+    ...remoteSettings(places, transport),
+    'external-ids:ovn-encap-type=geneve',
+    `external-ids:ovn-encap-ip=${place.address.underlay}`,
+    ...words(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
+    ...(demo ? workloadPort(place) : []),
+  );
+}
+
+/** The internal port `vmK` of node-K. The node sets its address at each start. */
+export function workloadPort(place: OvnPlace): readonly string[] {
+  const port = `vm${place.number}`;
+  return [
+    ...words(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
+    `mac="${workloadMac(place)}"`,
+    `external-ids:iface-id=${port}`,
+    `external-ids:quorate-address=10.0.0.${place.number}/24`,
+  ];
+}
+
+/** Creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
+export function logicalPorts(places: readonly OvnPlace[]): readonly string[] {
+  return [
+    ...words('--may-exist ls-add ls0'),
+    ...places.flatMap((place) => [
+      ...words(`-- --may-exist lsp-add ls0 vm${place.number} -- lsp-set-addresses vm${place.number}`),
+      `${workloadMac(place)} 10.0.0.${place.number}`,
+    ]),
+  ];
+}
+
+const workloadMac = (place: OvnPlace) => `02:00:00:00:00:${String(place.number).padStart(2, '0')}`;
+
+const words = (line: string) => line.split(' ');

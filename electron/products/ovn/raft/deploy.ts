@@ -1,0 +1,228 @@
+import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
+import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../../recipes/lab-objects.ts';
+import { datapathEnvironment, datapathOf } from '../datapath.ts';
+import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
+import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
+import { exampleSteps } from '../workloads/example.ts';
+import { packetSteps } from '../packet.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import {
+  chassisSettings,
+  clientSocket,
+  createCluster,
+  databaseFile,
+  databases,
+  joinCluster,
+  logicalPorts,
+  services,
+  supervised,
+  type OvnDatabase,
+  type OvnSettings,
+} from './commands.ts';
+import { hasServers, serversAmong } from './servers.ts';
+import { certificateSteps } from './tls.ts';
+
+/** The settings of a request, with their types. */
+export function readSettings(request: LabRequest): OvnSettings {
+  const { transport, electionTimer, demo } = request.settings;
+  return {
+    transport: transport === 'ssl' ? 'ssl' : 'tcp',
+    electionTimer: Number(electionTimer),
+    datapath: datapathOf(request),
+    demo: demo === true,
+  };
+}
+
+/** What all nodes of a lab have in common. */
+export const nodeOf = (request: LabRequest, image: string): NodeKind => ovnNode(image, datapathEnvironment(request));
+
+/** Creates the clusters, or finishes an incomplete lab: nodes whose servers respond are not changed. */
+export function deploySteps(lab: OvnLab): readonly Step[] {
+  const { request, subnets, image } = lab;
+  const { transport, demo } = readSettings(request);
+  const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
+  const ran = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
+  const servers = serversAmong(request, places);
+  const clients = places.filter((place) => !servers.includes(place));
+  const chains = servers.map((place) => [
+    ...formChain(request, place, servers, lab.view, ran.has(place.node)),
+    ...(demo && place === places[0] ? demoCommands(place, places, lab.view === null) : []),
+  ]);
+  const withoutCertificate = places.filter(({ node }) => !hasCertificate(lab, node));
+  const health = healthStep(request, places);
+  return [
+    ...imageAndNetworkSteps(request, subnets, 'ovn', nodeOf(request, image)),
+    nodesStep(request, places, nodeOf(request, image)),
+    ...(transport === 'ssl' && withoutCertificate.length > 0
+      ? certificateSteps(withoutCertificate, withoutCertificate.length === places.length)
+      : []),
+    commandsStep(
+      'form',
+      demo ? 'Form the Raft clusters, connect the workload ports' : 'Form the Raft clusters',
+      chains,
+      { timeout: 30_000, ...(clients.length === 0 ? { asNodesStart: true } : {}) },
+    ),
+    ...(clients.length === 0
+      ? []
+      : [
+          commandsStep(
+            'chassis',
+            'Connect the other nodes as chassis',
+            clients.map((place) => chassisChain(request, place, servers)),
+            { timeout: 180_000 },
+          ),
+        ]),
+    health,
+    ...packetSteps(lab, places, demo, health),
+    ...exampleSteps(lab, '', places),
+  ];
+}
+
+/** The commands that make one node a member: its two database servers, its chassis and its daemons. Existing servers are not changed. */
+export function formChain(
+  request: LabRequest,
+  place: OvnPlace,
+  /** The nodes with database servers. */
+  places: readonly OvnPlace[],
+  /** The current state; null if no node has ever run. */
+  view: LabView | null,
+  /** The node has run before, so it may have servers or files. */
+  ran: boolean,
+): readonly NodeCommand[] {
+  if (!hasServers(request, place.node)) return chassisChain(request, place, places);
+  const { transport, electionTimer } = readSettings(request);
+  const missing = databases.filter((database) => !ran || !serves(view, database, place.node));
+  const files = missing.flatMap((database) => {
+    const remote = serverToJoin(view, database, place, places);
+    return remote === null
+      ? [...refuseSecondCluster(view, database), createCluster(database, place, transport, electionTimer)]
+      : joinCluster(database, place, remote, transport);
+  });
+  return [
+    // An interrupted attempt can leave a file without a server.
+    ...(ran && missing.length > 0 ? [on(place.node, 'rm', '-f', ...missing.map(databaseFile))] : []),
+    ...files,
+    // The node has just started, so its supervisor may not be ready.
+    on(place.node, 'wait-for', ...services.servers.map(supervised)),
+    // The servers connect to each other while Open vSwitch creates its bridges.
+    on(place.node, 'sv', 'up', ...services.servers),
+    ...chassisChain(request, place, places),
+  ];
+}
+
+/** Fails if a stopped server belongs to a cluster. Only its file says so: one that has yet to join has no cluster ID (ovsdb-tool(1)). */
+function refuseSecondCluster(view: LabView | null, database: OvnDatabase): readonly NodeCommand[] {
+  const replicas = view?.databases.find(({ id }) => id === database.id)?.replicas ?? [];
+  const refusal = `This stopped server belongs to a cluster. Run sv up ovn-${database.id}, then finish the lab.`;
+  const check = `if ovsdb-tool db-cid ${databaseFile(database)} >/dev/null; then echo "${refusal}" >&2; exit 1; fi`;
+  return replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => on(node, 'sh', '-c', check));
+}
+
+/** Connects a node to the databases on these servers. */
+function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly OvnPlace[]): readonly NodeCommand[] {
+  const settings = readSettings(request);
+  return [
+    // On a busy machine Open vSwitch may still be starting. Without this, ovs-vsctl(8) fails at once, or tries again only after a second.
+    on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
+    chassisSettings(place, servers, settings),
+    on(place.node, 'sv', 'up', ...(hasServers(request, place.node) ? services.clients : ['ovn-controller'])),
+    ...(settings.demo ? [on(place.node, 'workload-ports')] : []),
+  ];
+}
+
+/**
+ * The node whose server lets another one join: the leader, otherwise any member, otherwise the first node. Null for the first node of a new cluster.
+ */
+function serverToJoin(
+  view: LabView | null,
+  { id }: OvnDatabase,
+  place: OvnPlace,
+  places: readonly OvnPlace[],
+): OvnPlace | null {
+  const database = view?.databases.find((one) => one.id === id);
+  const others = places.filter(({ node }) => node !== place.node);
+  const leader = database === undefined ? null : quorumOf(database).leader;
+  // A server that is still joining cannot accept others.
+  const serving = others.filter(({ node }) =>
+    database?.replicas.some((one) => one.node === node && one.answers && one.kind !== 'joining'),
+  );
+  const server = serving.find(({ node }) => node === leader) ?? serving[0] ?? places[0];
+  return server === undefined || server.node === place.node ? null : server;
+}
+
+/**
+ * Whether this node has a server of that database.
+ * @throws LabError 'source/silent' if it does not respond, since creating a second server could destroy the first one
+ */
+function serves(view: LabView | null, database: OvnDatabase, node: string): boolean {
+  const replica = replicaOf(view?.databases ?? [], database.id, node);
+  if (replica?.kind === 'none') return false;
+  // It has its file and only has to be started, e.g. if the deploy was killed just before `sv up`.
+  if (replica?.kind === 'stopped') return true;
+  if (replica === undefined || !replica.answers) {
+    throw new LabError('source/silent', `${node} does not respond, so it is unknown whether it is a member.`, {
+      fix: `Restart ${node}, then finish the lab.`,
+    });
+  }
+  return true;
+}
+
+function replicaOf(views: readonly DatabaseView[], id: string, node: string): Replica | undefined {
+  return views.find((database) => database.id === id)?.replicas.find((replica) => replica.node === node);
+}
+
+/** A node has its certificate if one of its servers responds or its chassis is registered, since these use TLS. */
+function hasCertificate(lab: OvnLab, node: string): boolean {
+  if (!hasServers(lab.request, node)) return lab.view !== null && missingChassis(lab.view, [node]) === null;
+  return (
+    lab.view !== null && databases.some(({ id }) => replicaOf(lab.view?.databases ?? [], id, node)?.answers === true)
+  );
+}
+
+/**
+ * Creates the logical switch of the demo. In a new cluster the first node has a server that works, so the command can use its local socket. On a
+ * busy machine it may not lead any more, and then passes the write on.
+ */
+function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boolean): readonly NodeCommand[] {
+  const local = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
+  return [
+    on(place.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
+    on(place.node, 'ovn-nbctl', ...(isNew ? local : []), '--timeout=20', ...logicalPorts(places)),
+  ];
+}
+
+/**
+ * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports exist. After a join this only
+ * checks the new node, since a problem of another node does not make the join fail.
+ */
+export function healthStep(request: LabRequest, places: readonly OvnPlace[]): StepOf<'wait'> {
+  const { demo } = readSettings(request);
+  const servers = serversAmong(request, places).map(({ node }) => node);
+  const nodes = places.map(({ node }) => node);
+  const [only] = nodes;
+  return {
+    kind: 'wait',
+    id: 'health',
+    title:
+      nodes.length === 1
+        ? `Wait until the databases and the chassis of ${only} are ready`
+        : 'Wait until every database and chassis is ready',
+    timeout: Math.max(60_000, nodes.length * 6000),
+    unmet: (view) =>
+      missingReplicas(view, 'nb', servers) ??
+      missingReplicas(view, 'sb', servers) ??
+      missingChassis(view, nodes) ??
+      (demo ? missingPorts(view, nodes) : null),
+    script: nodes.flatMap((node) => [
+      ...(servers.includes(node) ? databases : []).map((database) =>
+        on(node, 'ovsdb-client', '--timeout=60', 'wait', clientSocket(database), database.name, 'connected'),
+      ),
+      on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
+    ]),
+  };
+}

@@ -1,0 +1,108 @@
+import { withUnfinished } from '../observe/members/members-unfinished.ts';
+import { observeOvn } from '../observe/observe-ovn.ts';
+import { nodeLimits } from '../../../../shared/model/request.ts';
+import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
+import {
+  demoParameter,
+  northbound,
+  ovnNetworks,
+  ovnPurpose,
+  ovnSources,
+  southbound,
+  switchPrivileges,
+} from '../info.ts';
+import { placeOf } from '../../../recipes/lab-objects.ts';
+import { checkDatapath, datapathParameter } from '../datapath.ts';
+import { addWorkload } from '../workloads/add-workload.ts';
+import { exampleParameter } from '../workloads/example.ts';
+import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
+import { deploySteps, readSettings } from './deploy.ts';
+import { addSteps, removeSteps } from './resize.ts';
+import { hasServers } from './servers.ts';
+import { ovnLogs } from '../logs.ts';
+
+const info: Omit<RecipeInfo, 'flows'> = {
+  kind: 'ovn-raft',
+  title: 'OVN on Raft',
+  purpose: ovnPurpose,
+  summary: "Northbound and Southbound as Raft clusters, set up with OVN's own tools.",
+  defaultNodes: 3,
+  maxNodes: nodeLimits.max,
+  databases: [northbound, southbound],
+  parameters: [
+    {
+      key: 'transport',
+      title: 'Protocol of the databases',
+      help: 'Used by the servers and clients of the databases. For TLS, ovs-pki on node-1 issues the certificates.',
+      type: 'choice',
+      default: 'tcp',
+      choices: [
+        { value: 'tcp', title: 'tcp: not encrypted' },
+        { value: 'ssl', title: 'ssl: TLS' },
+      ],
+    },
+    {
+      key: 'electionTimer',
+      title: 'Raft election timer',
+      help: 'A follower that receives nothing from its leader for this long starts an election.',
+      type: 'integer',
+      default: 1000,
+      min: 100,
+      max: 600_000,
+      unit: 'ms',
+    },
+    datapathParameter,
+    demoParameter,
+    exampleParameter,
+  ],
+  console: [
+    'ovn-nbctl show',
+    'ovn-sbctl show',
+    'ovs-vsctl show',
+    'ovs-appctl -t /var/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound',
+    'ovs-appctl -t /var/run/ovn/ovnsb_db.ctl cluster/status OVN_Southbound',
+    'ping -c 3 -I vm1 10.0.0.2',
+  ],
+  privileges: switchPrivileges,
+  canResize: true,
+  hasNetwork: true,
+};
+
+/** A client of OVN has the addresses of all servers, and writes to the leader. */
+const canary: Canary = {
+  database: northbound.id,
+  schema: 'OVN_Northbound',
+  remotes: ({ request, subnets, nodes }) =>
+    nodes.map((node) => ({
+      address: `${readSettings(request).transport}:${placeOf(node, subnets).address['mgmt']}:6641`,
+      node,
+    })),
+  tls: (request, node) =>
+    readSettings(request).transport === 'tcp'
+      ? null
+      : {
+          certificate: `/etc/ovn/${node}-cert.pem`,
+          key: `/etc/ovn/${node}-privkey.pem`,
+          authority: '/etc/ovn/cacert.pem',
+        },
+  killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
+};
+
+/** Plain OVN with both databases as Raft clusters, set up by hand as in its documentation. */
+export const ovnRaft = defineRecipe({
+  info,
+  image: 'ovn',
+  logs: ovnLogs,
+  networks: () => ovnNetworks,
+  check: checkDatapath,
+  deploy: deploySteps,
+  addMember: addSteps,
+  removeMember: removeSteps,
+  flows: [addWorkload('')],
+  canary,
+  observe: (context) =>
+    withUnfinished(
+      observeOvn(context, { ...ovnSources, isClient: (node) => !hasServers(context.request, node) }),
+      context,
+    ),
+});

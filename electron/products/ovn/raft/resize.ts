@@ -1,0 +1,225 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
+import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
+import type { OvnPlace, OvnSubnets, OvnLab } from '../info.ts';
+import { refuseQuorumLoss, serversOn } from '../../../recipes/database-health.ts';
+import { hasNoLeader, missingRemoval } from '../health.ts';
+import type { LabNow } from '../../../recipes/recipe.ts';
+import { joinedPacketStep } from '../packet.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import {
+  clientSocket,
+  controlSocket,
+  databases,
+  logicalPorts,
+  raftAddress,
+  remoteSettings,
+  services,
+  type OvnDatabase,
+  type Transport,
+} from './commands.ts';
+import { formChain, healthStep, nodeOf, readSettings } from './deploy.ts';
+import { hasServers, serversAmong } from './servers.ts';
+import { authority, certificateSteps } from './tls.ts';
+
+/** Lets a new node join both databases, and gives its address to all other nodes. */
+export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
+  const { request, subnets, image, node } = lab;
+  const { transport, demo } = readSettings(request);
+  const view = viewOf(lab);
+  const place = placeOf(node, subnets);
+  const others = runningPlaces(lab, subnets).filter((other) => other.node !== node);
+  const before = formedPlaces(lab, subnets).filter((other) => other.node !== node);
+  const isServer = hasServers(request, node);
+  const all = isServer ? [...before, place] : before;
+  // Nodes only need the addresses of servers.
+  const toUpdate = isServer ? others : [];
+  const peer = (others.find((other) => other.node === leaderOf(view, 'nb')) ?? firstOf(others)).node;
+  const ran = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
+  return [
+    nodesStep(request, [place], nodeOf(request, image)),
+    ...(transport === 'ssl' ? certificateSteps([place], false) : []),
+    commandsStep(
+      `join:${node}`,
+      `Join ${node}`,
+      [formChain(request, place, all, view, ran), ...toUpdate.map((other) => updateAddresses(other, all, transport))],
+      {
+        timeout: 30_000,
+        undo: [
+          on(node, 'sv', 'down', ...services.clients, ...services.servers),
+          ...(isServer ? databases : []).flatMap((database) =>
+            kick(peer, database, [raftAddress(database, place, transport)]),
+          ),
+          ...toUpdate.map((other) => setRemotes(other, before, transport)),
+          ...forget(peer, node, demo),
+        ],
+      },
+    ),
+    ...(demo
+      ? [
+          commandsStep(
+            `demo:${node}`,
+            `Connect the workload port of ${node}`,
+            [[on(peer, 'ovn-nbctl', '--timeout=20', ...logicalPorts([place]))]],
+            { timeout: 30_000, busy: hasNoLeader },
+          ),
+        ]
+      : []),
+    healthStep(request, [place]),
+    joinedPacketStep(place, placeOf(peer, subnets)),
+  ];
+}
+
+/**
+ * A running node leaves with `cluster/leave`. If it does not run, or with `force`, another node removes it with `cluster/kick`.
+ * @throws LabError 'input/invalid' if a database would lose its quorum
+ */
+export function removeSteps(lab: OvnLab & { readonly node: string; readonly force: boolean }): readonly Step[] {
+  const { request, subnets, node, force } = lab;
+  const { transport, demo } = readSettings(request);
+  const view = viewOf(lab);
+  refuseQuorumLoss(view, node, ['nb', 'sb']);
+  if (transport === 'ssl' && node === authority) {
+    throw new LabError('input/invalid', `${node} has the certificate authority of this lab.`, {
+      field: 'node',
+      fix: 'Remove another node.',
+    });
+  }
+  const places = runningPlaces(lab, subnets);
+  const others = places.filter((other) => other.node !== node);
+  const left = formedPlaces(lab, subnets).filter((other) => other.node !== node);
+  const graceful = !force && places.some((other) => other.node === node);
+  const peer = others.find((other) => other.node === leaderOf(view, 'nb'))?.node ?? firstOf(others).node;
+  const removeStep: Step = {
+    kind: 'remove-nodes',
+    id: `remove:${node}`,
+    title: `Remove ${node}`,
+    timeout: 60_000,
+    nodes: [node],
+  };
+  if (!hasServers(request, node)) {
+    // Otherwise its ovn-controller would create the chassis again.
+    const stop = places.some((other) => other.node === node) ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
+    return [
+      commandsStep(`forget:${node}`, `Delete the chassis of ${node}`, [[...stop, ...forget(peer, node, demo)]], {
+        busy: hasNoLeader,
+      }),
+      removeStep,
+      removedStep(serversAmong(request, others), node),
+    ];
+  }
+  return [
+    graceful ? leaveStep(peer, node, view) : kickStep(peer, node, view),
+    commandsStep(
+      `forget:${node}`,
+      `Remove ${node} from the settings of the others`,
+      [
+        ...others.filter((other) => other.node !== peer).map((other) => updateAddresses(other, left, transport)),
+        [...updateAddresses(placeOf(peer, subnets), left, transport), ...forget(peer, node, demo)],
+      ],
+      { timeout: 30_000, busy: hasNoLeader },
+    ),
+    removeStep,
+    removedStep(serversAmong(request, others), node),
+  ];
+}
+
+/** The node leaves the databases. If it has replaced a server before, the old one may still be listed, and is kicked. */
+function leaveStep(peer: string, node: string, view: LabView): Step {
+  const own = databases.filter((database) => {
+    const [all, old] = [listedOn(view, database, node, 'all'), listedOn(view, database, node, 'old')];
+    return all.length > old.length;
+  });
+  return commandsStep(
+    `leave:${node}`,
+    `${node} leaves both databases`,
+    [
+      [
+        on(node, 'sv', 'down', ...services.clients),
+        ...databases.flatMap((database) => kick(peer, database, listedOn(view, database, node, 'old'))),
+        ...own.map((database) => on(node, 'ovs-appctl', '-t', controlSocket(database), 'cluster/leave', database.name)),
+        ...own.map((database) =>
+          on(node, 'ovsdb-client', '--timeout=20', 'wait', clientSocket(database), database.name, 'removed'),
+        ),
+      ],
+    ],
+    { timeout: 30_000 },
+  );
+}
+
+function kickStep(peer: string, node: string, view: LabView): Step {
+  return commandsStep(
+    `kick:${node}`,
+    `Remove ${node} from both databases`,
+    [databases.flatMap((database) => kick(peer, database, listedOn(view, database, node, 'all')))],
+    { timeout: 30_000 },
+  );
+}
+
+function listedOn(view: LabView, { id }: OvnDatabase, node: string, which: 'all' | 'old'): readonly string[] {
+  const database = view.databases.find((one) => one.id === id);
+  return database === undefined ? [] : serversOn(database, node, which);
+}
+
+/** Works on any member: a follower passes the request on to the leader. @param servers ids, or addresses if each belongs to only one server */
+function kick(peer: string, database: OvnDatabase, servers: readonly string[]): readonly NodeCommand[] {
+  return servers.map((server) =>
+    on(peer, 'ovs-appctl', '-t', controlSocket(database), 'cluster/kick', database.name, server),
+  );
+}
+
+/** Sets the addresses of all servers on a node, and restarts its ovn-northd, which only reads them when it starts. */
+function updateAddresses(place: OvnPlace, all: readonly OvnPlace[], transport: Transport): readonly NodeCommand[] {
+  return [setRemotes(place, all, transport), on(place.node, 'sv', 'term', 'ovn-northd')];
+}
+
+function setRemotes(place: OvnPlace, all: readonly OvnPlace[], transport: Transport): NodeCommand {
+  return on(place.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(all, transport));
+}
+
+function forget(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
+  return [
+    on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
+    ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))] : []),
+  ];
+}
+
+function removedStep(others: readonly OvnPlace[], node: string): Step {
+  const names = others.map((other) => other.node);
+  return {
+    kind: 'wait',
+    id: `without:${node}`,
+    title: `Wait until no database lists ${node}`,
+    timeout: 30_000,
+    unmet: (view) => missingRemoval(view, node),
+    script: names.flatMap((name) =>
+      databases.map((database) =>
+        on(name, 'ovsdb-client', '--timeout=30', 'wait', clientSocket(database), database.name, 'connected'),
+      ),
+    ),
+  };
+}
+
+function runningPlaces(lab: LabNow, subnets: OvnSubnets): readonly OvnPlace[] {
+  return lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => placeOf(node, subnets));
+}
+
+/** Nodes that may have a server, including stopped ones: these return with the same address. */
+function formedPlaces(lab: OvnLab, subnets: OvnSubnets): readonly OvnPlace[] {
+  return lab.found.nodes
+    .filter(({ node, state }) => state !== 'created' && hasServers(lab.request, node))
+    .map(({ node }) => placeOf(node, subnets));
+}
+
+function leaderOf(view: LabView, id: string): string | null {
+  const database = view.databases.find((one) => one.id === id);
+  return database === undefined ? null : quorumOf(database).leader;
+}
+
+function firstOf(places: readonly OvnPlace[]): OvnPlace {
+  const [first] = places;
+  if (first === undefined) throw new LabError('node/not-running', 'No other node is running.');
+  return first;
+}

@@ -1,0 +1,161 @@
+import type { OwnedPort } from '../../../../shared/network/graph.ts';
+import { titleOf, type Acl, type LogicalNetwork, type LogicalRouter } from '../../../../shared/network/network.ts';
+import { contains, endpointOf, subnetOf } from '../../../lib/ip.ts';
+import type { MatchedFlow, Passage } from './trace-output.ts';
+
+/** What a switch or router did with the packet. `text` has no full stop. */
+export interface Explanation {
+  readonly text: string;
+  readonly stage: string | null;
+  /** Ids of the rows that matched. */
+  readonly matched: readonly string[];
+}
+
+/** A flow that comes from a row of the user. */
+interface Finding {
+  readonly id: string | null;
+  readonly stage: string;
+  readonly text: string;
+  readonly drops?: boolean;
+}
+
+/**
+ * Rows are found by what their flows say. `stage-hint` would not do: equal flows of several switches are one row, whose hint names only one ACL.
+ * @param leaves the port by which the packet left; null if it did not
+ */
+export function explainPassage(
+  network: LogicalNetwork,
+  at: OwnedPort,
+  passage: Passage,
+  leaves: string | null,
+): Explanation {
+  const findings = passage.flows.flatMap((flow) => {
+    const own = at.kind === 'router' ? routerFinding(at.owner, flow) : aclFinding(network, at.owner.acls, flow);
+    return own ?? balancerFinding(network, at.owner.loadBalancers, flow) ?? [];
+  });
+  const matched = [...new Set(findings.flatMap(({ id }) => id ?? []))];
+  const last = passage.flows.at(-1);
+  if (leaves === null) {
+    const cause = findings.findLast(({ drops }) => drops === true);
+    return { text: cause?.text ?? dropText(last), stage: cause?.stage ?? last?.stage ?? null, matched };
+  }
+  const passed = findings.filter(({ drops }) => drops !== true);
+  if (passed.length === 0) {
+    const lookup = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
+    return { text: `Forwards to ${leaves}`, stage: lookup?.stage ?? null, matched };
+  }
+  return {
+    text: [...new Set(passed.map(({ text }) => text))].join('. '),
+    stage: passed.at(-1)?.stage ?? null,
+    matched,
+  };
+}
+
+/** Whether the packet has ended as a ping that a router answers. */
+export const answersPing = ({ flows }: Passage): boolean =>
+  /^icmp(4\.type = 0|6\.type = 129);$/m.test(flows.at(-1)?.actions ?? '');
+
+/** Whether the packet has ended because a router first has to ask for the MAC address of the next hop. */
+export const asksForMac = ({ flows }: Passage): boolean => flows.at(-1)?.stage === 'lr_in_arp_request';
+
+/** The priority of an ACL's flow is its own plus 1000 (ovn-northd(8), "Ingress Table: from-lport ACL evaluation"). */
+function aclFinding(
+  network: LogicalNetwork,
+  ids: readonly string[],
+  { stage, priority, match }: MatchedFlow,
+): Finding | null {
+  const [, side] = /^ls_(in|out)_acl(?:_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
+  if (side === undefined) return null;
+  const fits = (acl: Acl) =>
+    acl.direction === (side === 'in' ? 'from-lport' : 'to-lport') &&
+    acl.priority + 1000 === priority &&
+    (match === acl.match || match.endsWith(`(${acl.match})`)) &&
+    ids.includes(acl.id);
+  const acl = network.acls.find(fits);
+  if (acl === undefined) return null;
+  const does = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
+    acl.action
+  ];
+  const name = acl.name === '' ? `${acl.priority} (${acl.match})` : acl.name;
+  const drops = acl.action === 'drop' || acl.action === 'reject';
+  return { id: acl.id, stage, text: `ACL ${name} ${does ?? 'allows the packet'}`, drops };
+}
+
+function routerFinding(router: LogicalRouter, { stage, priority, match, actions }: MatchedFlow): Finding | null {
+  const drops = /^drop;$/m.test(actions);
+  const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
+  if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
+    const isIt = (one: string) => (subnetOf(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === subnetOf(prefix);
+    const route = router.routes.find((one) => isIt(one.prefix));
+    const [, port] = /^outport = "(.*)";$/m.exec(actions) ?? [];
+    const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
+    const text = drops
+      ? `The route for ${prefix} discards the packet`
+      : `Routes ${prefix} to ${port ?? 'one of several next hops'}${via}`;
+    return { id: route?.id ?? null, stage, text, drops };
+  }
+  const policy = router.policies.find(
+    (one) => stage === 'lr_in_policy' && one.priority === priority && one.match === match,
+  );
+  if (policy !== undefined) {
+    const does = drops
+      ? 'drops the packet'
+      : policy.action === 'reroute'
+        ? `sends it to ${policy.nextHops.join(' or ')}`
+        : 'allows the packet';
+    return { id: policy.id, stage, text: `Policy ${priority} (${match}) ${does}`, drops };
+  }
+  const [, kind, address] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
+  if (address === undefined) return null;
+  const rule = router.nat.find(({ externalIp, logicalIp }) =>
+    kind === 'snat'
+      ? contains(externalIp, address) && match.includes(`.src == ${logicalIp} `)
+      : contains(logicalIp, address) && match.includes(`.dst == ${externalIp}`),
+  );
+  return {
+    id: rule?.id ?? null,
+    stage,
+    text: `NAT changes the ${kind === 'snat' ? 'source' : 'destination'} to ${address}`,
+  };
+}
+
+function balancerFinding(
+  network: LogicalNetwork,
+  ids: readonly string[],
+  { stage, match, actions }: MatchedFlow,
+): Finding | null {
+  if (stage !== 'ls_in_lb' && stage !== 'lr_in_dnat') return null;
+  const words = match.split(/[\s()]+/);
+  const found = network.loadBalancers
+    .filter(({ id }) => ids.includes(id))
+    .flatMap((balancer) => balancer.vips.map((one) => ({ balancer, backends: one.backends, ...endpointOf(one.vip) })))
+    .filter(
+      ({ balancer, address, port }) =>
+        words.includes(address) &&
+        (port === null || (words.includes(String(port)) && match.includes(balancer.protocol))),
+    );
+  const [best] = found.toSorted((a, b) => (b.port ?? 0) - (a.port ?? 0));
+  if (best === undefined) return null;
+  const { balancer, backends } = best;
+  const drops = !actions.includes('backends=');
+  const does = drops
+    ? 'has no backend'
+    : backends.length === 1
+      ? `sends it to ${backends[0]}`
+      : `picks one of its ${backends.length} backends`;
+  return { id: balancer.id, stage, text: `Load balancer ${titleOf(balancer)} ${does}`, drops };
+}
+
+/** By the stage of the last flow (ovn-northd(8)). */
+const dropTexts: readonly (readonly [RegExp, string])[] = [
+  [/^lr_in_ip_routing/, 'No route to the destination'],
+  [/^lr_in_arp_request$/, 'The router does not know the MAC address of the next hop yet, and asks for it'],
+  [/^lr_in_(ip_input|unsnat)$/, 'The router itself does not accept this packet'],
+  [/^lr_in_admission$/, 'The router does not accept packets on this port'],
+  [/_acl/, 'No ACL allows the packet'],
+  [/_port_sec$/, 'Port security drops the packet'],
+  [/_l2_(lkup|unknown)$/, 'No enabled port has the MAC address of the next hop'],
+];
+
+const dropText = (flow: MatchedFlow | undefined) =>
+  dropTexts.find(([stage]) => stage.test(flow?.stage ?? ''))?.[1] ?? 'The packet goes no further';

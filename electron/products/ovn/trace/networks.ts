@@ -1,0 +1,133 @@
+import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { LogicalFlows, LogicalNetwork } from '../../../../shared/network/network.ts';
+import type { Hop, SentPacket, Trace, TraceInput } from '../../../../shared/network/trace.ts';
+import type { Engine, FoundNode } from '../../../engines/engine.ts';
+import type { Labs } from '../../../labs/labs.ts';
+import type { Recipe } from '../../../recipes/recipe.ts';
+import { asksForMac } from './explain-passage.ts';
+import { hopsOf } from './hops.ts';
+import { readLogicalFlows } from './logical-flows.ts';
+import { postsOf } from './posts.ts';
+import { probeOf, type Probe } from './probe.ts';
+import { sendPacket, type Arrival } from './send-packet.ts';
+import { notSent, sentWords } from './sent-words.ts';
+import { simulate } from './simulate.ts';
+
+/** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
+const limits = { observe: 10_000, command: 60_000 };
+
+interface Parts {
+  readonly engine: Pick<Engine, 'exec' | 'attach'>;
+  readonly labs: Pick<Labs, 'inspect' | 'network' | 'find'>;
+  readonly recipes: ReadonlyMap<string, Recipe>;
+}
+
+/** A lab at the moment of a question. */
+interface Seen {
+  readonly view: LabView;
+  readonly network: LogicalNetwork;
+  readonly running: readonly FoundNode[];
+}
+
+/** Answers questions about the logical networks of labs. */
+export class Networks {
+  constructor(private readonly parts: Parts) {}
+
+  /** @throws LabError 'input/invalid' if the lab has no logical network, 'source/silent' if no server of the Northbound responds */
+  async inspect(lab: string): Promise<LogicalNetwork> {
+    return (await this.#see(lab)).network;
+  }
+
+  async flows(lab: string, id: string, signal: AbortSignal): Promise<LogicalFlows> {
+    const seen = await this.#see(lab);
+    if (![...seen.network.switches, ...seen.network.routers].some((one) => one.id === id))
+      throw new LabError('input/unknown', 'This switch or router does not exist any more.', { field: 'id' });
+    const { output, ...ran } = await this.#askSouthbound(seen, 'ovn-sbctl', ['lflow-list', id], signal);
+    return { ...ran, flows: readLogicalFlows(output) };
+  }
+
+  async trace(lab: string, asked: TraceInput, signal: AbortSignal): Promise<Trace> {
+    const seen = await this.#see(lab, { warnings: true });
+    const probe = probeOf(seen.network, asked);
+    let { passages, ...simulated } = await this.#simulate(seen, probe, signal);
+    let sent: SentPacket | null = null;
+    if (asked.send === true) {
+      const arrival = await this.#send(seen, probe, simulated.hops, signal);
+      // The real packet has made the router learn the address that it was missing.
+      if (passages.some(asksForMac)) ({ passages, ...simulated } = await this.#simulate(seen, probe, signal));
+      sent =
+        typeof arrival === 'object' && 'why' in arrival
+          ? notSent(arrival.why)
+          : sentWords(seen.network, simulated.hops, probe.destination, arrival);
+    }
+    const dropped = simulated.hops.find(({ state }) => state === 'dropped');
+    const { protocol, port, source, destination } = probe;
+    const headline =
+      dropped === undefined ? `Delivered to ${simulated.hops.at(-1)?.name}` : `Dropped at ${dropped.name}`;
+    return {
+      from: probe.from.port.name,
+      to: asked.to,
+      source,
+      destination,
+      protocol,
+      port,
+      delivered: dropped === undefined,
+      headline,
+      ...simulated,
+      at: Date.now(),
+      sent,
+    };
+  }
+
+  async #see(lab: string, wait: { readonly warnings?: true } = {}): Promise<Seen> {
+    const { labs, recipes } = this.parts;
+    const view = await labs.inspect(lab, { timeout: limits.observe, ...wait });
+    if (recipes.get(view.request.recipe)?.info.hasNetwork !== true)
+      throw new LabError('input/invalid', `${lab} has no logical network. Only labs with OVN have one.`, {
+        field: 'lab',
+      });
+    const network = labs.network(lab);
+    if (network === null || view.logical.nb.observedAt === null)
+      throw new LabError('source/silent', `No server of the Northbound of ${lab} responds.`, {
+        fix: 'Repair the lab first.',
+      });
+    return { view, network, running: (await labs.find(lab)).nodes.filter(({ state }) => state === 'running') };
+  }
+
+  async #simulate(seen: Seen, probe: Probe, signal: AbortSignal) {
+    const ovnTrace = (words: readonly string[]) => this.#askSouthbound(seen, 'ovn-trace', words, signal);
+    const { passages, simulation } = await simulate(seen.network, probe, ovnTrace);
+    return { passages, simulation, hops: hopsOf(seen.network, seen.view.tunnels, probe, passages) };
+  }
+
+  async #send(seen: Seen, probe: Probe, hops: readonly Hop[], signal: AbortSignal): Promise<Arrival | { why: string }> {
+    const { name, boundTo } = probe.from.port;
+    const from = seen.running.find(({ node }) => node === boundTo?.node);
+    if (from === undefined) return { why: `${name} is not on a running node` };
+    if ('missing' in probe.next) return { why: `${name} would not find the MAC address of the next hop` };
+    const posts = postsOf(seen.network, probe, hops, seen.running);
+    return sendPacket(this.parts.engine, { probe, nextMac: probe.next.mac, from }, posts, signal);
+  }
+
+  /** Runs a program of OVN against the server that the network is read from, whether it leads or not. */
+  async #askSouthbound({ network, running }: Seen, program: string, rest: readonly string[], signal: AbortSignal) {
+    const { answers, node, socket } = network.southbound;
+    const on = running.find((one) => one.node === node);
+    if (!answers || on === undefined)
+      throw new LabError('source/silent', 'The Southbound does not respond, or has no quorum.', {
+        fix: 'Repair the lab first.',
+      });
+    const words = [program, `--db=unix:${socket}`, '--no-leader-only', ...rest];
+    const timeout = limits.command * (on.patience ?? 1);
+    const { exitCode, stdout, stderr, timedOut } = await this.parts.engine.exec(on.id, words, { timeout, signal });
+    if (timedOut)
+      throw new LabError('command/timeout', `${program} on ${on.node} did not finish within ${timeout / 1000} s.`);
+    if (exitCode !== 0)
+      throw new LabError('command/failed', `${program} on ${on.node} ended with exit code ${exitCode}.`, {
+        detail: stderr,
+      });
+    return { command: shellLine(words), node: on.node, output: stdout };
+  }
+}

@@ -1,0 +1,101 @@
+import { randomBytes } from 'node:crypto';
+import { LabError } from '../../../../shared/errors.ts';
+import type { Engine, FoundNode } from '../../../engines/engine.ts';
+import { frameOf } from './frame.ts';
+import { awaitCommand, exits, sendCommand, type Spot } from './packet-commands.ts';
+import type { Probe } from './probe.ts';
+
+/** Milliseconds for a command to start, and to end. */
+const limit = 20_000;
+const repeats = 15;
+
+/** A place where the packet may arrive. */
+export interface Post {
+  readonly node: FoundNode;
+  readonly spot: Spot;
+}
+
+/** `no-sender`, `no-post`: the node has no such interface, so nothing was sent. */
+export type Arrival = { readonly at: Post } | 'lost' | 'no-sender' | 'no-post';
+
+type Nodes = Pick<Engine, 'exec' | 'attach'>;
+
+/**
+ * Sends a real packet from the interface of a workload, and waits for it at several places.
+ * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
+ */
+export async function sendPacket(
+  engine: Nodes,
+  packet: { readonly probe: Probe; readonly nextMac: string; readonly from: FoundNode },
+  posts: readonly Post[],
+  cancel: AbortSignal,
+): Promise<Arrival> {
+  const { probe, nextMac, from } = packet;
+  const marker = randomBytes(4);
+  const timeout = limit * (from.patience ?? 1);
+  const done = new AbortController();
+  const signal = AbortSignal.any([cancel, done.signal]);
+  try {
+    const opened = await Promise.all(posts.map((post) => openPost(engine, post, marker, timeout, signal)));
+    const open = opened.filter((post) => post !== null);
+    if (open.length === 0) return 'no-post';
+    const command = sendCommand({ port: probe.from.port.name }, frameOf(probe, nextMac, [...marker]), repeats);
+    const sent = engine.exec(from.id, command, { timeout, signal }).then(async (result): Promise<Arrival> => {
+      if (result.exitCode === exits.noInterface) return 'no-sender';
+      if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
+      for (const post of open) post.giveUp();
+      const came = await Promise.all(open.map(({ arrival }) => arrival));
+      return came.find((one) => one !== null) ?? 'lost';
+    });
+    return await Promise.race([sent, ...open.map(async ({ arrival }) => (await arrival) ?? sent)]);
+  } finally {
+    done.abort();
+  }
+}
+
+interface OpenPost {
+  /** Null if nothing came. */
+  readonly arrival: Promise<{ readonly at: Post } | null>;
+  giveUp(): void;
+}
+
+/** Resolves when the node waits for the packet; with null if it has no such interface. */
+async function openPost(
+  engine: Nodes,
+  post: Post,
+  marker: Buffer,
+  timeout: number,
+  signal: AbortSignal,
+): Promise<OpenPost | null> {
+  const { node } = post;
+  const command = await engine.attach(node.id, awaitCommand(post.spot, marker), { tty: false });
+  let printed = '';
+  command.onError((bytes) => (printed += Buffer.from(bytes).toString()));
+  const ready = new Promise<'ready'>((resolve) => command.onData(() => resolve('ready')));
+  const ended = new Promise<number>((resolve, reject) => {
+    const stop = (error: LabError) => {
+      command.endInput();
+      reject(error);
+    };
+    const late = new LabError(
+      'command/timeout',
+      `${node.node} did not say within ${(2 * timeout) / 1000} s whether the packet arrived.`,
+    );
+    const timer = setTimeout(() => stop(late), 2 * timeout).unref();
+    const cancel = () => stop(new LabError('cancelled', 'Cancelled.'));
+    if (signal.aborted) cancel();
+    signal.addEventListener('abort', cancel, { once: true });
+    command.onEnd((code) => {
+      clearTimeout(timer);
+      if (code === 0 || code === exits.nothingCame || code === exits.noInterface) resolve(code);
+      else reject(failure(`${node.node} could not wait for the packet.`, printed));
+    });
+  });
+  if ((await Promise.race([ready, ended])) === exits.noInterface) return null;
+  const arrival = ended.then((code) => (code === 0 ? { at: post } : null));
+  // Nobody asks any more once another post has failed.
+  arrival.catch(() => undefined);
+  return { arrival, giveUp: () => command.endInput() };
+}
+
+const failure = (message: string, detail: string) => new LabError('command/failed', message, { detail });

@@ -1,0 +1,70 @@
+import { LabError } from '../../../../shared/errors.ts';
+
+/** A logical flow that the packet has matched. */
+export interface MatchedFlow {
+  /** E.g. `ls_out_acl_eval`. */
+  readonly stage: string;
+  readonly priority: number;
+  /** Empty if no flow of this stage matched, which drops the packet. */
+  readonly match: string;
+  /** One per line. */
+  readonly actions: string;
+}
+
+/** The packet in one switch or router, from its ingress pipeline on. */
+export interface Passage {
+  readonly inPort: string;
+  readonly flows: readonly MatchedFlow[];
+  /** The ports whose egress pipeline it has entered: several if it is flooded. */
+  readonly egress: readonly string[];
+  /** The ports by which it has left. */
+  readonly outputs: readonly string[];
+  /** The distributed gateway port to whose chassis it was sent. */
+  readonly gateway: string | null;
+}
+
+/** Actions that make another packet in its place: an ARP request, an error, or the answer to a ping. */
+const replaces = /^(?:(?:arp|nd_ns|icmp[46](?:_error)?|tcp_reset|reject) \{|icmp4\.type = 0;|icmp6\.type = 129;)/;
+
+/**
+ * Reads the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03). It ends where the packet is replaced by another one,
+ * although ovn-trace goes on with that.
+ * @throws LabError 'source/unreadable' if the packet has not entered any switch
+ */
+export function readTrace(output: string): readonly Passage[] {
+  type Open = { -readonly [K in keyof Passage]: Passage[K] };
+  const passages: Open[] = [];
+  for (const line of output.split('\n').map((one) => one.trim())) {
+    const last = passages.at(-1);
+    const [, inPort] = /^ingress\(dp="[^"]*", inport="(.*)"\)$/.exec(line) ?? [];
+    if (inPort !== undefined) passages.push({ inPort, flows: [], egress: [], outputs: [], gateway: null });
+    if (inPort !== undefined || last === undefined) continue;
+    const [, egress] = /^egress\(dp=.*, outport="(.*)"\)$/.exec(line) ?? [];
+    const [, out] = /^\/\* output to "(.*)", type "\w*" \*\/$/.exec(line) ?? [];
+    const [, gateway] = /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
+    const flow = flowOf(line);
+    const current = last.flows.at(-1);
+    if (egress !== undefined) last.egress = [...last.egress, egress];
+    else if (out !== undefined) last.outputs = [...last.outputs, out];
+    else if (gateway !== undefined) last.gateway = gateway;
+    else if (flow !== null) last.flows = [...last.flows, flow];
+    else if (current !== undefined && line.endsWith(';')) {
+      last.flows = last.flows.with(-1, { ...current, actions: `${current.actions}${line}\n` });
+      if (replaces.test(line)) break;
+    }
+  }
+  if (passages.length === 0)
+    throw new LabError('source/unreadable', 'ovn-trace did not follow the packet.', {
+      detail: output,
+      fix: 'The Southbound may not have this port yet. Check that ovn-northd runs.',
+    });
+  return passages;
+}
+
+function flowOf(line: string): MatchedFlow | null {
+  const [, stage, match = '', priority = '0'] =
+    /^\d+\. (\w+) \([^)]*\): (.*), priority (\d+), uuid [\da-f]+$/.exec(line) ??
+    /^\d+\. (\w+): no match/.exec(line) ??
+    [];
+  return stage === undefined ? null : { stage, priority: Number(priority), match, actions: '' };
+}

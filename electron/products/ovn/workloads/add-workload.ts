@@ -1,0 +1,102 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { FlowInfo } from '../../../../shared/model/recipe.ts';
+import type { Step } from '../../../steps/step.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { hasNoLeader, missingChassis } from '../health.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import { chooseWorkload } from './choose-workload.ts';
+import { installedCommand, interfaceOf, logicalPort, plugCommands, type Prefix } from './workload.ts';
+
+const text = { type: 'text', default: '', max: 200 } as const;
+
+const info: FlowInfo = {
+  id: 'add-workload',
+  title: 'Add a workload',
+  help: 'Creates a port on a logical switch, and an interface for it on this node, in place of a virtual machine. It is there again after a restart.',
+  group: 'Network',
+  on: 'node',
+  parameters: [
+    { ...text, key: 'switch', title: 'Logical switch', help: 'Its name, as in `ovn-nbctl ls-list`.', required: true },
+    {
+      ...text,
+      key: 'name',
+      title: 'Name of the port',
+      help: 'A new one, or one that is not bound yet. Empty: the name of the switch with a number.',
+    },
+    {
+      ...text,
+      key: 'address',
+      title: 'IPv4 address',
+      help: 'E.g. 10.1.0.20 or 10.1.0.20/24. Empty: the first free one in the subnet of the switch.',
+    },
+  ],
+};
+
+/** The action that puts a workload on any switch. */
+export const addWorkload = (prefix: Prefix): RecipeFlow => ({
+  info,
+  needs: 'nb',
+  plan: (asked) => plan(asked, prefix),
+});
+
+function plan({ request, view, node, settings, again }: FlowRequest, prefix: Prefix): readonly Step[] {
+  if (node === null) throw new LabError('internal', 'This action needs a node.');
+  if (view === null || !view.logical.nb.answers || !view.logical.sb.answers)
+    throw new LabError('source/silent', "OVN's databases do not respond, or have no quorum.", {
+      fix: 'Repair the lab first.',
+    });
+  if (view.nodes.find(({ name }) => name === node)?.state !== 'running')
+    throw new LabError('node/not-running', `${node} is not running.`, { field: 'node' });
+  if (missingChassis(view, [node]) !== null)
+    throw new LabError('input/invalid', `${node} is no chassis.`, { field: 'node' });
+  const setting = (key: string) => String(settings[key] ?? '').trim();
+  const onSwitch = setting('switch');
+  const workload = chooseWorkload(
+    view.logical,
+    { node, onSwitch, name: setting('name'), address: setting('address') },
+    again === true,
+  );
+  const { name, address, gateway, exists } = workload;
+  const nbctl = (...words: readonly string[]) => on(node, `${prefix}ovn-nbctl`, '--timeout=20', ...words);
+  const device = interfaceOf(name);
+  return [
+    ...(gateway === null ? [] : [routesStep(node)]),
+    ...(exists
+      ? []
+      : [
+          commandsStep(
+            'port',
+            `Create the port ${name} on ${onSwitch}`,
+            [[nbctl(...logicalPort(onSwitch, workload))]],
+            {
+              busy: hasNoLeader,
+              undo: [nbctl('--if-exists', 'lsp-del', name)],
+            },
+          ),
+        ]),
+    commandsStep(
+      'plug',
+      `Connect ${name} on ${node}`,
+      [[...plugCommands(request, prefix, workload), installedCommand(prefix, workload)]],
+      {
+        note: `${address}; try \`ping -I ${device} ${gateway ?? 'ADDRESS'}\` on ${node}`,
+        undo: [on(node, `${prefix}ovs-vsctl`, '--timeout=20', '--if-exists', 'del-port', 'br-int', device)],
+      },
+    ),
+  ];
+}
+
+/** The images of earlier versions give a workload its address, but no routes. */
+function routesStep(node: string): Step {
+  return commandsStep(
+    'routes',
+    `Check that ${node} can route workloads`,
+    [[on(node, 'grep', '-q', 'quorate-gateway', '/usr/local/sbin/workload-ports')]],
+    {
+      explain: () => ({
+        message: `${node} has the image of an earlier Quorate, which cannot give a workload a router.`,
+        fix: 'Deploy a new lab, or choose a switch without a router.',
+      }),
+    },
+  );
+}

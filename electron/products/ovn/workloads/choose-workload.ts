@@ -1,0 +1,117 @@
+import { withoutLength } from '../../../../shared/network/network.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import { macOf } from '../../../../shared/network/mac-address.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { contains, hostsOf, isAddress, isIpv6, subnetOf } from '../../../lib/ip.ts';
+import type { Workload } from './workload.ts';
+
+/** The settings of the action. Empty: choose one. */
+export interface Wish {
+  readonly node: string;
+  readonly onSwitch: string;
+  readonly name: string;
+  readonly address: string;
+}
+
+/**
+ * Completes what the user has left open. A port that exists and is not bound keeps its addresses.
+ * @param again this is a retry, so the port may already be on this node
+ * @throws LabError 'input/*'
+ */
+export function chooseWorkload(
+  logical: LogicalView,
+  wish: Wish,
+  again: boolean,
+): Workload & { readonly exists: boolean } {
+  const { node, onSwitch } = wish;
+  checkSwitch(logical, onSwitch);
+  const ports = logical.ports.filter(({ parent }) => parent === onSwitch);
+  const name = wish.name === '' ? freeName(logical, onSwitch) : wish.name;
+  const known = logical.ports.find((port) => port.name === name);
+  if (known !== undefined) checkFree(known, wish, again);
+  const routers = ports.flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer)).flatMap(ipv4Of);
+  const taken = [...routers, ...ports.filter((port) => port !== known).flatMap(ipv4Of)].map(withoutLength);
+  const [own = ''] = known === undefined ? [] : ipv4Of(known);
+  if (own !== '' && wish.address !== '' && withoutLength(wish.address) !== withoutLength(own))
+    throw invalid('address', `${name} already has the address ${own}.`, 'Leave the address empty.');
+  const address = addressOf(wish.address || own, routers, taken, onSwitch);
+  const gateway =
+    routers.map((router) => (contains(router, withoutLength(address)) ? withoutLength(router) : null)).find(Boolean) ??
+    null;
+  const mac = known && wordsOf(known).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
+  if (known !== undefined && (mac === undefined || own === ''))
+    throw invalid(
+      'name',
+      `${name} has no MAC and IPv4 address.`,
+      'Set them with `ovn-nbctl lsp-set-addresses`, or choose another name.',
+    );
+  return { name, node, mac: mac ?? macOf(withoutLength(address)), address, gateway, exists: known !== undefined };
+}
+
+const isIpv4 = (address: string) => isAddress(withoutLength(address)) && !isIpv6(address);
+const wordsOf = ({ addresses, dynamic = '' }: LogicalPortView) => [...addresses, dynamic].join(' ').split(/\s+/);
+const ipv4Of = (port: LogicalPortView) => wordsOf(port).filter(isIpv4);
+
+function checkSwitch({ switches }: LogicalView, name: string): void {
+  const count = switches.filter((one) => one.name === name).length;
+  if (count > 1) throw invalid('switch', `${count} switches have the name ${name}.`, 'Rename one of them.');
+  if (count === 1) return;
+  const names = switches.slice(0, 8).map((one) => one.name);
+  throw new LabError('input/unknown', `There is no switch "${name}".`, {
+    field: 'settings.switch',
+    fix: names.length === 0 ? 'Create one with `ovn-nbctl ls-add`.' : `Choose e.g. ${listed(names, 'or')}.`,
+  });
+}
+
+function checkFree({ name, parent, type, node }: LogicalPortView, wish: Wish, again: boolean): void {
+  const problem =
+    parent !== wish.onSwitch
+      ? `is a port of ${parent}`
+      : type !== ''
+        ? `is a port of the type ${type}`
+        : node !== null && !(again && node === wish.node)
+          ? `is already on ${node}`
+          : null;
+  if (problem !== null)
+    throw new LabError('input/taken', `${name} ${problem}.`, { field: 'settings.name', fix: 'Choose another name.' });
+}
+
+function freeName({ ports }: LogicalView, onSwitch: string): string {
+  const names = new Set(ports.map(({ name }) => name));
+  let number = 1;
+  while (names.has(`${onSwitch}-${number}`)) number += 1;
+  return `${onSwitch}-${number}`;
+}
+
+/** Without a router nothing says how large a subnet is. It is then taken to be a /24. */
+function addressOf(wanted: string, routers: readonly string[], taken: readonly string[], onSwitch: string): string {
+  if (wanted === '') {
+    const subnet = subnetOf(routers[0] ?? `${taken[0]}/24`);
+    if (subnet === null)
+      throw invalid('address', `Nothing on ${onSwitch} has an IPv4 address yet.`, 'Give one, e.g. 10.3.0.10/24.');
+    for (const host of hostsOf(subnet)) if (!taken.includes(host)) return `${host}/${subnet.split('/')[1]}`;
+    throw invalid('address', `${subnet} has no free address.`);
+  }
+  const length = routers.find((router) => contains(router, withoutLength(wanted)))?.split('/')[1] ?? '24';
+  const address = wanted.includes('/') ? wanted : `${wanted}/${length}`;
+  if (!isIpv4(address) || subnetOf(address) === null)
+    throw invalid('address', `"${wanted}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
+  if (!wanted.includes('/') && routers.length > 0 && !routers.some((router) => contains(router, wanted)))
+    throw invalid(
+      'address',
+      `${wanted} is not in ${listed(
+        routers.flatMap((router) => subnetOf(router) ?? []),
+        'or',
+      )}, so no router could reach it.`,
+      'If you want that, add a prefix length.',
+    );
+  if (taken.includes(withoutLength(address)))
+    throw new LabError('input/taken', `${withoutLength(address)} is in use on ${onSwitch}.`, {
+      field: 'settings.address',
+    });
+  return address;
+}
+
+const invalid = (key: string, message: string, fix?: string) =>
+  new LabError('input/invalid', message, { field: `settings.${key}`, ...(fix === undefined ? {} : { fix }) });

@@ -1,0 +1,106 @@
+import { withoutLength } from '../../../../shared/network/network.ts';
+import { macOf } from '../../../../shared/network/mac-address.ts';
+import type { Parameter } from '../../../../shared/model/request.ts';
+import type { Step } from '../../../steps/step.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { hasNoLeader } from '../health.ts';
+import type { OvnLab, OvnPlace } from '../info.ts';
+import { installedCommand, logicalPort, plugCommands, type Prefix, type Workload } from './workload.ts';
+
+/** Whether a lab is deployed with the network of {@link exampleSteps}. */
+export const exampleParameter: Parameter = {
+  key: 'example',
+  title: 'Routed example network',
+  help: 'Creates the router edge with a gateway and NAT, the switches web, db and public, their workloads, and ACLs that guard the database.',
+  type: 'boolean',
+  default: false,
+};
+
+/** The first three bytes of each switch's subnet. The router has `.1`. */
+const subnets = { web: '10.1.0', db: '10.2.0', public: '203.0.113' } as const;
+type Switch = keyof typeof subnets;
+
+/** Name, switch, last byte of the address, and the index of its node. The first gateway is on a node that no ping between `web-1` and `outside` needs. */
+const workloads: readonly (readonly [string, Switch, number, number])[] = [
+  ['web-1', 'web', 11, 0],
+  ['web-2', 'web', 12, 1],
+  ['db-1', 'db', 11, 2],
+  ['outside', 'public', 10, 2],
+];
+
+const words = (line: string) => ['--', ...line.split(' ')];
+
+/** Creates the example network, or what is missing of it. Empty for a lab without that setting. */
+export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: readonly OvnPlace[]): readonly Step[] {
+  if (request.settings['example'] !== true) return [];
+  const nodeAt = (index: number) => places[index % places.length]?.node ?? '';
+  const all = workloads.map(([name, onSwitch, host, index]) => {
+    const address = `${subnets[onSwitch]}.${host}`;
+    const workload: Workload = {
+      name,
+      node: nodeAt(index),
+      mac: macOf(address),
+      address: `${address}/24`,
+      gateway: `${subnets[onSwitch]}.1`,
+    };
+    return { onSwitch, workload };
+  });
+  const gateways = [...new Set([1, 2, 0].map(nodeAt))];
+  const nbctl = (...rest: readonly string[]) => on(nodeAt(0), `${prefix}ovn-nbctl`, '--timeout=20', ...rest);
+  const network = [
+    nbctl('--may-exist', 'lr-add', 'edge'),
+    ...(['web', 'db', 'public'] as const).map((name) =>
+      nbctl(
+        ...routedSwitch(name),
+        ...all.filter(({ onSwitch }) => onSwitch === name).flatMap(({ workload }) => logicalPort(name, workload)),
+      ),
+    ),
+    nbctl(
+      ...gateways.flatMap((node, index) => words(`lrp-set-gateway-chassis edge-public ${node} ${30 - 10 * index}`)),
+      ...words(`--may-exist lr-nat-add edge snat ${subnets.public}.1 ${subnets.web}.0/24`),
+    ),
+    nbctl(
+      ...acl('db-postgres', 1002, `ip4.src == ${subnets.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
+      ...acl('db-ping', 1002, 'icmp4', 'allow-related'),
+      ...acl('db-default', 1001, 'ip', 'drop'),
+    ),
+  ];
+  const plugs = [...new Set(all.map(({ workload }) => workload.node))].map((node) =>
+    all
+      .filter(({ workload }) => workload.node === node)
+      .flatMap(({ workload }) => [...plugCommands(request, prefix, workload), installedCommand(prefix, workload)]),
+  );
+  // A ping to a workload on the same node would not leave its kernel.
+  const targets = all.filter(({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0));
+  const addresses = [`${subnets.web}.1`, ...targets.map(({ workload }) => withoutLength(workload.address))];
+  const pings = addresses.map((address) =>
+    on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
+  );
+  return [
+    commandsStep('example', 'Create the example network', [network], { timeout: 90_000, busy: hasNoLeader }),
+    commandsStep('example-workloads', 'Connect its workloads', plugs, { timeout: 90_000 }),
+    // In a lab that has been in use, its user may have added ACLs, and a failure undoes the run.
+    ...(view === null
+      ? [commandsStep('example-packet', 'Ping through its router', [pings], { timeout: 100_000 })]
+      : []),
+  ];
+}
+
+function routedSwitch(name: Switch): readonly string[] {
+  const address = `${subnets[name]}.1`;
+  return [
+    `--may-exist ls-add ${name}`,
+    `--may-exist lrp-add edge edge-${name} ${macOf(address)} ${address}/24`,
+    `--may-exist lsp-add ${name} ${name}-edge`,
+    `lsp-set-type ${name}-edge router`,
+    `lsp-set-addresses ${name}-edge router`,
+    `lsp-set-options ${name}-edge router-port=edge-${name}`,
+  ].flatMap(words);
+}
+
+/** An ACL for packets to the database. */
+const acl = (name: string, priority: number, match: string, action: string) => [
+  ...words(`--may-exist --name=${name} acl-add db to-lport ${priority}`),
+  `outport == "db-1" && ${match}`,
+  action,
+];

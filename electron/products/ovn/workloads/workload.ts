@@ -1,0 +1,74 @@
+import { createHash } from 'node:crypto';
+import { withoutLength } from '../../../../shared/network/network.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
+import type { NodeCommand } from '../../../steps/step.ts';
+import { subnetOf } from '../../../lib/ip.ts';
+import { on } from '../../../recipes/commands.ts';
+import { datapathOf } from '../datapath.ts';
+
+/** What stands before the names of OVN's programs in a recipe: `microovn.` or nothing. */
+export type Prefix = '' | 'microovn.';
+
+/** A port of a logical switch that is an interface of a node, in place of a virtual machine. */
+export interface Workload {
+  readonly name: string;
+  readonly node: string;
+  readonly mac: string;
+  /** IPv4, with prefix length. */
+  readonly address: string;
+  /** The address of its router, if the switch has one. */
+  readonly gateway: string | null;
+}
+
+/** Linux allows 15 characters, and these names belong to the node itself or to Open vSwitch. */
+const usable = /^(?!eth\d|lo$|br-|ovs-|ovn-|genev|vxlan|all$|default$)[a-z\d][\w-]{0,14}$/i;
+
+/** The name of a workload's interface: its own if possible. */
+export const interfaceOf = (name: string): string =>
+  usable.test(name) ? name : `tap-${createHash('sha256').update(name).digest('hex').slice(0, 10)}`;
+
+/** The words for `ovn-nbctl` that create its logical port, if that does not exist. */
+export function logicalPort(onSwitch: string, { name, mac, address }: Workload): readonly string[] {
+  const addresses = `${mac} ${withoutLength(address)}`;
+  return ['--', '--may-exist', 'lsp-add', onSwitch, name, '--', 'lsp-set-addresses', name, addresses];
+}
+
+/** Creates its interface. The node reads the `quorate-` keys at each start, and sets the address and the routes. */
+export function plugCommands(request: LabRequest, prefix: Prefix, workload: Workload): readonly NodeCommand[] {
+  const { name, node, mac, address, gateway } = workload;
+  const device = interfaceOf(name);
+  const bridge = [
+    '--may-exist',
+    'add-br',
+    'br-int',
+    '--',
+    'set',
+    'bridge',
+    'br-int',
+    `datapath_type=${datapathOf(request)}`,
+  ];
+  return [
+    on(
+      node,
+      ...[`${prefix}ovs-vsctl`, '--timeout=20', ...bridge, '--', '--may-exist', 'add-port', 'br-int', device],
+      ...['--', 'set', 'interface', device, 'type=internal', `mac="${mac}"`],
+      `external-ids:iface-id=${/^[\w-]+$/.test(name) ? name : JSON.stringify(name)}`,
+      `external-ids:quorate-address=${address}`,
+      `external-ids:quorate-subnet=${subnetOf(address)}`,
+      ...(gateway === null ? [] : [`external-ids:quorate-gateway=${gateway}`]),
+    ),
+    on(node, 'workload-ports'),
+  ];
+}
+
+/** Waits until ovn-controller has bound its port and installed the flows. */
+export const installedCommand = (prefix: Prefix, { name, node }: Workload): NodeCommand =>
+  on(
+    node,
+    `${prefix}ovs-vsctl`,
+    '--timeout=30',
+    'wait-until',
+    'interface',
+    interfaceOf(name),
+    'external-ids:ovn-installed=true',
+  );

@@ -1,0 +1,204 @@
+import { describe, expect, it } from 'vitest';
+import { hasVotes } from '../../shared/model/database.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { ledger } from '../steps/ledger.ts';
+import { emptyLab } from '../runs/read-lab.ts';
+import { recipes } from './index.ts';
+import { requestedNodes } from '../recipes/lab-objects.ts';
+import { found, labOf, names, node, requestFor, running, typed, viewOf } from '../../test/fakes/products/plans.ts';
+
+describe('requestedNodes', () => {
+  it('contains all requested nodes until one has run, and only existing ones afterwards', () => {
+    const request = requestFor('ovn-raft');
+    expect(requestedNodes(request, found())).toEqual(names);
+    expect(requestedNodes(request, found(node('node-2', 'created')))).toEqual(
+      ['node-2', 'node-1', 'node-3'].toSorted(),
+    );
+    expect(requestedNodes(request, found(node('node-1', 'stopped'), node('node-4', 'created')))).toEqual([
+      'node-1',
+      'node-4',
+    ]);
+  });
+});
+
+describe('the plan of a deploy', () => {
+  it('lets a node of MicroOVN join again if it died during its join', () => {
+    const whole = viewOf(names);
+    const members = whole.members.map((one) => (one.name === 'node-3' ? { ...one, joining: true as const } : one));
+    const steps = recipes.get('microovn')?.deploy(labOf('microovn', { found: running, view: { ...whole, members } }));
+    expect(steps?.map(({ id }) => id).filter((id) => /^(ready|bootstrap|join)/.test(id))).toEqual([
+      'ready',
+      'join:node-3',
+    ]);
+  });
+
+  it('does not set up a complete lab again', () => {
+    for (const [kind, recipe] of recipes) {
+      const steps = recipe.deploy(labOf(kind, { found: running, view: viewOf(names) }));
+      expect(
+        typed(steps).filter((line) => /create-cluster|join-cluster|bootstrap|cluster (add|join)| rm /.test(line)),
+      ).toEqual([]);
+    }
+  });
+
+  it('is refused if a node does not respond, since it may be a member', () => {
+    const recipe = recipes.get('ovn-raft');
+    const plan = () => recipe?.deploy(labOf('ovn-raft', { found: running, view: viewOf(names, ['node-2']) }));
+    expect(plan).toThrow('node-2 does not respond, so it is unknown whether it is a member.');
+  });
+
+  /** The commands of ovn-raft if the servers of some nodes do not run. */
+  function finishWith(kinds: Readonly<Record<string, 'stopped' | 'none'>>): string {
+    const view = viewOf(names, Object.keys(kinds));
+    const databases = view.databases.map((database) => ({
+      ...database,
+      replicas: database.replicas.map((one) => ({ ...one, kind: kinds[one.node] ?? one.kind })),
+    }));
+    const lab = labOf('ovn-raft', { found: running, view: { ...view, databases } });
+    return typed(recipes.get('ovn-raft')?.deploy(lab) ?? []).join('\n');
+  }
+
+  it('starts a server that has its file but does not run, and keeps the file', () => {
+    const lines = finishWith({ 'node-2': 'stopped' });
+    expect(lines).toMatch(/node-2.*sv up ovn-nb ovn-sb/);
+    expect(lines).not.toMatch(/create-cluster|join-cluster| rm /);
+  });
+
+  it('checks that no stopped server has a cluster before it creates one', () => {
+    const lines = finishWith({ 'node-1': 'none', 'node-2': 'stopped', 'node-3': 'none' });
+    expect(lines).toMatch(/node-2.*db-cid.*\n.*node-1.*create-cluster/);
+  });
+
+  it("uses the kernel's datapath only in virtual machines", () => {
+    const recipe = recipes.get('ovn-raft');
+    const lab = labOf('ovn-raft', emptyLab, { datapath: 'kernel' });
+    expect(() => recipe?.check?.(lab.request)).toThrow("The kernel's datapath needs virtual machines");
+    const steps = recipe?.deploy({ ...lab, request: { ...lab.request, on: 'vm' } }) ?? [];
+    expect(typed(steps).filter((line) => line.includes('datapath_type=system'))).toHaveLength(3);
+    expect(typed(steps).join('\n')).not.toContain('datapath_type=netdev');
+  });
+
+  it('only starts the nodes of microovn if the user forms the cluster', () => {
+    const recipe = recipes.get('microovn');
+    const steps = recipe?.deploy(labOf('microovn', emptyLab, { form: false })) ?? [];
+    expect(steps.map(({ id }) => id)).toEqual(['image', 'networks', 'nodes', 'ready']);
+    expect(recipe?.formsCluster?.(requestFor('microovn', { form: false }))).toBe(false);
+    expect(recipe?.formsCluster?.(requestFor('microovn'))).toBe(true);
+  });
+
+  it('for microovn waits for the daemons while nodes start, and joins all nodes except the first in parallel', () => {
+    const steps = recipes.get('microovn')?.deploy(labOf('microovn', emptyLab, { demo: false })) ?? [];
+    const order = steps.map((step) => {
+      if (step.kind !== 'commands') return step.id;
+      return `${step.id}${step.asNodesStart === true ? ' as nodes start' : ''}${step.beside === true ? ' beside' : ''}`;
+    });
+    expect(order.slice(2)).toEqual([
+      'nodes',
+      'ready as nodes start',
+      'bootstrap',
+      'add:node-2',
+      'add:node-3 beside',
+      'join:node-2',
+      'join:node-3 beside',
+      'health',
+      'packet',
+    ]);
+  });
+});
+
+describe('removing a member', () => {
+  it('lets the node leave, or kicks it if it is not running', () => {
+    const recipe = recipes.get('ovn-raft');
+    const leave = typed(
+      recipe?.removeMember({
+        ...labOf('ovn-raft', { found: running, view: viewOf(names) }, { transport: 'ssl' }),
+        node: 'node-3',
+        force: false,
+      }) ?? [],
+    );
+    expect(leave).toContain('node-3: ovs-appctl -t /var/run/ovn/ovnnb_db.ctl cluster/leave OVN_Northbound');
+    const dead = found(node('node-1', 'running'), node('node-2', 'running'), node('node-3', 'stopped'));
+    const view = viewOf(names, ['node-3']);
+    const kick = typed(
+      recipe?.removeMember({
+        ...labOf('ovn-raft', { found: dead, view }, { transport: 'ssl' }),
+        node: 'node-3',
+        force: false,
+      }) ?? [],
+    );
+    expect(kick).toContain('node-1: ovs-appctl -t /var/run/ovn/ovnsb_db.ctl cluster/kick OVN_Southbound node-3');
+  });
+
+  it('of microovn works for the only voter if the other node can take over its vote', () => {
+    const pair = found(node('node-1', 'running'), node('node-2', 'running'));
+    const [alone, both] = [viewOf(['node-1']), viewOf(['node-1', 'node-2'])];
+    const databases = both.databases.map(
+      (one) => alone.databases.find(({ id }) => id === 'cluster' && id === one.id) ?? one,
+    );
+    const plan = (status: string, force: boolean) => () => {
+      const members = both.members.map((member) => ({ ...member, status }));
+      const view = { ...both, databases, members };
+      const recipe = recipes.get('microovn');
+      return typed(recipe?.removeMember({ ...labOf('microovn', { found: pair, view }), node: 'node-1', force }) ?? []);
+    };
+    expect(plan('ONLINE', false)()).toContain('node-2: microovn cluster remove node-1');
+    expect(plan('UNREACHABLE', false)).toThrow('would lose its quorum');
+    expect(plan('ONLINE', true)).toThrow('would lose its quorum');
+  });
+
+  const voting = [...recipes].filter(([, { info }]) => info.databases.some(({ protocol }) => hasVotes(protocol)));
+
+  it.each(voting.map(([kind]) => kind))('of %s is refused if a database would lose its quorum', (kind) => {
+    const remove = (view: LabView, name: string) => () =>
+      recipes.get(kind)?.removeMember({ ...labOf(kind, { found: running, view }), node: name, force: true });
+    expect(remove(viewOf(names, ['node-3']), 'node-2')).toThrow(
+      'would lose its quorum: 1 of 2 servers would respond, 2 are needed.',
+    );
+    expect(remove(viewOf(names, ['node-2', 'node-3']), 'node-3')).toThrow('has no quorum');
+    expect(remove(viewOf(names, ['node-1']), 'node-1')).toThrow(
+      /^node-1 cannot be removed, because .* has no leader\.$/,
+    );
+    expect(remove(viewOf(['node-1']), 'node-1')).toThrow('node-1 is the only node.');
+  });
+});
+
+const without = (...parts: readonly string[]) => parts.map((part) => `--security-opt ${part}=unconfined`);
+const switches = ['--cap-add NET_ADMIN', '--cap-add NET_RAW', '--device /dev/net/tun'];
+const bridges = ['CHOWN', 'DAC_OVERRIDE', 'KILL', 'NET_ADMIN', 'NET_BIND_SERVICE', 'NET_RAW', 'SETGID', 'SETUID'].map(
+  (capability) => `--cap-add ${capability}`,
+);
+
+it.each([
+  ['ovn-raft', {}, switches],
+  ['microovn', {}, switches],
+  ['ovn-active-backup', {}, []],
+  ['postgres', {}, ['--cap-add SETGID', '--cap-add SETUID']],
+  [
+    'ovn-pacemaker',
+    {},
+    [
+      ...switches,
+      ...['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'].map((capability) => `--cap-add ${capability}`),
+    ],
+  ],
+  ['lxd', {}, [...bridges, ...without('apparmor', 'systempaths')]],
+  ['incus', {}, [...bridges, ...without('apparmor', 'systempaths')]],
+  [
+    'lxd',
+    { instances: true },
+    [
+      ...bridges,
+      ...['FOWNER', 'SYS_ADMIN', 'SYS_CHROOT'].map((capability) => `--cap-add ${capability}`),
+      ...without('apparmor', 'seccomp', 'systempaths'),
+      ...["--device-cgroup-rule 'b 7:* rw'", "--device-cgroup-rule 'c 10:237 rw'"],
+    ],
+  ],
+])('%s needs only these privileges: %o', (kind, settings, needs) => {
+  const steps = recipes.get(kind)?.deploy(labOf(kind, { found: found(), view: null }, settings));
+  const create = steps?.flatMap((step) => (step.kind === 'nodes' ? ledger(step, 'docker', 'a') : []))[0]?.line ?? '';
+  const given =
+    create.match(
+      /--cap-\S+ \S+|--device \S+|--device-cgroup-rule '[^']+'|--privileged|--volume \S+|--security-opt \S+/g,
+    ) ?? [];
+  expect(given.toSorted()).toEqual([...needs, '--cap-drop ALL', '--security-opt no-new-privileges'].toSorted());
+});

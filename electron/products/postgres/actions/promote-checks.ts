@@ -1,0 +1,120 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import type { Operator, Step } from '../../../steps/step.ts';
+import { positionText } from '../observe/wal-position.ts';
+import { on, procedureStep } from '../../../recipes/commands.ts';
+import { acceptLosses, consentTo } from '../../../recipes/losses.ts';
+import type { FlowRequest } from '../../../recipes/recipe.ts';
+import { rewindTo, startServer, stopServer } from '../commands.ts';
+import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
+import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
+import { askServer, type ServedCopy } from '../copies/read-copy.ts';
+import { hostOf, responds } from '../present.ts';
+import { checkLogin, provideSlot } from './standby-steps.ts';
+
+/** Who takes part in a promotion. */
+export interface Promotion {
+  readonly asked: FlowRequest;
+  readonly database: DatabaseView;
+  readonly node: string;
+  /** Primaries that respond. They are stopped. */
+  readonly old: readonly string[];
+  /** Standbys that respond. */
+  readonly standbys: readonly string[];
+  /** Those of both that can reach the new primary, and will follow it. */
+  readonly following: readonly string[];
+  /** Running nodes with data whose server does not respond. They are not changed. */
+  readonly silent: readonly string[];
+}
+
+/** Before anything is stopped: compares the standby with every copy that can be read. */
+export function compareStep(promotion: Promotion): Step {
+  const { asked, database, node, old, standbys, following, silent } = promotion;
+  return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
+    const copies = new Map<string, Copy | null>();
+    // Primaries last, so that their standbys have nothing newer.
+    for (const other of [...silent, ...standbys, ...old]) copies.set(other, await readCopy(operator, database, other));
+    const [primary] = old;
+    const own = await caughtUp(operator, node, primary === undefined ? null : (copies.get(primary) ?? null));
+    const losses = new Map<string, string>();
+    const skipped: string[] = [];
+    for (const [other, copy] of copies) {
+      // What was left behind by an earlier promotion stays where it is.
+      if (silent.includes(other) && (copy === null || timelineOf(copy) < timelineOf(own))) {
+        skipped.push(other);
+        continue;
+      }
+      const loss = await lossOf(operator, other, copy, own);
+      if (loss !== null) losses.set(other, loss);
+    }
+    const ahead = [...losses.keys()].flatMap((other) => copies.get(other) ?? []);
+    const lost = acceptLosses([...losses.values()], consentTo('promote', asked), instead(promotion, ahead));
+    for (const other of old.filter((one) => following.includes(one)))
+      await checkLogin(operator, other, node, hostOf(asked, node));
+    const compared = [...copies.keys()].filter((other) => !skipped.includes(other));
+    const has = `${node} is at ${positionText(own.end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
+    return `${lost ?? has}${skipped.length === 0 ? '' : ` Not compared, and not changed: ${listed(skipped)}.`}`;
+  });
+}
+
+/** Gives a standby some seconds to receive what its primary has just written. */
+async function caughtUp(operator: Operator, node: string, primary: Copy | null): Promise<ServedCopy> {
+  const own = await askServer(operator, node);
+  if (primary?.end == null || own.end >= primary.end) return own;
+  const received = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${positionText(primary.end)}'"`;
+  await operator.attempt(on(node, 'timeout', '10', 'sh', '-c', `until [ "$(${received})" = t ]; do sleep 0.1; done`));
+  return askServer(operator, node);
+}
+
+/** How to keep the writes of the copies that are ahead. */
+function instead({ asked, database, node }: Promotion, ahead: readonly Copy[]): string {
+  const command = (flow: string, on: string) => `${quoted(asked.request.name, flowRemedy(flow, on))}.`;
+  const reach = ({ end }: Copy) => end ?? 0n;
+  const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(reach(b) - reach(a)));
+  if (best === undefined) return '';
+  if (!responds(database, best.node))
+    return `Bring back the server of ${best.node}: ${command('start-server', best.node)}`;
+  return best.isPrimary
+    ? `${best.node} stays the primary. Let ${node} replicate from it first.`
+    : `Promote ${best.node} instead: ${command('promote', best.node)}`;
+}
+
+/** The primary has accepted writes until it stopped. Only now are the positions final. */
+export function compareAgainStep({ asked, node, old }: Promotion): Step {
+  return procedureStep('compare-again', `Check that ${node} has the last writes`, async (operator) => {
+    const losses: (string | null)[] = [];
+    for (const other of old) {
+      const copy = await readStopped(operator, other);
+      losses.push(await lossOf(operator, other, copy, await caughtUp(operator, node, copy)));
+    }
+    const lost = acceptLosses(losses, consentTo('promote', asked), `Let ${node} replicate from ${listed(old)} first.`);
+    return lost ?? `${node} has everything until the shutdown of ${listed(old)}.`;
+  });
+}
+
+/** After the promotion: removes what would keep the others from following. */
+export function unblockStep({ asked, node, standbys, following }: Promotion): Step {
+  return procedureStep('unblock', `Check that ${listed(following)} can follow`, async (operator) => {
+    const done: string[] = [];
+    for (const other of following) {
+      const slot = await provideSlot(operator, other, node);
+      if (slot !== null) done.push(`${other} has its slot ${slot}.`);
+      if (!standbys.includes(other)) continue;
+      const copy = await askServer(operator, other);
+      const own = await askServer(operator, node);
+      const fork = forkOf(copy, own);
+      if (fork !== null && endsBefore(copy, fork)) continue;
+      const loss = await lossOf(operator, other, copy, own);
+      acceptLosses(
+        [loss],
+        consentTo('rejoin', { ...asked, node: other }),
+        `${node} is the primary now. Save them first.`,
+      );
+      for (const command of [stopServer(other), rewindTo(other, hostOf(asked, node)), startServer(other)])
+        await operator.run(command);
+      done.push(`${other} was ahead of ${node}, and was rewound.`);
+    }
+    return done.join(' ');
+  });
+}

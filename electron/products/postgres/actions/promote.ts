@@ -1,0 +1,153 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { listed, plural } from '../../../../shared/text/sentences.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Step } from '../../../steps/step.ts';
+import { commandsStep } from '../../../recipes/commands.ts';
+import { forceParameter } from '../../../recipes/losses.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import {
+  asPostgres,
+  dataFolder,
+  follow,
+  promoteServer,
+  restartServer,
+  rewindTo,
+  sql,
+  startServer,
+} from '../commands.ts';
+import { steps } from '../deploy.ts';
+import { missingStandby, status } from '../health.ts';
+import { hostOf, replicaOn, responds } from '../present.ts';
+import { nodeOf, refuseBlocked, respondingDatabase } from './asked.ts';
+import { compareAgainStep, compareStep, unblockStep, type Promotion } from './promote-checks.ts';
+import { stopStep } from './standby-steps.ts';
+
+/** Makes a standby the primary by hand. Nothing does it automatically. */
+export const promoteFlow: RecipeFlow = {
+  info: {
+    id: 'promote',
+    title: 'Promote NODE',
+    help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, and started again if the promotion fails.',
+    group: 'Roles',
+    on: 'node',
+    whichNode: 'The standby to promote.',
+    parameters: [
+      {
+        key: 'others',
+        title: 'Let the others follow it',
+        help: 'Otherwise they are left as they are: a running primary stays primary, which causes split brain.',
+        type: 'boolean',
+        default: true,
+      },
+      forceParameter,
+    ],
+    loses:
+      'If the old primary is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
+  },
+  plan,
+};
+
+function plan(asked: FlowRequest): readonly Step[] {
+  const promotion = promotionOf(asked);
+  const { node, old, standbys, following, silent } = promotion;
+  const host = hostOf(asked, node);
+  const rewound = old.filter((one) => following.includes(one));
+  return [
+    ...(old.length + standbys.length + silent.length === 0 ? [] : [compareStep(promotion)]),
+    ...(old.length === 0
+      ? []
+      : [
+          stopStep(`Stop the primary on ${listed(old)}`, old, (one) => dropSilentStandbys(promotion, one)),
+          compareAgainStep(promotion),
+        ]),
+    commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
+      timeout: 70_000,
+      // The restart ends a promotion that is still under way. After it, the file says for certain what the server is.
+      undo: [restartServer(node)],
+      undoAtOnce: true,
+      noWayBack: { hadNoEffect: asPostgres(node, 'test', '-e', `${dataFolder}/standby.signal`), mustFinish: true },
+    }),
+    ...steps(
+      commandsStep('follow', `Let ${listed([...standbys, ...rewound].toSorted())} follow ${node}`, [
+        ...standbys.map((one) => [follow(one, host)]),
+        ...rewound.map((one) => [rewindTo(one, host), startServer(one)]),
+      ]),
+    ),
+    ...(following.length === 0 ? [] : [unblockStep(promotion)]),
+    {
+      kind: 'wait',
+      id: 'settled',
+      title: following.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
+      timeout: 60_000,
+      unmet: (view) => unmet(view, node, following),
+      tells: (view) => tell(view, node),
+      script: [status(node)],
+    },
+  ];
+}
+
+/** @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary */
+function promotionOf(asked: FlowRequest): Promotion {
+  const node = nodeOf(asked);
+  const database = respondingDatabase(asked, node);
+  const own = replicaOn(database, node);
+  if (own?.leads === true)
+    throw new LabError('input/invalid', `${node} is already a primary.`, {
+      field: 'node',
+      fix: 'If another node does not follow it, make that node a standby.',
+    });
+  refuseBlocked(own);
+  const all = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
+  const responding = all.filter((one) => responds(database, one.node));
+  const connected = responding.filter(({ cut }) => cut !== true);
+  if (own?.cut === true && connected.length > 0)
+    throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor standbys would reach it.`, {
+      field: 'node',
+      fix: `Reconnect ${node} first.`,
+    });
+  const runs = (name: string) => asked.found.nodes.some((one) => one.node === name && one.state === 'running');
+  const names = (replicas: typeof all) => replicas.map((one) => one.node);
+  return {
+    asked,
+    database,
+    node,
+    old: names(responding.filter(({ leads }) => leads === true)),
+    standbys: names(responding.filter(({ leads }) => leads === false)),
+    following: names(connected),
+    silent: names(all.filter((one) => !responding.includes(one) && one.kind !== 'none' && runs(one.node))),
+  };
+}
+
+/** A primary that stops waits a minute for each standby that is connected but does not confirm (`wal_sender_timeout`). */
+function dropSilentStandbys({ asked, database }: Promotion, primary: string) {
+  const isCut = replicaOn(database, primary)?.cut === true;
+  const hosts = database.replicas
+    .filter(({ node, answers, cut, impaired }) => node !== primary && (isCut || !answers || cut || impaired))
+    .map(({ node }) => `'${hostOf(asked, node)}'`);
+  const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;
+  return hosts.length === 0 ? [] : [sql(primary, statement)];
+}
+
+function unmet({ databases }: LabView, node: string, others: readonly string[]): string | null {
+  const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
+  if (database === undefined || !quorumOf(database).leaders.includes(node)) return `${node} is still a standby`;
+  for (const other of others) {
+    const missing = missingStandby(database, other);
+    if (missing !== null) return `${other}: ${missing}`;
+  }
+  return null;
+}
+
+/** The result in words. A server that did not respond comes back in its old role. */
+function tell({ databases }: LabView, node: string): string {
+  const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
+  const timeline = database === undefined ? null : (replicaOn(database, node)?.term ?? null);
+  const done = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;
+  const split = database === undefined ? [] : quorumOf(database).leaders.filter((one) => one !== node);
+  if (split.length > 0) return `${done} ${listed(split)} still accepts writes, which is split brain.`;
+  const silent = (database?.replicas ?? []).filter((one) => one.node !== node && !one.answers).map((one) => one.node);
+  return silent.length === 0
+    ? done
+    : `${done} ${listed(silent)} ${plural(silent.length, 'does', 'do')} not respond. When the old primary is back, make it a standby.`;
+}

@@ -1,0 +1,123 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { quoted } from '../../../../shared/verdict/remedy.ts';
+import type { Operator, Step } from '../../../steps/step.ts';
+import { procedureStep } from '../../../recipes/commands.ts';
+import { acceptLosses, consentTo, forceParameter } from '../../../recipes/losses.ts';
+import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
+import type { Copy } from '../copies/history.ts';
+import { askServer } from '../copies/read-copy.ts';
+import { missingStandby, status } from '../health.ts';
+import { databaseOf, hostOf, primaryOf, replicaOn } from '../present.ts';
+import { runningNode } from './asked.ts';
+import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
+import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
+
+/** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
+export const rejoinFlow: RecipeFlow = {
+  info: {
+    id: 'rejoin',
+    title: 'Make NODE a standby',
+    help: 'Lets a server follow the current primary, even if it was a primary itself. Refused if it has commits that the primary lacks. `pg_rewind` replaces only what has changed since the two diverged. If that is not possible, copy everything.',
+    group: 'Roles',
+    on: 'node',
+    whichNode: 'The old primary, or a standby that does not replicate.',
+    repairs: 'old primary',
+    parameters: [
+      {
+        key: 'how',
+        title: 'Data',
+        help: 'Copying everything also works if the data is damaged or too old. It takes longer, and needs room for both copies.',
+        type: 'choice',
+        default: 'rewind',
+        choices: [
+          { value: 'rewind', title: 'Replace what is different (pg_rewind)' },
+          { value: 'copy', title: 'Copy everything (pg_basebackup)' },
+        ],
+      },
+      forceParameter,
+    ],
+    loses: 'With Force, the writes that exist only on this node. Without it, nothing.',
+  },
+  plan,
+};
+
+function plan(asked: FlowRequest): readonly Step[] {
+  const node = runningNode(asked);
+  const database = databaseOf(asked);
+  const primary = otherPrimary(database, node);
+  const host = hostOf(asked, primary);
+  const { kind } = replicaOn(database, node) ?? {};
+  if (kind === 'none')
+    throw new LabError('input/invalid', `${node} has no copy of the database.`, {
+      field: 'node',
+      fix: 'Finish the lab.',
+    });
+  const isStopped = kind === 'stopped';
+  const copies = asked.settings['how'] === 'copy';
+  const settings = { how: 'copy', ...(asked.settings['force'] === true ? { force: true } : {}) };
+  const byCopying = quoted(asked.request.name, { do: 'flow', flow: 'rejoin', node, settings });
+  const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
+
+  async function compare(operator: Operator, copy: Copy | null, isFirst: boolean): Promise<string> {
+    const keeper = await askServer(operator, primary);
+    const loss = await lossOf(operator, node, copy, keeper);
+    const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
+    const consent = consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {});
+    const lost = acceptLosses([loss], consent, `Save them first, e.g. with \`pg_dump\` on ${node}.`);
+    if (obstacle !== null)
+      throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
+    return lost ?? `${primary} has every commit of ${node}.`;
+  }
+
+  return [
+    procedureStep('compare', `Check what only ${node} has`, async (operator) => {
+      await checkLogin(operator, node, primary, host);
+      return compare(operator, await readCopy(operator, database, node), true);
+    }),
+    ...prepare,
+    ...(isStopped ? [] : [stopStep(`Stop the server of ${node}`, [node])]),
+    // A primary accepts writes until it stops.
+    ...(isStopped || kind === 'standby'
+      ? []
+      : [
+          procedureStep('compare-again', `Check the last writes of ${node}`, async (operator) =>
+            compare(operator, await readStopped(operator, node), false),
+          ),
+        ]),
+    ...replace,
+    procedureStep('slot', `Check whether ${node} needs a replication slot`, async (operator) => {
+      const slot = await provideSlot(operator, node, primary);
+      return slot === null ? '' : `${primary} has the slot ${slot}.`;
+    }),
+    {
+      kind: 'wait',
+      id: 'settled',
+      title: `Wait until ${node} replicates`,
+      timeout: 60_000,
+      unmet: (view) => {
+        const seen = view.databases.find(({ id }) => id === database.id);
+        return seen === undefined ? 'PostgreSQL is not observed' : missingStandby(seen, node);
+      },
+      script: [status(primary)],
+    },
+  ];
+}
+
+/**
+ * The primary to follow. In a split of two it is the other one.
+ * @throws LabError 'input/invalid' with field `node`
+ */
+function otherPrimary(database: DatabaseView, node: string): string {
+  const { leaders } = quorumOf(database);
+  const [other, third] = leaders.filter((one) => one !== node);
+  if (other !== undefined && third === undefined) return other;
+  if (leaders.join() === node)
+    throw new LabError('input/invalid', `${node} is the only primary.`, {
+      field: 'node',
+      fix: 'Promote a standby instead. This node then follows it.',
+    });
+  return primaryOf(database);
+}

@@ -1,0 +1,76 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { commandsStep } from '../../../recipes/commands.ts';
+import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import { sql, startServer } from '../commands.ts';
+import { databaseOf, replicaOn, responds } from '../present.ts';
+import { nodeOf, refuseBlocked, respondingDatabase, runningNode } from './asked.ts';
+
+/** Nothing restarts a killed server automatically. */
+export const startServerFlow: RecipeFlow = {
+  info: {
+    id: 'start-server',
+    title: 'Start PostgreSQL on NODE',
+    help: 'Starts the server in its last role. An old primary comes back as a primary.',
+    group: 'Servers',
+    on: 'node',
+    repairs: 'server',
+    parameters: [],
+  },
+  plan: (asked) => {
+    const node = runningNode(asked);
+    const kind = replicaOn(databaseOf(asked), node)?.kind;
+    if (kind === 'none')
+      throw new LabError('input/invalid', `${node} has no data.`, { field: 'node', fix: 'Finish the lab first.' });
+    if (responds(databaseOf(asked), node))
+      throw new LabError('input/invalid', `The server of ${node} is running.`, { field: 'node' });
+    return [
+      commandsStep('start', `Start the server of ${node}`, [[startServer(node)]]),
+      {
+        kind: 'wait',
+        id: 'answers',
+        title: 'Wait until it responds',
+        timeout: 20_000,
+        unmet: (view) => (responds(databaseOf({ view }), node) ? null : `the server of ${node} does not respond`),
+        tells: (view) => replicaOn(databaseOf({ view }), node)?.role ?? '',
+        script: [sql(node, 'SELECT pg_is_in_recovery()')],
+      },
+    ];
+  },
+};
+
+/** Lets a standby fall behind, to watch its lag. */
+export const replayFlow: RecipeFlow = {
+  info: {
+    id: 'replay',
+    title: 'Pause or resume replay on NODE',
+    help: 'While replay is paused, the standby still receives all changes, but does not apply them: its lag grows, and readers see old rows. A promotion applies them first.',
+    group: 'Replication',
+    on: 'node',
+    whichNode: 'A standby.',
+    parameters: [
+      {
+        key: 'paused',
+        title: 'Paused',
+        help: 'Runs `pg_wal_replay_pause()`, otherwise `pg_wal_replay_resume()`.',
+        type: 'boolean',
+        default: true,
+      },
+    ],
+  },
+  plan: (asked) => {
+    const node = nodeOf(asked);
+    const replica = replicaOn(respondingDatabase(asked, node), node);
+    if (replica?.leads === true)
+      throw new LabError('input/invalid', `${node} is a primary, so it replays nothing.`, {
+        field: 'node',
+        fix: 'Choose a standby.',
+      });
+    const paused = asked.settings['paused'] === true;
+    if (!paused) refuseBlocked(replica);
+    return [
+      commandsStep('replay', `${paused ? 'Pause' : 'Resume'} replay on ${node}`, [
+        [sql(node, `SELECT pg_wal_replay_${paused ? 'pause' : 'resume'}()`, 'SELECT pg_get_wal_replay_pause_state()')],
+      ]),
+    ];
+  },
+};

@@ -1,0 +1,43 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { commandsStep } from '../../../recipes/commands.ts';
+import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import { anyStandby, sql } from '../commands.ts';
+import { databaseOf, responds } from '../present.ts';
+
+/** Changes whether commits wait for a standby. */
+export const synchronousFlow: RecipeFlow = {
+  info: {
+    id: 'synchronous',
+    title: 'Turn synchronous replication on or off',
+    help: 'If it is on, each commit waits until a standby has it. The standby that has received most then has every acknowledged write, but without any standby all writes wait.',
+    group: 'Replication',
+    on: 'lab',
+    parameters: [
+      {
+        key: 'on',
+        title: 'On',
+        help: `Sets synchronous_standby_names to '${anyStandby}' on every server that responds.`,
+        type: 'boolean',
+        default: true,
+      },
+    ],
+  },
+  plan: (asked) => {
+    const database = databaseOf(asked);
+    const nodes = database.replicas.map(({ node }) => node).filter((node) => responds(database, node));
+    if (nodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
+    const value = asked.settings['on'] === true ? anyStandby : '';
+    return [
+      commandsStep(
+        'synchronous',
+        `Set synchronous_standby_names on ${listed(nodes)}`,
+        nodes.map((node) => [setSynchronous(node, value)]),
+      ),
+    ];
+  },
+};
+
+/** `ALTER SYSTEM` also works on a standby, and survives its promotion. */
+export const setSynchronous = (node: string, value: string) =>
+  sql(node, `ALTER SYSTEM SET synchronous_standby_names = '${value}'`, 'SELECT pg_reload_conf()');

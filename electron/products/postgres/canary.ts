@@ -1,0 +1,81 @@
+import { followers } from '../../../shared/verdict/activity.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import type { NodeCommand } from '../../steps/step.ts';
+import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
+import {
+  anyStandby,
+  asPostgres,
+  awaitServer,
+  clientPasswordFile,
+  follow,
+  pidFile,
+  promoteServer,
+  rewindTo,
+  startServer,
+  stopServer,
+} from './commands.ts';
+import { setSynchronous } from './actions/synchronous.ts';
+import { databaseOf, hostOf, replicaOn } from './present.ts';
+
+/**
+ * Clients know all servers, and standbys refuse their writes. A drill promotes a standby with the commands of an operator.
+ * @param client name of the clients' role and database
+ * @param moved the commands that tell other programs on these nodes where the new primary is
+ */
+export const canaryOf = (
+  client: string,
+  moved: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
+): Canary => ({
+  database: 'postgres',
+  schema: client,
+  login: { user: client, passwordFile: clientPasswordFile },
+  remotes: (drill) => drill.nodes.map((node) => ({ address: `tcp:${hostOf(drill, node)}:5432`, node })),
+  tls: () => null,
+  killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
+  startServer,
+  promote: (drill) => {
+    const successor = heirOf(drill);
+    if (successor === null) return [];
+    const others = standbysOf(drill).filter((node) => node !== successor);
+    const waits = others.length === 0 && drill.view.databases.some(isSynchronous);
+    return [
+      promoteServer(successor),
+      // Nobody is left to confirm its commits.
+      ...(waits ? [setSynchronous(successor, '')] : []),
+      ...others.map((node) => follow(node, hostOf(drill, successor))),
+      ...moved(drill, reachable(drill), successor),
+    ];
+  },
+  rejoin: (drill, typed) => {
+    const successor = heirOf(drill);
+    if (successor === null || !typed.some((command) => isSame(command, promoteServer(successor)))) return [];
+    const { target } = drill;
+    const reset = typed.filter((command) => isSame(command, setSynchronous(successor, '')));
+    return [
+      awaitServer(target),
+      stopServer(target),
+      rewindTo(target, hostOf(drill, successor)),
+      startServer(target),
+      ...reset.map(() => setSynchronous(successor, anyStandby)),
+      ...moved(drill, [target], successor),
+    ];
+  },
+});
+
+/** Other nodes that run and are connected, so that commands reach them. */
+const reachable = ({ view, target }: DrillRequest) =>
+  view.nodes.filter(({ name, state, cut }) => name !== target && state === 'running' && !cut).map(({ name }) => name);
+
+const isSame = (a: NodeCommand, b: NodeCommand) => JSON.stringify(a) === JSON.stringify(b);
+const isSynchronous = ({ commitsNeed }: { readonly commitsNeed?: readonly string[] }) => commitsNeed !== undefined;
+
+/** Standbys that replicate, other than the lost node. */
+const standbysOf = (drill: DrillRequest) => followers(databaseOf(drill)).filter((node) => node !== drill.target);
+
+/** The standby that has most of the primary's changes. Null if the lost node was not the primary, or if no standby replicates. */
+function heirOf(drill: DrillRequest): string | null {
+  const database = databaseOf(drill);
+  if (quorumOf(database).leader !== drill.target) return null;
+  const lag = (node: string) => replicaOn(database, node)?.sync?.lag?.bytes ?? Number.POSITIVE_INFINITY;
+  return standbysOf(drill).toSorted((a, b) => lag(a) - lag(b))[0] ?? null;
+}

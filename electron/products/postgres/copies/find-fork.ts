@@ -1,0 +1,28 @@
+import type { Operator } from '../../../steps/step.ts';
+import { positionText } from '../observe/wal-position.ts';
+import { asPostgres, programs, walFolder } from '../commands.ts';
+import { forkOf, type Copy, type Fork, type Timeline } from './history.ts';
+import type { ServedCopy } from './read-copy.ts';
+
+/**
+ * As `forkOf`, and checks that a primary's own timeline is really the one that the other copy knows. Two promotions at the same position give the same
+ * history file, but the first record of each has the time of its promotion. If that record is gone on either node, the history is believed.
+ * @throws LabError 'command/timeout'
+ */
+export async function findFork(operator: Operator, copy: Copy, other: ServedCopy): Promise<Fork | null> {
+  const fork = forkOf(copy, other);
+  const own = copy.history.at(-1);
+  if (fork === null || own === undefined || fork.isTwin === true) return fork;
+  if (!copy.isPrimary || fork.index === 0 || fork.index < copy.history.length - 1) return fork;
+  const [one, two] = [await firstRecord(operator, copy.node, own), await firstRecord(operator, other.node, own)];
+  return one === '' || two === '' || one === two ? fork : { index: fork.index, position: own.begin, isTwin: true };
+}
+
+/** Empty if it cannot be read. */
+async function firstRecord(operator: Operator, node: string, { number, begin }: Timeline): Promise<string> {
+  const range = [`--timeline=${number}`, `--start=${positionText(begin)}`, '--limit=1'];
+  const { stdout } = await operator.attempt(
+    asPostgres(node, `${programs}/pg_waldump`, `--path=${walFolder}`, ...range),
+  );
+  return /^rmgr: .*/m.exec(stdout)?.[0] ?? '';
+}

@@ -1,0 +1,106 @@
+import { describe, expect, it } from 'vitest';
+import { followers, followingOf } from '../../../../shared/verdict/activity.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { verdictOf } from '../../../../shared/verdict/verdict.ts';
+import { failoverAdvice } from './advice.ts';
+import { readCommits, readReplicas, type ServerFacts } from './database-view.ts';
+import { commitsWaitFor } from './report.ts';
+import { place, primary, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
+
+const view = (...all: readonly ServerFacts[]): DatabaseView => ({
+  ...{ id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', protocol: 'postgres-stream', electionTimer: null },
+  ...readCommits(all, place),
+  replicas: readReplicas(all, place),
+});
+
+function headline(...all: readonly ServerFacts[]) {
+  const nodes = all.map(({ node }) => ({ name: node.name, state: node.state }));
+  const { text, detail, expendable } = verdictOf({ state: 'complete', nodes, databases: [view(...all)] }, 1);
+  return { text, detail, expendable };
+}
+
+describe('a primary and its standbys', () => {
+  const three = [primary('node-1', [2, 3]), standby('node-2', 1), standby('node-3', 1)];
+
+  it('show their roles, their timeline, and the lag that the primary reports', () => {
+    const { replicas } = view(...three);
+    expect(replicas.map(({ kind, role, status, term }) => [kind, role, status, term])).toEqual([
+      ['active', 'primary', 'accepts writes', 1],
+      ['standby', 'standby', 'streaming', 1],
+      ['standby', 'standby', 'streaming', 1],
+    ]);
+    expect(replicas[2]?.sync).toMatchObject({ node: 'node-1', connected: true, lag: { bytes: 300, seconds: 0.5 } });
+  });
+
+  it('can lose each standby, but not the primary, because nothing promotes automatically', () => {
+    expect(headline(...three)).toEqual({
+      text: 'Can lose only node-2 or node-3',
+      detail: 'node-1 is the primary · promotion by hand',
+      expendable: ['node-2', 'node-3'],
+    });
+  });
+
+  it('do not count a standby that no longer receives', () => {
+    const database = view(primary('node-1', [2]), standby('node-2', 1), standby('node-3', 1, { receiver: null }));
+    expect(followers(database)).toEqual(['node-2']);
+    expect(database.replicas.map((one) => followingOf(one, database)?.why)).toEqual([
+      undefined,
+      '',
+      'no connection to node-1',
+    ]);
+  });
+
+  it('have no primary once it is stopped', () => {
+    const stopped = server('node-1', {}, { answers: false }, { state: 'stopped' });
+    expect(headline(stopped, standby('node-2', 1, { receiver: null })).text).toBe('PostgreSQL has no primary');
+  });
+
+  it('are split if the old primary is back', () => {
+    const both = headline(primary('node-1', []), primary('node-2', [], { timeline: 2 }));
+    expect(both).toMatchObject({ text: 'PostgreSQL is split', detail: 'node-1 and node-2 both take writes' });
+  });
+});
+
+describe('synchronous replication', () => {
+  const any = { synchronous: 'ANY 1 (*)' };
+
+  it('cannot lose its only standby, because commits would wait', () => {
+    expect(headline(primary('node-1', [2], any), standby('node-2', 1))).toMatchObject({
+      text: 'Cannot lose a node',
+      expendable: [],
+    });
+    expect(headline(primary('node-1', [2, 3], any), standby('node-2', 1), standby('node-3', 1)).expendable).toEqual([
+      'node-2',
+      'node-3',
+    ]);
+  });
+
+  it('says that clients cannot write without a standby, before the primary notices that it is gone', () => {
+    const dead = standby('node-2', 1, {}, { answers: false });
+    const stopped = { ...dead, node: { ...dead.node, state: 'stopped' as const } };
+    expect(headline(primary('node-1', [2], any), stopped)).toMatchObject({
+      text: 'Clients cannot write to PostgreSQL',
+      detail: 'Commits wait for a synchronous standby: 0 connected',
+    });
+  });
+
+  it.each([
+    ['', 0],
+    ['*', 1],
+    ['a, b', 1],
+    ['ANY 2 (a, b, c)', 2],
+    ['first 1 (a)', 1],
+    ['3 (a, b, c)', 3],
+  ])('%j waits for %i', (names, number) => expect(commitsWaitFor(names)).toBe(number));
+});
+
+it('shows that a standby does not replay, although it streams', () => {
+  const [, paused] = view(primary('node-1', [2]), standby('node-2', 1, { paused: true })).replicas;
+  expect(paused).toMatchObject({ status: 'streaming, replay paused', sync: { connected: true, paused: true } });
+});
+
+it('advises the standby with least to replay, among those that have received the same', () => {
+  const waiting = (name: string, position: string) => standby(name, 1, { receiver: null, received: '0/900', position });
+  const all = [waiting('node-2', '0/100'), waiting('node-3', '0/900')];
+  expect(failoverAdvice('pg', view(...all), all).fix).toBe('Promote node-3 or node-2: `quorate do pg promote node-3`');
+});

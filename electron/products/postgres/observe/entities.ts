@@ -1,0 +1,28 @@
+import type { EntitiesView, EntityView } from '../../../../shared/model/lab.ts';
+import type { ServerFacts } from './database-view.ts';
+
+/** The databases and login roles, as the primary lists them, or a standby while there is no primary. */
+export function readEntities(all: readonly ServerFacts[]): EntitiesView {
+  const known = all.filter(({ report }) => report !== null);
+  const rank = ({ answers, report }: ServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
+  const [best] = known.toSorted((a, b) => rank(b) - rank(a));
+  const report = best?.report ?? null;
+  const on = known
+    .filter(({ answers, report: own }) => answers && own?.system === report?.system)
+    .map(({ node }) => ({ node: node.name, state: null }));
+  const entity = (kind: string, name: string, label: string, value: string): EntityView => ({
+    ...{ kind, name, on, state: null, pending: false },
+    facts: [{ label, value }],
+  });
+  return {
+    source: best === undefined ? 'PostgreSQL' : `PostgreSQL on ${best.node.name}`,
+    observedAt: best?.lastAnswerAt ?? null,
+    answers: best?.answers === true,
+    entities: [
+      ...(report?.databases ?? []).map(({ name, owner }) => entity('database', name, 'Owner', owner)),
+      ...(report?.roles ?? []).map(({ name, replication }) =>
+        entity('role', name, 'For', replication ? 'replication' : 'clients'),
+      ),
+    ],
+  };
+}

@@ -1,0 +1,107 @@
+import type { Duplex } from 'node:stream';
+import pg from 'pg';
+import { LabError } from '../../../../shared/errors.ts';
+import { nodeTimers } from '../../../lib/node-timers.ts';
+
+export interface PostgresLogin {
+  readonly user: string;
+  readonly database: string;
+  /** Empty on the node's own socket, where the server trusts the operating system's user. */
+  readonly password: string | (() => Promise<string>);
+}
+
+export interface PostgresResult {
+  readonly rows: readonly Readonly<Record<string, unknown>>[];
+  /** Rows that were returned or changed. */
+  readonly count: number;
+}
+
+/** A session with a PostgreSQL server in a node. */
+export class PostgresClient {
+  readonly #client: pg.Client;
+  readonly #ready: Promise<unknown>;
+  #ended: string | null = null;
+  /** The query before. A session runs one after the other. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  /**
+   * @param stream to the server, e.g. from `NodeSockets.stream`
+   * @param onEnd called once, with the reason
+   */
+  constructor(stream: Duplex, { user, database, password }: PostgresLogin, onEnd: (reason: string) => void) {
+    // Without explicit values, pg uses the environment variables and the password file of this process.
+    this.#client = new pg.Client({
+      ...{ user, database, host: 'node', port: 5432, ssl: false, application_name: 'quorate' },
+      password: typeof password === 'string' ? () => password : password,
+      stream: () => asSocket(stream),
+    });
+    const end = (reason: string) => {
+      if (this.#ended !== null) return;
+      this.#ended = reason;
+      onEnd(reason);
+    };
+    this.#client.on('error', (error) => end(error.message));
+    this.#client.on('end', () => end('end of file'));
+    this.#ready = this.#client.connect().catch((error: unknown) => {
+      end(messageOf(error));
+      throw error;
+    });
+    // A failure is reported to everybody who queries.
+    this.#ready.catch(() => undefined);
+  }
+
+  get ended(): boolean {
+    return this.#ended !== null;
+  }
+
+  /**
+   * Runs one statement.
+   * @param timeout milliseconds
+   * @throws LabError 'source/silent' if the server does not respond, 'source/unreadable' with the SQLSTATE as detail if it refused
+   */
+  async query(text: string, values: readonly unknown[], timeout: number): Promise<PostgresResult> {
+    let stop = () => {};
+    const late = new Promise<never>((_, reject) => {
+      const silent = () => reject(new LabError('source/silent', `no answer within ${timeout / 1000} s`));
+      stop = nodeTimers.after(timeout, silent);
+    });
+    try {
+      return await Promise.race([this.#run(text, values), late]);
+    } catch (error) {
+      if (error instanceof LabError) throw error;
+      const code = error instanceof pg.DatabaseError ? error.code : undefined;
+      if (code === undefined) throw new LabError('source/silent', messageOf(error), { cause: error });
+      throw new LabError('source/unreadable', messageOf(error), { cause: error, detail: code });
+    } finally {
+      stop();
+    }
+  }
+
+  close(): void {
+    this.#ended ??= 'closed';
+    // The server may hang, so this does not wait for its end.
+    void this.#client.end().catch(() => undefined);
+  }
+
+  async #run(text: string, values: readonly unknown[]): Promise<PostgresResult> {
+    await this.#ready;
+    const query = this.#last.then(() => this.#client.query<Record<string, unknown>>(text, [...values]));
+    this.#last = query.catch(() => undefined);
+    const { rows, rowCount } = await query;
+    return { rows, count: rowCount ?? 0 };
+  }
+}
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** What pg expects of a `net.Socket`. The stream is connected from the beginning. */
+function asSocket(stream: Duplex): Duplex {
+  const none = () => stream;
+  return Object.assign(stream, {
+    connect: () => {
+      setImmediate(() => stream.emit('connect'));
+      return stream;
+    },
+    ...{ setNoDelay: none, setKeepAlive: none, ref: none, unref: none },
+  });
+}

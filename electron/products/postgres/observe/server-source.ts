@@ -1,0 +1,134 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { Millis } from '../../../../shared/model/lab.ts';
+import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import { PolledSource } from '../../../observe/polled-source.ts';
+import { PostgresClient } from './postgres-client.ts';
+import { readReport, reportQuery, type ServerReport } from './report.ts';
+
+/** Milliseconds between two questions, the same while the server does not respond, and the time limit of a response. */
+const intervals = { usual: 500, silent: 250, timeout: 3000 };
+/** Milliseconds without a response after which a server that was never heard counts as not responding. */
+const lateAfter = 10_000;
+
+/** Reasons of `byteStream` and of the relay. */
+const nobodyListens = /nobody listens/;
+const missingFile = /No such file/;
+
+/** Debian's paths of the server's own socket and of its data. */
+const socket = '/var/run/postgresql/.s.PGSQL.5432';
+const dataFolder = '/var/lib/postgresql/17/main';
+
+export interface ServerSourceOptions {
+  readonly sockets: NodeSockets;
+  readonly now: () => Millis;
+  readonly onChange: () => void;
+}
+
+/** Why a server does not respond: it has no data, it is stopped, or neither is known. */
+export type Absence = 'none' | 'stopped' | 'unknown';
+
+/** The PostgreSQL server of a node, asked over its own socket in one lasting session. */
+export class ServerSource extends PolledSource {
+  #client: PostgresClient | null = null;
+  #report: ServerReport | null = null;
+  #absence: Absence = 'unknown';
+  #startsAsPrimary: boolean | null = null;
+  /** The last refusal, e.g. `the database system is starting up`. */
+  #refusal: string | null = null;
+  #shown = '';
+  readonly #openedAt: Millis;
+
+  constructor(private readonly options: ServerSourceOptions) {
+    super(options.now);
+    this.#openedAt = options.now();
+    void this.poll();
+  }
+
+  /** The last one. It is kept while the server does not respond. */
+  get report(): ServerReport | null {
+    return this.#report;
+  }
+
+  get absence(): Absence {
+    return this.#absence;
+  }
+
+  /** The role of a stopped server, according to its files. Null if it is not stopped. */
+  get startsAsPrimary(): boolean | null {
+    return this.#absence === 'stopped' ? this.#startsAsPrimary : null;
+  }
+
+  /** Why the server accepts no sessions although it runs. Null if it does, or if it does not run. */
+  get refusal(): string | null {
+    return this.#refusal;
+  }
+
+  /** It does not respond, but may only be slow or starting. */
+  get late(): boolean {
+    const since = this.lastAnswerAt ?? this.#openedAt;
+    return this.open && !this.answers && this.#absence === 'unknown' && this.options.now() - since < lateAfter;
+  }
+
+  override close(): void {
+    super.close();
+    this.#drop();
+  }
+
+  protected async ask(): Promise<void> {
+    try {
+      this.#client ??= this.#connect();
+      const { rows } = await this.#client.query(reportQuery, [], intervals.timeout * this.options.sockets.patience);
+      this.#report = readReport(rows[0]?.['report']);
+      this.#absence = 'unknown';
+      this.#refusal = null;
+      this.heard();
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      this.#drop();
+      this.#refusal = error.code === 'source/unreadable' ? error.message : null;
+      this.#absence = nobodyListens.test(error.message) ? await this.#findAbsence() : 'unknown';
+      this.silent();
+    }
+  }
+
+  protected asked(): void {
+    const shown = JSON.stringify([this.answers, this.#absence, this.startsAsPrimary, this.#refusal, this.#report]);
+    if (shown === this.#shown) return;
+    this.#shown = shown;
+    this.options.onChange();
+  }
+
+  protected pause(): number {
+    return this.answers ? intervals.usual : intervals.silent;
+  }
+
+  #connect(): PostgresClient {
+    const login = { user: 'postgres', database: 'postgres', password: '' };
+    return new PostgresClient(this.options.sockets.stream(socket), login, () => undefined);
+  }
+
+  #drop(): void {
+    this.#client?.close();
+    this.#client = null;
+  }
+
+  /** Nobody listens on its socket. The server was stopped if there is data, otherwise there was never one. */
+  async #findAbsence(): Promise<Absence> {
+    const hasData = await this.#has('PG_VERSION');
+    if (hasData !== true) return hasData === false ? 'none' : 'unknown';
+    // `pg_basebackup` writes the label first, and the signal last.
+    const marks = await Promise.all([this.#has('standby.signal'), this.#has('backup_label')]);
+    this.#startsAsPrimary = marks.includes(true) ? false : marks.includes(null) ? null : true;
+    return 'stopped';
+  }
+
+  /** Whether the data folder has this file. Null if it cannot be read. */
+  #has(file: string): Promise<boolean | null> {
+    const stream = this.options.sockets.stream(`file-as:postgres:${dataFolder}/${file}`);
+    return new Promise((resolve) => {
+      stream.once('end', () => resolve(true));
+      stream.once('error', ({ message }) => resolve(missingFile.test(message) ? false : null));
+      stream.resume();
+    });
+  }
+}

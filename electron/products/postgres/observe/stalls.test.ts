@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { Lasting } from '../../../observe/lasting.ts';
+import { readCommits, readReplicas } from './database-view.ts';
+import { place, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
+import { withStalls } from './stalls.ts';
+
+/** A primary with one synchronous standby, after it has reported these positions of the standby two seconds apart. */
+function after(...reports: readonly (readonly (string | null)[])[]) {
+  const lasting = new Lasting();
+  const row = { address: '172.28.0.12', name: 'node-2', state: 'streaming', sync: 'quorum', bytes: 1, seconds: null };
+  const facts =
+    reports
+      .map((positions, index) => {
+        const primary = server('node-1', {
+          synchronous: '*',
+          standbys: positions.map((behindAt) => ({ ...row, behindAt })),
+        });
+        return withStalls([primary, standby('node-2', 1)], place, lasting, index * 2000);
+      })
+      .at(-1) ?? [];
+  return { cause: readReplicas(facts, place)[1]?.impaired?.cause, commitsWait: 'outage' in readCommits(facts, place) };
+}
+
+it('does not count a standby that is streaming but confirms no new writes', () => {
+  expect(after(['0/30'], ['0/30'])).toEqual({ cause: 'behind', commitsWait: true });
+});
+
+it.each([
+  ['is catching up', ['0/30'], ['0/40']],
+  ['has everything', [null], [null]],
+  ['has connected again', ['0/30', null], ['0/30', null]],
+])('counts a standby that %s', (_what, before, now) => {
+  expect(after(before, now)).toEqual({ cause: undefined, commitsWait: false });
+});

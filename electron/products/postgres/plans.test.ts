@@ -1,0 +1,129 @@
+import { describe, expect, it } from 'vitest';
+import { readCommits, readReplicas, type ServerFacts } from './observe/database-view.ts';
+import { place, primary, server, standby } from '../../../test/fakes/products/postgres-servers.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Setting } from '../../../shared/model/request.ts';
+import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
+import { postgres } from './postgres.ts';
+
+/** A lab with these servers. */
+function lab(...all: readonly ServerFacts[]) {
+  const database = { id: 'postgres', protocol: 'postgres-stream', ...readCommits(all, place) };
+  const entities = ['role', 'database'].map((kind) => ({ kind, name: 'app' }));
+  const view = {
+    name: 'a',
+    nodes: [],
+    databases: [{ ...database, replicas: readReplicas(all, place) }],
+    entities: { entities },
+  };
+  return labOf('postgres', {
+    found: found(...all.map((one) => node(one.node.name, one.node.state))),
+    view: view as unknown as LabView,
+  });
+}
+
+function plan(id: string, present: ReturnType<typeof lab>, on: string | null, settings: Record<string, Setting> = {}) {
+  const flow = postgres.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
+  const defaults = Object.fromEntries(flow.info.parameters.map((one) => [one.key, one.default]));
+  return typed(flow.plan({ ...present, node: on, settings: { ...defaults, ...settings } }))
+    .map((line) => line.replace('runuser -u postgres -- ', '').replace('/usr/lib/postgresql/17/bin/', ''))
+    .map((line) => line.split(' ').slice(0, 3).join(' '));
+}
+
+const three = lab(primary('node-1', [2, 3]), standby('node-2', 1), standby('node-3', 1));
+
+describe('a deploy', () => {
+  it('never shows a password, and puts none on a command line', () => {
+    const lines = typed(postgres.deploy(labOf('postgres', { found: found(), view: null })));
+    expect(lines.filter((line) => /PASSWORD|pgpass/.test(line.split('\n')[0] ?? ''))).not.toEqual([]);
+    for (const line of lines) expect(line.split('\n')[0]).not.toMatch(/\$(replicator|client)_password/);
+    expect(lines.join('\n')).toContain('${replicator_password}');
+  });
+
+  it('copies the primary to a node without data, and changes nothing else', () => {
+    const empty = server('node-3', {}, { answers: false, absence: 'none', report: null });
+    const steps = postgres.deploy(lab(primary('node-1', [2]), standby('node-2', 1), empty));
+    const lines = typed(steps);
+    expect(lines.some((line) => /initdb|CREATE/.test(line))).toBe(false);
+    expect(lines.filter((line) => line.includes('pg_basebackup'))).toEqual([
+      expect.stringMatching(/^node-3: .*--host=172\.28\.0\.11 /),
+    ]);
+  });
+
+  it('is refused in a split', () => {
+    const split = lab(primary('node-1', []), primary('node-2', []));
+    expect(() => postgres.deploy(split)).toThrow('node-1 and node-2 are primaries.');
+  });
+});
+
+describe('promote', () => {
+  it('stops a primary that responds first, so that no write is lost, and lets all others follow', () => {
+    expect(plan('promote', three, 'node-2')).toEqual([
+      'node-1: pg_ctl stop',
+      'node-2: pg_ctl promote',
+      'node-3: psql -c',
+      'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
+      'node-1: pg_ctl start',
+    ]);
+  });
+
+  it('is refused for a primary, and for a server that is stopped', () => {
+    expect(() => plan('promote', three, 'node-1')).toThrow('node-1 is already a primary.');
+    const stopped = standby('node-2', 1, {}, { answers: false, absence: 'stopped' });
+    expect(() => plan('promote', lab(primary('node-1', []), stopped), 'node-2')).toThrow(
+      'The server of node-2 is stopped.',
+    );
+  });
+});
+
+describe('rejoin', () => {
+  it('makes the old primary a standby of the other one in a split', () => {
+    const split = lab(primary('node-1', []), primary('node-2', [3]), standby('node-3', 2));
+    expect(plan('rejoin', split, 'node-1')).toEqual([
+      'node-1: pg_ctl stop',
+      'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
+      'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
+      'node-1: pg_ctl start',
+    ]);
+    expect(plan('rejoin', split, 'node-1', { how: 'copy' }).slice(1, 3)).toEqual([
+      'node-1: pg_basebackup --host=172.28.0.12',
+      'node-1: pg_ctl stop',
+    ]);
+  });
+
+  it('is refused for the only primary', () => {
+    expect(() => plan('rejoin', three, 'node-1')).toThrow('node-1 is the only primary.');
+  });
+});
+
+it('never removes the only primary, or a standby that commits wait for', () => {
+  const remove = (present: ReturnType<typeof lab>, name: string) => () =>
+    postgres.removeMember({ ...present, node: name, force: true });
+  expect(remove(three, 'node-1')).toThrow('node-1 is the primary.');
+  expect(remove(three, 'node-2')()).toHaveLength(1);
+  const waiting = lab(primary('node-1', [2], { synchronous: 'ANY 1 (*)' }), standby('node-2', 1));
+  expect(remove(waiting, 'node-2')).toThrow('Commits wait for node-2');
+});
+
+describe('a drill', () => {
+  const canary = postgres.canary ?? expect.fail('no canary');
+  const drill = { ...three, nodes: ['node-1', 'node-2', 'node-3'], target: 'node-1', fault: 'kill' } as never;
+  const lines = (commands: readonly { readonly node: string; readonly words: readonly unknown[] }[] = []) =>
+    commands.map((one) => `${one.node}: ${one.words.join(' ')}`);
+
+  it('promotes the standby with the smallest lag, and the lost node follows it when it is back', () => {
+    const promoted = canary.promote?.(drill) ?? [];
+    expect(lines(promoted)).toEqual([
+      expect.stringMatching(/^node-2: .*pg_ctl promote/),
+      expect.stringMatching(/^node-3: .*host=172\.28\.0\.12/),
+    ]);
+    const back = lines(canary.rejoin?.(drill, promoted));
+    expect(back.map((line) => /await-server|stop|pg_rewind|start/.exec(line)?.[0])).toEqual([
+      'await-server',
+      'stop',
+      'pg_rewind',
+      'start',
+    ]);
+    expect(canary.rejoin?.(drill, [])).toEqual([]);
+  });
+});

@@ -1,0 +1,73 @@
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import { observePostgres } from './observe/observe-postgres.ts';
+import { on } from '../../recipes/commands.ts';
+import { defineRecipe } from '../../recipes/recipe.ts';
+import { canaryOf } from './canary.ts';
+import { networks } from './commands.ts';
+import { client, deploySteps, forms } from './deploy.ts';
+import { flows } from './actions/index.ts';
+import { addSteps, removeSteps } from './resize.ts';
+import { serverLog } from './logs.ts';
+
+const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', protocol: 'postgres-stream' } as const;
+
+const info: Omit<RecipeInfo, 'flows'> = {
+  kind: 'postgres',
+  title: 'PostgreSQL',
+  purpose: 'An SQL database for applications.',
+  summary: 'A primary with standbys by streaming replication. You promote a standby by hand.',
+  defaultNodes: 3,
+  databases: [database],
+  parameters: [
+    {
+      key: 'form',
+      title: 'Create the database',
+      help: 'Otherwise the nodes are only started, and you run `initdb` and `pg_basebackup` yourself.',
+      type: 'boolean',
+      default: true,
+    },
+    {
+      key: 'synchronous',
+      title: 'Synchronous replication',
+      help: 'Each commit waits until a standby has it. The standby that has received most then has every acknowledged write, but without any standby all writes wait.',
+      type: 'boolean',
+      default: false,
+    },
+  ],
+  console: [
+    'psql',
+    'psql -x -c "SELECT * FROM pg_stat_replication"',
+    'psql -x -c "SELECT * FROM pg_stat_wal_receiver"',
+    'psql -h node-1 -U app -c "SELECT 1"',
+    'pg_lsclusters',
+    'cat /etc/postgresql/17/main/conf.d/replication.conf',
+    'tail /var/log/postgresql/postgresql-17-main.log',
+  ],
+  privileges: [{ text: 'SETUID and SETGID: run PostgreSQL as the user postgres' }],
+  canResize: true,
+};
+
+/** PostgreSQL with streaming replication, without a cluster manager. Somebody has to promote standbys by hand. */
+export const postgres = defineRecipe({
+  info,
+  image: 'postgres',
+  logs: [serverLog],
+  networks: () => networks,
+  deploy: deploySteps,
+  formsCluster: forms,
+  addMember: addSteps,
+  removeMember: removeSteps,
+  // They work in a folder that the next plan would use, too.
+  waitUntilIdle: (node) =>
+    on(
+      node,
+      'timeout',
+      '90',
+      'sh',
+      '-c',
+      `while pgrep -a 'initdb|pg_basebackup|pg_rewind|pg_ctl'; do sleep 0.25; done`,
+    ),
+  flows,
+  canary: canaryOf(client),
+  observe: (context) => observePostgres(context, database),
+});

@@ -1,0 +1,183 @@
+import { describe, expect, it } from 'vitest';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { StepOf } from '../steps/step.ts';
+import { recipes } from './index.ts';
+import { found, labOf, node, typed, viewOf } from '../../test/fakes/products/plans.ts';
+import type { Recipe } from '../recipes/recipe.ts';
+
+const four = ['node-1', 'node-2', 'node-3', 'node-4'];
+const kinds = ['ovn-raft', 'microovn'];
+
+function recipe(kind: string): Recipe {
+  const known = recipes.get(kind);
+  if (known === undefined) throw new Error(`no recipe ${kind}`);
+  return known;
+}
+
+/** Four nodes with OVN. The `down` ones are still in the database with their chassis and ports, as after a `docker kill`. */
+function ovnView(down: readonly string[], facts: Partial<LabView> = {}): LabView {
+  const view = viewOf(four, down);
+  const status = (name: string) => (down.includes(name) ? 'UNREACHABLE' : 'ONLINE');
+  return {
+    ...view,
+    members: view.members.map((member) => ({ ...member, answers: true, status: status(member.name) })),
+    logical: {
+      chassis: four.map((name) => ({ name, hostname: name })),
+      ports: four.map((name) => ({ name: name.replace('node-', 'vm'), node: name })),
+      sb: { answers: true },
+    },
+    ...facts,
+  } as unknown as LabView;
+}
+
+/** What the last wait of a plan is missing, apart from that for a packet. */
+function lastWait(steps: ReturnType<Recipe['addMember']>): StepOf<'wait'>['unmet'] {
+  const step = steps.findLast((one): one is StepOf<'wait'> => one.kind === 'wait' && one.id !== 'packet');
+  if (step === undefined) throw new Error('The plan has no wait.');
+  return step.unmet;
+}
+
+describe.each(kinds)('while a node of %s is down', (kind) => {
+  const present = {
+    // The container of node-2 is running, but does not respond.
+    found: found(...four.slice(0, 3).map((name) => node(name, 'running'))),
+    view: viewOf(['node-1', 'node-2', 'node-3'], ['node-2']),
+  };
+  const add = () => recipe(kind).addMember({ ...labOf(kind, present), node: 'node-4' });
+
+  it('adding another one only waits for the new node', () => {
+    const unmet = lastWait(add());
+    expect(unmet(ovnView(['node-2']))).toBeNull();
+    expect(unmet(ovnView(['node-4']))).not.toBeNull();
+    const { logical } = ovnView([]);
+    const unbound = { ...logical, ports: logical.ports.filter(({ name }) => name !== 'vm4') };
+    expect(unmet(ovnView(['node-2'], { logical: unbound }))).toBe('workload ports not bound yet: vm4');
+  });
+
+  it('another one can be removed', () => {
+    const present = { found: found(...four.map((name) => node(name, 'running'))), view: ovnView([]) };
+    const unmet = lastWait(recipe(kind).removeMember({ ...labOf(kind, present), node: 'node-4', force: false }));
+    const left = ovnView(['node-2']);
+    const view = { ...left, ...viewOf(four.slice(0, 3), ['node-2']) };
+    expect(unmet({ ...view, logical: { ...left.logical, chassis: left.logical.chassis.slice(0, 3) } })).toBeNull();
+    expect(unmet({ ...view, logical: left.logical })).toBe('the chassis of node-4 is still registered');
+    expect(unmet(left)).toContain('node-4');
+  });
+});
+
+it('adding a node to ovn-raft keeps the address of a node that is down, because it will have the same one again', () => {
+  const withDead = found(node('node-1', 'running'), node('node-2', 'stopped'), node('node-3', 'running'));
+  const present = { found: withDead, view: viewOf(['node-1', 'node-2', 'node-3'], ['node-2']) };
+  const lines = typed(recipe('ovn-raft').addMember({ ...labOf('ovn-raft', present), node: 'node-4' }));
+  const remotes = lines.filter((line) => line.startsWith('node-1: ovs-vsctl set open_vswitch'));
+  expect(remotes).toHaveLength(1);
+  expect(remotes[0]).toContain('tcp:172.28.0.11:6642,tcp:172.28.0.12:6642,tcp:172.28.0.13:6642,tcp:172.28.0.14:6642');
+});
+
+it('microovn gets the token from a member that is ONLINE, connected and has a copy of the databases', () => {
+  const view = ovnView([]);
+  const members = view.members.filter(({ name }) => name !== 'node-4');
+  const nodes = view.nodes.filter(({ name }) => name !== 'node-4');
+  const asked = (facts: Partial<LabView>) => {
+    const present = {
+      found: found(...nodes.map(({ name }) => node(name, 'running'))),
+      view: { ...view, members, nodes, ...facts },
+    };
+    const lines = typed(recipe('microovn').addMember({ ...labOf('microovn', present), node: 'node-4' }));
+    return lines.find((line) => line.includes('cluster add'));
+  };
+  const but = (name: string, change: object) => members.map((one) => (one.name === name ? { ...one, ...change } : one));
+  expect(asked({})).toMatch(/^node-1/);
+  expect(asked({ members: but('node-1', { status: 'UNREACHABLE' }) })).toMatch(/^node-2/);
+  expect(asked({ members: but('node-1', { role: 'spare' }) })).toMatch(/^node-2/);
+  expect(asked({ nodes: nodes.map((one) => (one.name === 'node-1' ? { ...one, cut: true } : one)) })).toMatch(
+    /^node-2/,
+  );
+});
+
+it.each(kinds)('%s repeats commands that failed because a database had no leader', (kind) => {
+  const present = { found: found(...four.map((name) => node(name, 'running'))), view: ovnView([]) };
+  const refused = 'ovn-nbctl: tcp:172.28.0.11:6641: database connection failed ()';
+  const steps = [
+    ...recipe(kind).addMember({ ...labOf(kind, present), node: 'node-5' }),
+    ...recipe(kind).removeMember({ ...labOf(kind, present), node: 'node-4', force: true }),
+  ].filter((step) => step.kind === 'commands');
+  const asking = steps.filter((step) => typed([step]).some((line) => /ovn-[ns]bctl/.test(line)));
+  expect(asking.map(({ id, busy }) => [id, busy?.(refused)])).toEqual(asking.map(({ id }) => [id, true]));
+  expect(asking).toHaveLength(2);
+});
+
+describe('removing the only copy of a database', () => {
+  const all = found(...four.map((name) => node(name, 'running')));
+  const central = (...names: readonly string[]) => {
+    const view = ovnView([]);
+    const nodes = view.nodes.map((one) => ({ ...one, services: names.includes(one.name) ? ['central'] : ['chassis'] }));
+    return { ...view, nodes };
+  };
+  const remove =
+    (view: LabView, from = all) =>
+    () =>
+      recipe('microovn').removeMember({ ...labOf('microovn', { found: from, view }), node: 'node-1', force: false });
+
+  it('is refused for microovn until another node has one', () => {
+    expect(remove(central('node-1'))).toThrow(
+      expect.objectContaining({
+        message: 'node-1 has the only copy of OVN NB and OVN SB.',
+        fix: 'First run `microovn enable central` on another node, e.g. on node-2.',
+      }),
+    );
+    expect(remove(central('node-1', 'node-3'))).not.toThrow();
+    const dead = found(node('node-1', 'stopped'), ...four.slice(1).map((name) => node(name, 'running')));
+    expect(remove(central('node-1'), dead)).toThrow(
+      expect.objectContaining({
+        fix: 'Start node-1, then run `microovn enable central` on another node, e.g. on node-2.',
+      }),
+    );
+  });
+
+  it('is refused for ovn-raft', () => {
+    const view = { ...ovnView([]), databases: viewOf(['node-1']).databases };
+    expect(() =>
+      recipe('ovn-raft').removeMember({ ...labOf('ovn-raft', { found: all, view }), node: 'node-1', force: false }),
+    ).toThrow('nb would lose its quorum: node-1 is its only voter.');
+  });
+});
+
+describe.each(kinds)('removing a node of %s whose server was recreated', (kind) => {
+  /** The last of these nodes has a new server, but the old one is still listed. */
+  const rebuilt = (names: readonly string[], down: readonly string[] = []): LabView => {
+    const view = viewOf(names, down);
+    const old = { id: 'dead', address: 'its address', node: names.at(-1) ?? null };
+    const databases = view.databases.map((database) => ({
+      ...database,
+      replicas: database.replicas.map((replica) => ({ ...replica, servers: [...replica.servers, old] })),
+    }));
+    return { ...view, databases };
+  };
+  const three = four.slice(0, 3);
+  const kicks = (view: LabView, force = false) => {
+    const nodes = view.nodes.map(({ name }) => node(name, 'running'));
+    const present = { found: found(...nodes), view };
+    const steps = recipe(kind).removeMember({ ...labOf(kind, present), node: nodes.at(-1)?.node ?? '', force });
+    return typed(steps).flatMap((line) => /^(node-\d): .*cluster\/kick (.*)/.exec(line)?.slice(1).join(' ') ?? []);
+  };
+
+  it('also removes the old server', () => {
+    expect(kicks(rebuilt(three))).toEqual(['node-1 OVN_Northbound dead', 'node-1 OVN_Southbound dead']);
+    expect(kicks(viewOf(three))).toEqual([]);
+  });
+
+  it('kicks both servers if the node cannot leave by itself', () => {
+    expect(kicks(rebuilt(three), true)).toEqual([
+      'node-1 OVN_Northbound node-3',
+      'node-1 OVN_Northbound dead',
+      'node-1 OVN_Southbound node-3',
+      'node-1 OVN_Southbound dead',
+    ]);
+  });
+
+  it('does not count the old server for the quorum afterwards', () => {
+    // Five are listed. Without node-4 and its old server three are, of which two answer.
+    expect(() => kicks(rebuilt(four, ['node-2']))).not.toThrow();
+  });
+});
