@@ -15,6 +15,11 @@ const earlyReturn = [
   ':function > BlockStatement > IfStatement > ReturnStatement',
 ].join(' > ');
 
+const literalSpread = {
+  selector: ':matches(ObjectExpression > SpreadElement, SvelteSpreadAttribute) > ObjectExpression',
+  message: 'Write the keys directly: TypeScript does not find misspelt keys in a spread.',
+};
+
 export default tseslint.config(
   { ignores: ['dist/', 'release/', '**/dist/', 'test/output/', 'test/fixtures/', 'node_modules/'] },
   ...tseslint.configs.recommended,
@@ -23,6 +28,7 @@ export default tseslint.config(
     languageOptions: { parserOptions: { extraFileExtensions: ['.svelte'] } },
     rules: {
       'no-undef': 'off',
+      'no-restricted-syntax': ['error', literalSpread],
       'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }],
       '@typescript-eslint/no-explicit-any': 'error',
       '@typescript-eslint/ban-ts-comment': 'error',
@@ -34,6 +40,7 @@ export default tseslint.config(
     rules: {
       'no-restricted-syntax': [
         'error',
+        literalSpread,
         { selector: earlyReturn, message: 'The test would count as passed. Call `skip(condition, reason)` instead.' },
       ],
     },

@@ -67,7 +67,9 @@ describe('doctor', () => {
       { name: 'podman', title: 'Podman', isDefault: true, health: ready },
       { name: 'docker', title: 'Docker', isDefault: false, health: ready },
       {
-        ...{ name: 'far', title: 'Docker context far', isDefault: false },
+        name: 'far',
+        title: 'Docker context far',
+        isDefault: false,
         health: { ...ready, state: 'stopped', message: 'SSH cannot log in to far.', fix: 'ssh me@far' },
       },
     ];

@@ -4,7 +4,9 @@ import type { Cli } from './cli.ts';
 import { files, type FilesOptions } from './files.ts';
 
 const document = (name: string, node: string | null, note = ''): LabDocument => ({
-  ...{ name, node, note },
+  name,
+  node,
+  note,
   text: `of: ${name}\n`,
 });
 const all = [document('join.yaml', null, 'Placeholders: $NODE.'), document('join-node-2.yaml', 'node-2')];

@@ -7,17 +7,16 @@ import { inspect } from './inspect.ts';
 async function printed(entities: readonly EntityView[], more: Partial<LabView> = {}): Promise<string> {
   let out = '';
   const view = {
-    ...{
-      name: 'a',
-      recipeTitle: 'OVN on Pacemaker',
-      state: 'complete',
-      nodes: [],
-      networks: [],
-      databases: [],
-      members: [],
-      warnings: [],
-    },
-    ...{ request: {}, entities: { source: 'crm_mon on node-1', observedAt: 1, answers: true, entities } },
+    name: 'a',
+    recipeTitle: 'OVN on Pacemaker',
+    state: 'complete',
+    nodes: [],
+    networks: [],
+    databases: [],
+    members: [],
+    warnings: [],
+    request: {},
+    entities: { source: 'crm_mon on node-1', observedAt: 1, answers: true, entities },
     ...more,
   };
   const cli = {
@@ -30,7 +29,12 @@ async function printed(entities: readonly EntityView[], more: Partial<LabView> =
 }
 
 const entity = (change: Partial<EntityView>): EntityView => ({
-  ...{ kind: 'resource', name: 'ovndb_servers', state: 'Promoted', pending: false, on: [], facts: [] },
+  kind: 'resource',
+  name: 'ovndb_servers',
+  state: 'Promoted',
+  pending: false,
+  on: [],
+  facts: [],
   ...change,
 });
 
@@ -70,11 +74,20 @@ it('prints no table of objects if there are none', async () => {
 it('shows the status of members as the product reports it, and whether each one responds', async () => {
   const answer = { source: 'lxd', observedAt: 1, answers: true };
   const node = (name: string, answers: boolean) => ({
-    ...{ name, state: 'running', cut: false, addresses: [], services: [] },
+    name,
+    state: 'running',
+    cut: false,
+    addresses: [],
+    services: [],
     answers: { ...answer, answers },
   });
   const member = (name: string, status: string, message: string) => ({
-    ...{ ...answer, name, address: `${name}:8443`, role: 'voter', status, message },
+    ...answer,
+    name,
+    address: `${name}:8443`,
+    role: 'voter',
+    status,
+    message,
     facts: [{ label: 'Failure domain', value: 'rack-1' }],
   });
   const nodes = [node('node-1', true), node('node-2', false)] as unknown as LabView['nodes'];

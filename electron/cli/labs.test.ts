@@ -6,8 +6,15 @@ import { list } from './labs.ts';
 afterEach(() => vi.useRealTimers());
 
 const lab = (name: string, node: NodeState, state: LabState = 'unknown'): LabSummary => ({
-  ...{ name, recipe: 'ovn-raft', recipeTitle: 'OVN on Raft', createdAt: null, state, runId: null },
-  ...{ nodes: [{ name: 'node-1', state: node, cut: false }], databases: [], warnings: [] },
+  name,
+  recipe: 'ovn-raft',
+  recipeTitle: 'OVN on Raft',
+  createdAt: null,
+  state,
+  runId: null,
+  nodes: [{ name: 'node-1', state: node, cut: false }],
+  databases: [],
+  warnings: [],
 });
 
 /** Lists labs whose views have these states, one after the other. */

@@ -3,7 +3,11 @@ import type { LabSummary } from '../../shared/model/lab.ts';
 import { commandLine } from '../../test/fakes/cli/command-line.ts';
 
 const unowned: LabSummary = {
-  ...{ name: 'old', recipe: 'ovn-raft', recipeTitle: 'OVN on Raft', createdAt: null, runId: null },
+  name: 'old',
+  recipe: 'ovn-raft',
+  recipeTitle: 'OVN on Raft',
+  createdAt: null,
+  runId: null,
   state: 'complete',
   nodes: [{ name: 'node-1', state: 'running', cut: false }],
   databases: [],

@@ -12,7 +12,12 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const drill = (lab: string, at: number) =>
   ({
-    ...{ lab, recipe: 'ovn-raft', fault: 'kill', at, outcome: 'recovered', writes: { lost: [] } },
+    lab,
+    recipe: 'ovn-raft',
+    fault: 'kill',
+    at,
+    outcome: 'recovered',
+    writes: { lost: [] },
     target: { asked: 'leader', node: 'node-1', led: true },
     laps: [
       { id: 'leader', title: '', ms: 1300 },

@@ -149,7 +149,12 @@ test('refuses a lab that is only partly deployed, and a node without a database 
 
 test('pings between ports on two surviving nodes, if possible from the node that the canary writes from', () => {
   const port = (name: string, node: string | null, facts = {}) => ({
-    ...{ name, parent: 'ls0', type: '', addresses: [`02:00:00:00:00:01 10.0.0.${name.at(-1) ?? ''}`], node, up: true },
+    name,
+    parent: 'ls0',
+    type: '',
+    addresses: [`02:00:00:00:00:01 10.0.0.${name.at(-1) ?? ''}`],
+    node,
+    up: true,
     ...facts,
   });
   const view = (...ports: readonly object[]) => ({ ...whole, logical: { ports } }) as unknown as LabView;

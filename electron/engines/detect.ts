@@ -80,7 +80,12 @@ async function found(
   const kind = health.engine === 'podman' ? 'podman' : 'docker';
   const cli = kind === 'podman' ? kind : await dockerCommand(host, candidate.text, candidate.place);
   const engine = createDockerEngine({
-    ...{ address, text: candidate.text, kind, cli, isLocal: isLocal(candidate), service: { version: apiVersion } },
+    address,
+    text: candidate.text,
+    kind,
+    cli,
+    isLocal: isLocal(candidate),
+    service: { version: apiVersion },
     lacks,
     buildArguments: () => proxyArguments(host, candidate.text),
   });

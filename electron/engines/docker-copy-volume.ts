@@ -24,7 +24,10 @@ export interface VolumeCopy {
 export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: AbortSignal): Promise<void> {
   const what = `copy the volume ${copy.from}`;
   const mount = (name: string, path: string, isReadOnly: boolean) => ({
-    ...{ Type: 'volume', Source: name, Target: path, ReadOnly: isReadOnly },
+    Type: 'volume',
+    Source: name,
+    Target: path,
+    ReadOnly: isReadOnly,
   });
   const { Id: id } = await api.json<{ readonly Id: string }>({
     method: 'POST',
@@ -49,7 +52,11 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
   try {
     await api.json({ method: 'POST', path: `/containers/${id}/start`, what, signal });
     const { StatusCode: code } = await api.json<{ readonly StatusCode: number }>({
-      ...{ method: 'POST', path: `/containers/${id}/wait`, what, timeout: copyTimeout, signal },
+      method: 'POST',
+      path: `/containers/${id}/wait`,
+      what,
+      timeout: copyTimeout,
+      signal,
     });
     if (code !== 0)
       throw new LabError('engine/refused', `The data in ${copy.from} could not be copied.`, {
@@ -57,14 +64,20 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
       });
   } finally {
     await api.json({
-      ...{ method: 'DELETE', path: `/containers/${id}`, query: { force: true }, accept: [404], what },
+      method: 'DELETE',
+      path: `/containers/${id}`,
+      query: { force: true },
+      accept: [404],
+      what,
     });
   }
 }
 
 async function logsOf(api: DockerApi, id: string): Promise<string> {
   const stream = await api.stream({
-    ...{ method: 'GET', path: `/containers/${id}/logs`, query: { stdout: true, stderr: true, tail: 20 } },
+    method: 'GET',
+    path: `/containers/${id}/logs`,
+    query: { stdout: true, stderr: true, tail: 20 },
     what: 'read why a copy failed',
   });
   const pieces: Buffer[] = [];

@@ -13,7 +13,9 @@ export async function imageFiles(api: DockerApi, tag: string): Promise<ImageFile
     Architecture: architecture,
     Config: config,
   } = await api.json<{ readonly Id: string; readonly Architecture: string; readonly Config: object }>({
-    ...{ method: 'GET', path: `/images/${tag}/json`, what: `inspect the image ${tag}` },
+    method: 'GET',
+    path: `/images/${tag}/json`,
+    what: `inspect the image ${tag}`,
   });
   return { id, architecture, config, writeTo: (target, signal) => exportTo(api, tag, target, signal) };
 }
@@ -28,7 +30,10 @@ async function exportTo(
   const what = `export the image ${tag}`;
   await removeLeftovers(api);
   const { Id: id } = await api.json<{ readonly Id: string }>({
-    ...{ method: 'POST', path: '/containers/create', what, signal },
+    method: 'POST',
+    path: '/containers/create',
+    what,
+    signal,
     body: { Image: tag, Cmd: ['true'], Labels: { [label.exported]: tag }, HostConfig: { NetworkMode: 'none' } },
   });
   try {
@@ -41,7 +46,10 @@ async function exportTo(
 async function removeLeftovers(api: DockerApi): Promise<void> {
   const what = 'remove a container that was left behind';
   const found = await api.json<readonly { readonly Id: string; readonly Created: number }[]>({
-    ...{ method: 'GET', path: '/containers/json', query: { all: true, filters: { label: [label.exported] } }, what },
+    method: 'GET',
+    path: '/containers/json',
+    query: { all: true, filters: { label: [label.exported] } },
+    what,
   });
   for (const { Id: id, Created: created } of found)
     if (Date.now() - created * 1000 > leftBehind)

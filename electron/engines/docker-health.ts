@@ -63,7 +63,10 @@ export async function readEngine(
   { tried, isLocal }: { readonly tried: readonly string[]; readonly isLocal: boolean },
 ): Promise<EngineFacts> {
   const version = await api.json<VersionAnswer>({
-    ...{ method: 'GET', path: '/version', what: 'read its version', timeout: 6000 },
+    method: 'GET',
+    path: '/version',
+    what: 'read its version',
+    timeout: 6000,
   });
   const apiVersion = chooseVersion(version);
   const path = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;

@@ -73,7 +73,9 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
     method: 'POST',
     path: '/commit',
     query: {
-      ...{ container: id, repo: tag.slice(0, at), tag: tag.slice(at + 1) },
+      container: id,
+      repo: tag.slice(0, at),
+      tag: tag.slice(at + 1),
       // The caller has paused all nodes together. Docker also accepts `0` here, Podman only `false`.
       pause: false,
       // One instruction per label: Podman ignores a second label in an instruction.
@@ -142,7 +144,10 @@ async function partsOf(
   const query = { filters };
   const [{ Volumes: found }, images] = await Promise.all([
     api.json<{ readonly Volumes: readonly VolumeAnswer[] | null }>({
-      ...{ method: 'GET', path: '/volumes', query, what: 'list snapshots' },
+      method: 'GET',
+      path: '/volumes',
+      query,
+      what: 'list snapshots',
     }),
     allImages<ImageAnswer>(api, filters),
   ]);
@@ -175,7 +180,10 @@ export async function fillVolumes(
   if (own.length === 0) return;
   const snapshot = { lab, name };
   const { Config: config } = await api.json<{ readonly Config: Pick<ImageAnswer, 'Labels'> }>({
-    ...{ method: 'GET', path: `/images/${savedImage(snapshot, node)}/json`, what: 'inspect a saved disk', signal },
+    method: 'GET',
+    path: `/images/${savedImage(snapshot, node)}/json`,
+    what: 'inspect a saved disk',
+    signal,
   });
   // The original node image, since a container of the saved disk would inherit the labels of a node.
   const image = config.Labels?.[label.image] ?? '';
@@ -187,7 +195,10 @@ export async function fillVolumes(
 export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise<void> {
   const path = `/images/${imageId}`;
   const image = await api.json<Partial<ImageAnswer>>({
-    ...{ method: 'GET', path: `${path}/json`, what: 'inspect a saved disk', accept: [404] },
+    method: 'GET',
+    path: `${path}/json`,
+    what: 'inspect a saved disk',
+    accept: [404],
   });
   if (image.Id === undefined || (image.RepoTags ?? []).length > 0) return;
   // 409: another node runs on it, or a later snapshot is based on it.
@@ -201,13 +212,18 @@ async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string
     await api.json({ method: 'DELETE', path: `/images/${tag}`, query: { force: true }, what, accept: [404] });
   else
     await api.json({
-      ...{ method: 'POST', path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`, what, accept: [404] },
+      method: 'POST',
+      path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`,
+      what,
+      accept: [404],
     });
 }
 
 async function createVolume(api: DockerApi, name: string, labels: Readonly<Record<string, string>>): Promise<void> {
   await api.json({
-    ...{ method: 'POST', path: '/volumes/create', body: { Name: name, Labels: labels } },
+    method: 'POST',
+    path: '/volumes/create',
+    body: { Name: name, Labels: labels },
     what: `create the volume ${name}`,
   });
 }
@@ -221,7 +237,9 @@ function nodeOf({ RepoTags: tags }: ImageAnswer): string | null {
 /** Size of the top layer of an image: what the node changed on its disk. */
 async function ownBytes(api: DockerApi, id: string): Promise<number> {
   const layers = await api.json<readonly { readonly Size: number }[]>({
-    ...{ method: 'GET', path: `/images/${id}/history`, what: 'measure a saved disk' },
+    method: 'GET',
+    path: `/images/${id}/history`,
+    what: 'measure a saved disk',
   });
   return layers[0]?.Size ?? 0;
 }

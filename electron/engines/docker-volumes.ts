@@ -45,13 +45,18 @@ async function removeLeftovers(api: DockerApi, volume: string): Promise<number> 
   const users = await api.json<
     readonly { readonly Id: string; readonly Labels: Readonly<Record<string, string>> | null }[]
   >({
-    ...{ method: 'GET', path: '/containers/json', query: { all: true, filters: { volume: [volume] } } },
+    method: 'GET',
+    path: '/containers/json',
+    query: { all: true, filters: { volume: [volume] } },
     what: `list users of the volume ${volume}`,
   });
   const leftovers = users.filter(({ Labels: of }) => of?.[label.snapshotOf] !== undefined && !of[label.lab]);
   const removals = leftovers.map(({ Id: id }) =>
     api.json({
-      ...{ method: 'DELETE', path: `/containers/${id}`, query: { force: true }, accept: [404, 409] },
+      method: 'DELETE',
+      path: `/containers/${id}`,
+      query: { force: true },
+      accept: [404, 409],
       what: 'remove a container that copied a volume',
     }),
   );

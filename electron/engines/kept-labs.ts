@@ -10,7 +10,10 @@ const fileSchema = v.object({
   place: v.string(),
   nodes: v.array(
     v.object({
-      ...{ ...fields, node: v.string(), createdAt: v.number(), memoryMiB: v.number() },
+      ...fields,
+      node: v.string(),
+      createdAt: v.number(),
+      memoryMiB: v.number(),
       host: v.optional(v.string()),
     }),
   ),
@@ -117,7 +120,14 @@ const changeTime = (path: string): Promise<number> =>
   );
 
 const nodeOf = ({ id, name, lab, labels, node, createdAt, memoryMiB, host }: FoundNode) => ({
-  ...{ id, name, lab, labels, node, createdAt, memoryMiB, host },
+  id,
+  name,
+  lab,
+  labels,
+  node,
+  createdAt,
+  memoryMiB,
+  host,
 });
 
 const networkOf = ({ id, name, lab, labels, subnet }: FoundNetwork) => ({ id, name, lab, labels, subnet });

@@ -13,12 +13,24 @@ function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay'])
     missing: [],
     nodes: [
       {
-        ...{ id: '1', lab: 'a', name: 'a-node-1', node: 'node-1', state: 'stopped', labels, attached: [] },
-        ...{ since: null, exitCode: null, createdAt: 1, memoryMiB: 256 },
+        id: '1',
+        lab: 'a',
+        name: 'a-node-1',
+        node: 'node-1',
+        state: 'stopped',
+        labels,
+        attached: [],
+        since: null,
+        exitCode: null,
+        createdAt: 1,
+        memoryMiB: 256,
       },
     ],
     networks: networks.map((role, at) => ({
-      ...{ id: role, lab: 'a', name: `a-${role}`, subnet: `172.28.${at}.0/24` },
+      id: role,
+      lab: 'a',
+      name: `a-${role}`,
+      subnet: `172.28.${at}.0/24`,
       labels: { ...labels, [label.role]: role },
     })),
   };

@@ -29,7 +29,9 @@ export function labSummary(
     nodes: found.nodes.map((node) => {
       const aside = auxiliaryRole(node.labels);
       return {
-        ...{ name: node.node, state: node.state, cut: isCut(node) },
+        name: node.node,
+        state: node.state,
+        cut: isCut(node),
         ...(aside === null ? {} : { aside }),
         ...(lastSeen?.outside?.includes(node.node) === true ? { outside: true as const } : {}),
         ...(node.host === undefined ? {} : { host: node.host }),

@@ -163,7 +163,11 @@ test('reports in the first view where an address is, and then where it moves', (
       ...observed,
       entities: [
         {
-          ...{ kind: 'address', name: 'VirtualIP', state: 'Started', pending: false, facts: [] },
+          kind: 'address',
+          name: 'VirtualIP',
+          state: 'Started',
+          pending: false,
+          facts: [],
           on: nodes.map((one) => ({ state: 'Started', ...one })),
         },
       ],

@@ -62,13 +62,16 @@ function labOf(input: RequestInput, context: RequestContext | null = null): NonN
   if (context !== null) return { ...readRequest(input, context), name };
   const [nodes, memoryMiB] = [Number(input.nodes), Number(input.memoryMiB)];
   return {
-    ...{ recipe, name, settings },
+    recipe,
+    name,
+    settings,
     ...(Number.isFinite(nodes) ? { nodes } : {}),
     ...(Number.isFinite(memoryMiB) ? { memoryMiB } : {}),
     ...(on === undefined ? {} : { on }),
     ...(vm === true ? { vm } : {}),
     then: then.map(({ do: flow, on: node, with: values = {} }) => ({
-      ...{ do: flow, with: values },
+      do: flow,
+      with: values,
       ...(node === undefined ? {} : { on: node }),
     })),
   };

@@ -6,12 +6,23 @@ import { readRequest } from './request.ts';
 
 const text = { type: 'text', title: '', help: '', max: 5, default: '3' } as const;
 const flow = (id: string, on: FlowInfo['on'], keys: readonly string[]): FlowInfo => ({
-  ...{ id, on, title: id, help: '', group: '' },
+  id,
+  on,
+  title: id,
+  help: '',
+  group: '',
   parameters: keys.map((key) => ({ ...text, key })),
 });
 const info = {
-  ...{ kind: 'lxd', title: 'LXD', summary: '', defaultNodes: 3, databases: [], parameters: [], console: [] },
-  ...{ privileges: [], canResize: true },
+  kind: 'lxd',
+  title: 'LXD',
+  summary: '',
+  defaultNodes: 3,
+  databases: [],
+  parameters: [],
+  console: [],
+  privileges: [],
+  canResize: true,
   flows: [flow('max-voters', 'lab', ['value']), flow('evacuate', 'node', [])],
 } satisfies RecipeInfo;
 const context = { recipes: new Map([['lxd', { info }]]), taken: [] };

@@ -63,7 +63,10 @@ export function imageForNewNode(nodes: readonly FoundNode[], { usual, next, upgr
 
 /** Builds an image if it is missing. */
 export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
-  ...{ kind: 'image', id: 'image', title: 'Prepare the node image', timeout: 1_800_000 },
+  kind: 'image',
+  id: 'image',
+  title: 'Prepare the node image',
+  timeout: 1_800_000,
   image: folder,
   tag,
   vm,

@@ -8,7 +8,11 @@ import { isPossible } from './possible-flow.ts';
 
 const asked = { node: 'node-1' } as unknown as Omit<FlowRequest, 'settings'>;
 const database: Parameter = {
-  ...{ key: 'database', title: '', help: '', type: 'choice', default: 'nb' },
+  key: 'database',
+  title: '',
+  help: '',
+  type: 'choice',
+  default: 'nb',
   choices: ['nb', 'sb'].map((value) => ({ value, title: value })),
 };
 const force: Parameter = { key: 'force', title: '', help: '', type: 'boolean', default: false };

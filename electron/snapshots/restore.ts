@@ -83,7 +83,8 @@ function restoreSteps(
       : [
           {
             ...({ kind: 'remove-networks', id: 'remove-networks', title: 'Remove the current networks' } as const),
-            ...{ timeout: 60_000, networks: moved },
+            timeout: 60_000,
+            networks: moved,
           },
         ]),
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks: record.networks },
@@ -114,7 +115,10 @@ function restoreSteps(
 function noteStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = recordLine(engine.traits.cli, 'create', snapshotNote(snapshot.lab));
   return {
-    ...{ kind: 'work', id: 'begin', title: 'Record the start of the restore', timeout: 30_000 },
+    kind: 'work',
+    id: 'begin',
+    title: 'Record the start of the restore',
+    timeout: 30_000,
     lines: [{ on: 'engine', line }],
     run: () => engine.noteSnapshot(snapshot, 'restore'),
   };
@@ -123,7 +127,10 @@ function noteStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
 function endStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = recordLine(engine.traits.cli, 'remove', snapshotNote(snapshot.lab));
   return {
-    ...{ kind: 'work', id: 'end', title: 'Record the end of the restore', timeout: 30_000 },
+    kind: 'work',
+    id: 'end',
+    title: 'Record the end of the restore',
+    timeout: 30_000,
     lines: [{ on: 'engine', line }],
     run: () => engine.noteSnapshot(snapshot, null),
   };

@@ -86,8 +86,16 @@ describe('taking a snapshot', () => {
     const network = (await fake.engine.list('a')).networks[0]?.name ?? '';
     await fake.engine.createNode(
       {
-        ...{ name: 'a-node-4', lab: 'a', node: 'node-4', image: 'quorate/ovn:1', needs: [], memoryMiB: 1, pids: 1 },
-        ...{ networks: [{ name: network, address: '' }], environment: {}, labels: {} },
+        name: 'a-node-4',
+        lab: 'a',
+        node: 'node-4',
+        image: 'quorate/ovn:1',
+        needs: [],
+        memoryMiB: 1,
+        pids: 1,
+        networks: [{ name: network, address: '' }],
+        environment: {},
+        labels: {},
       },
       new AbortController().signal,
     );

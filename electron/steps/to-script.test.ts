@@ -61,8 +61,17 @@ it('ends if a captured command fails, even if only its last line is used', () =>
 
 it('creates volumes before their nodes, and says how to remove them', () => {
   const node = {
-    ...{ name: 'a-node-1', lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [], labels: {}, environment: {} },
-    ...{ memoryMiB: 64, pids: 50, volumes: [{ name: 'a-node-1-data', path: '/data' }] },
+    name: 'a-node-1',
+    lab: 'a',
+    node: 'node-1',
+    image: 'i',
+    networks: [],
+    needs: [],
+    labels: {},
+    environment: {},
+    memoryMiB: 64,
+    pids: 50,
+    volumes: [{ name: 'a-node-1-data', path: '/data' }],
   };
   const step = { kind: 'nodes' as const, id: 'nodes', title: 'Start', timeout: 1, nodes: [node] };
   const script = toScript([step], { lab: 'a', cli: 'docker', title: 'x' });

@@ -12,8 +12,11 @@ async function played(...steps: readonly string[]) {
   const read = readWalkthrough(`---\ntitle: Toys\nminutes: 1\nrecipe: toy\n---\n${steps.join('')}`, toy.recipes);
   if (read.walkthrough === null) throw new Error(JSON.stringify(read.problems));
   const reports = await runWalkthrough(read.walkthrough, {
-    ...{ client: toy.client, engine: toy.engine, signal: new AbortController().signal },
-    ...{ onProgress: () => undefined, onStep: () => undefined },
+    client: toy.client,
+    engine: toy.engine,
+    signal: new AbortController().signal,
+    onProgress: () => undefined,
+    onStep: () => undefined,
   });
   const left = await toy.engine.list();
   expect(left.nodes.length + left.networks.length).toBe(0);

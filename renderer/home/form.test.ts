@@ -69,7 +69,10 @@ test('all mistakes in a text are shown at its field, with their lines', () => {
     lines: true,
   };
   const at = (line: number, fix?: string): WireError => ({
-    ...{ code: 'input/invalid', message: 'Wrong.', field: 'settings.preseed', at: { line, column: 1 } },
+    code: 'input/invalid',
+    message: 'Wrong.',
+    field: 'settings.preseed',
+    at: { line, column: 1 },
     ...(fix === undefined ? {} : { fix }),
   });
   const { byField } = errorsOf({ ...at(2, 'Remove it.'), others: [at(5)] }, [preseed]);

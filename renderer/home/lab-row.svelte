@@ -85,7 +85,10 @@
   const items = $derived.by((): readonly MenuItem[] => [
     { id: 'open', title: words.row.open, run: () => shell.router.go({ page: 'lab', lab: name }) },
     {
-      ...{ id: 'start', title: words.row.startAll, separator: true, disabled: isSaving },
+      id: 'start',
+      title: words.row.startAll,
+      separator: true,
+      disabled: isSaving,
       run: () => void tasks.act(name, 'start'),
     },
     { id: 'stop', title: words.row.stopAll, disabled: isSaving, run: () => void tasks.act(name, 'stop') },

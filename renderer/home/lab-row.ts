@@ -83,7 +83,8 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
     return {
       ...base,
       ...needsAttention,
-      ...{ headline: words.row.partlyRestored(restoring), note: words.row.restoreStopped },
+      headline: words.row.partlyRestored(restoring),
+      note: words.row.restoreStopped,
       help: { do: 'finish-restore', title: words.run.finishRestore },
     };
 

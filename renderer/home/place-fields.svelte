@@ -40,7 +40,10 @@
     return notes.length === 0 ? health.message : notes.join(' ');
   });
   const place = $derived<Parameter>({
-    ...{ key: 'on', type: 'choice', title: words.options.on, help },
+    key: 'on',
+    type: 'choice',
+    title: words.options.on,
+    help,
     default: places.find(({ isDefault }) => isDefault)?.name ?? '',
     choices: [
       ...places.map(({ name, title }) => ({ value: name, title })),

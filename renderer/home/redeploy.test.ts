@@ -12,13 +12,20 @@ const text = (key: string): Parameter => ({
   lines: true,
 });
 const document = (name: string, setting?: string) => ({
-  ...{ name, node: setting === undefined ? 'node-1' : null, text: `of: ${name}\n`, note: '' },
+  name,
+  node: setting === undefined ? 'node-1' : null,
+  text: `of: ${name}\n`,
+  note: '',
   ...(setting === undefined ? {} : { setting }),
 });
 
 test('the form for another lab is filled in with the settings and texts of this one, without its name and follow-up flows', () => {
   const request = {
-    ...{ name: 'a', recipe: 'lxd', nodes: 5, memoryMiB: 512, then: [{ do: 'x', with: {} }] },
+    name: 'a',
+    recipe: 'lxd',
+    nodes: 5,
+    memoryMiB: 512,
+    then: [{ do: 'x', with: {} }],
     settings: { separate: true, boot: '', gone: 'of an earlier version' },
   };
   const parameters = [text('separate'), text('boot'), text('join')];

@@ -64,7 +64,13 @@
   const snapshots = $derived(snapshotItems(shell, name, lab.live?.runId !== null));
   const items = $derived(
     labItems({
-      ...{ lab, tasks, drills, snapshots, onScript, onDocuments: showDocuments, labTasks: parts.labTasks },
+      lab,
+      tasks,
+      drills,
+      snapshots,
+      onScript,
+      onDocuments: showDocuments,
+      labTasks: parts.labTasks,
       recording,
       walkthroughs: lab.live === null ? [] : walkthroughTasks.menu(lab.live),
       withAdd: (innerWidth.current ?? 1440) <= 1200,
@@ -134,7 +140,10 @@
     <DrillPanel drill={drills.drill} {drills} {tasks} />
   {:else}
     <Side
-      {...{ tasks, flows, made, breaks }}
+      {tasks}
+      {flows}
+      {made}
+      {breaks}
       onOpenShell={parts.openShell}
       onTry={parts.typeInto}
       onBreak={menus.breakNode}

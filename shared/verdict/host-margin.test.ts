@@ -5,7 +5,9 @@ import { verdictOf, type Judged } from './verdict.ts';
 /** The headline of a lab whose nodes are on these hosts. */
 function headline(hosts: readonly string[], databases: Judged['databases'], aside?: number): string {
   const nodes = hosts.map((host, index) => ({
-    ...{ name: `node-${index + 1}`, state: 'running' as const, host },
+    name: `node-${index + 1}`,
+    state: 'running' as const,
+    host,
     ...(index + 1 === aside ? { aside: 'balancer' } : {}),
   }));
   return verdictOf({ state: 'complete', nodes, databases }, 0).text;

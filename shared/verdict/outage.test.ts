@@ -18,7 +18,10 @@ describe('a lab whose clients cannot write although a copy is active', () => {
 
   it('cannot lose any node, and shows why', () => {
     expect(verdict({ why }, { why })).toMatchObject({
-      ...{ text: 'Clients cannot write to OVN NB and OVN NB', detail: why, ground: 'danger', expendable: [] },
+      text: 'Clients cannot write to OVN NB and OVN NB',
+      detail: why,
+      ground: 'danger',
+      expendable: [],
       cells: [{ ground: 'danger' }, { ground: 'danger' }],
     });
     expect(verdict({ why, partly: true }).text).toBe('Some clients cannot write to OVN NB');
@@ -29,7 +32,10 @@ describe('a lab whose clients cannot write although a copy is active', () => {
     const during = (outage: Outage) => verdictOf({ ...lab([{ ...managed, outage }]), state: 'forming' as const }, 0);
     expect(during({ why })).toMatchObject({ detail: why, ground: 'danger', cells: [{ ground: 'danger' }] });
     expect(during({ why, initial: true })).toMatchObject({
-      ...{ text: 'Starting…', mark: 'run', ground: 'none', cells: [{ ground: 'none' }] },
+      text: 'Starting…',
+      mark: 'run',
+      ground: 'none',
+      cells: [{ ground: 'none' }],
     });
   });
 });
@@ -51,8 +57,10 @@ describe('a cluster whose manager does not need a quorum', () => {
     expect(verdict('continues', ['up', 'up', 'up']).text).toBe('Can lose any 2 nodes');
     expect(verdict('continues', ['up', 'up', 'silent'], two).expendable).toEqual(['node-1', 'node-2']);
     expect(verdict('continues', ['up', 'silent', 'silent'], byHand)).toMatchObject({
-      ...{ text: 'Cannot lose another node', detail: 'Corosync has no quorum: Pacemaker continues without it' },
-      ...{ ground: 'warn', cells: [{ ground: 'warn' }, { ground: 'warn' }] },
+      text: 'Cannot lose another node',
+      detail: 'Corosync has no quorum: Pacemaker continues without it',
+      ground: 'warn',
+      cells: [{ ground: 'warn' }, { ground: 'warn' }],
     });
   });
 

@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { cluster, database, dqlite, replica, type DqliteCondition, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
+import {
+  cluster,
+  database,
+  dqlite,
+  replica,
+  type DqliteCondition,
+  type VoterCondition,
+} from '../../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 
 /** All combinations of states for `size` voters. */
@@ -57,7 +64,11 @@ describe('quorumOf', () => {
     const some = (...names: string[]) =>
       quorumOf({ ...rest, replicas: replicas.map((one) => (names.includes(one.node) ? { ...one, impaired } : one)) });
     expect(some('node-2')).toMatchObject({
-      ...{ state: 'quorum', voters: 3, answering: 2, canLose: 0, voting: ['node-1', 'node-3'] },
+      state: 'quorum',
+      voters: 3,
+      answering: 2,
+      canLose: 0,
+      voting: ['node-1', 'node-3'],
       impaired: [impaired.message],
     });
     expect(some('node-2', 'node-3')).toMatchObject({ state: 'lost', answering: 1 });

@@ -37,7 +37,10 @@ async function benchDeploy(
   const runs: Timed[] = [];
   try {
     const result = await compare({
-      ...{ name, unit: 'ms', rounds, bar: 1.3 },
+      name,
+      unit: 'ms',
+      rounds,
+      bar: 1.3,
       subject: async (round) => {
         try {
           const timed = await subject.deploy({ recipe, name: lab, settings });

@@ -47,7 +47,8 @@ async function benchSpread(): Promise<Result[]> {
       unit: 'ms',
       rounds: roundsOr(5),
       bar: 1.5,
-      ...{ subject: deployed({ on: place }), reference: deployed({}) },
+      subject: deployed({ on: place }),
+      reference: deployed({}),
     });
     return [{ ...result, where: stepTimes(runs) }];
   } finally {
@@ -62,8 +63,16 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
   const network = { name: `${lab}-mgmt`, lab, role: 'mgmt', subnet: '10.215.0.0/24', internal: true, labels: {} };
   await engine.createNetwork(network, signal);
   const spec = (number: number): NodeSpec => ({
-    ...{ name: `${lab}-node-${number}`, lab, node: `node-${number}`, image, needs: [], memoryMiB: 32, pids: 50 },
-    ...{ networks: [{ name: network.name, address: `10.215.0.${10 + number}` }], environment: {}, labels: {} },
+    name: `${lab}-node-${number}`,
+    lab,
+    node: `node-${number}`,
+    image,
+    needs: [],
+    memoryMiB: 32,
+    pids: 50,
+    networks: [{ name: network.name, address: `10.215.0.${10 + number}` }],
+    environment: {},
+    labels: {},
   });
   const starts: number[] = [];
   const lists: number[] = [];

@@ -38,8 +38,12 @@ const sized: readonly Sized[] = [
   // are never completely idle.
   { recipe: 'ovn-pacemaker', image: 650, memory: 286, idle: 9, watched: 2 },
   {
-    ...{ recipe: 'ovn-pacemaker', settings: { address: 'haproxy' }, auxiliary: 'balancer' },
-    ...{ image: 150, memory: 30, idle: 1 },
+    recipe: 'ovn-pacemaker',
+    settings: { address: 'haproxy' },
+    auxiliary: 'balancer',
+    image: 150,
+    memory: 30,
+    idle: 1,
   },
 ];
 

@@ -67,7 +67,9 @@ export async function deployPacemakerReference(docker: Docker, image: string, la
     [[`${lab.name}-mgmt`, lab.mgmt, false] as const, [`${lab.name}-underlay`, lab.underlay, true] as const].map(
       ([name, prefix, internal]) =>
         docker.createNetwork({
-          ...{ Name: name, Driver: 'bridge', Internal: internal },
+          Name: name,
+          Driver: 'bridge',
+          Internal: internal,
           IPAM: { Config: [{ Subnet: `${prefix}.0/24` }] },
         }),
     ),
@@ -113,7 +115,14 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
   const underlay = `${lab.underlay}.${10 + k}`;
   const body = nodeBody(
     {
-      ...{ name, lab: lab.name, node: `node-${k}`, image, needs, pids, memoryMiB: 512, labels: {} },
+      name,
+      lab: lab.name,
+      node: `node-${k}`,
+      image,
+      needs,
+      pids,
+      memoryMiB: 512,
+      labels: {},
       environment: { QUORATE_MGMT: `${lab.mgmt}.${10 + k}`, QUORATE_UNDERLAY: `${underlay}/24` },
       networks: [{ name: `${lab.name}-mgmt`, address: `${lab.mgmt}.${10 + k}` }],
     },

@@ -8,7 +8,10 @@ import { labView } from './lab/views.ts';
 
 const side = (page: Page) => page.getByRole('complementary');
 const backend = (name: string, short: string, up: readonly string[]): EntityView => ({
-  ...{ kind: 'backend', name, state: up.length > 0 ? 'UP' : 'DOWN', pending: false },
+  kind: 'backend',
+  name,
+  state: up.length > 0 ? 'UP' : 'DOWN',
+  pending: false,
   on: up.map((node) => ({ node, state: 'UP' })),
   facts: [
     { label: 'Database', value: short },
@@ -24,7 +27,10 @@ function view(up: readonly string[], facts: Partial<NodeView> = {}, more: Partia
   if (first === undefined) throw new Error('The lab has no nodes.');
   const balancer: NodeView = {
     ...first,
-    ...{ name: 'balancer', id: 'ba1a', aside: 'balancer', services: ['haproxy'] },
+    name: 'balancer',
+    id: 'ba1a',
+    aside: 'balancer',
+    services: ['haproxy'],
     addresses: [{ network: 'microovn-1-mgmt', address: '172.28.31.100', connected: true }],
     ...facts,
   };
@@ -32,13 +38,18 @@ function view(up: readonly string[], facts: Partial<NodeView> = {}, more: Partia
     activeBackup(['active', 'backup'], 1, { id: 'nb', short: 'OVN NB', title: 'OVN Northbound' }),
     activeBackup(['active', 'backup'], 1, { id: 'sb', short: 'OVN SB', title: 'OVN Southbound' }),
   ].map((one) => ({
-    ...{ ...one, promotedBy: 'Pacemaker' },
+    ...one,
+    promotedBy: 'Pacemaker',
     replicas: one.replicas.map((replica) => ({ ...replica, observedAt: base.at })),
   }));
   const entities = [backend('nb', 'OVN NB', up), backend('sb', 'OVN SB', up)];
   return {
     ...base,
-    ...{ nodes: [balancer, ...base.nodes], members: [], tunnels: [], warnings: [], databases },
+    nodes: [balancer, ...base.nodes],
+    members: [],
+    tunnels: [],
+    warnings: [],
+    databases,
     entities: { source: 'show stat of HAProxy', observedAt: base.at, answers: true, entities },
     ...more,
   };
@@ -76,7 +87,8 @@ test('if the load balancer is down, the databases are shown as unreachable altho
   const silent = { source: 'show stat of HAProxy', observedAt: Date.now(), answers: false };
   const ended = { state: 'stopped' as const, ended: 'killed', exitCode: 137, usage: null, answers: silent };
   const unknown = [backend('nb', 'OVN NB', []), backend('sb', 'OVN SB', [])].map((one) => ({
-    ...{ ...one, state: 'unknown' },
+    ...one,
+    state: 'unknown',
     facts: [{ label: 'Why', value: 'balancer does not run' }],
   }));
   const entities = { source: 'crm_mon', observedAt: Date.now(), answers: true, entities: unknown };

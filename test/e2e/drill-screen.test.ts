@@ -21,7 +21,12 @@ const panel = (page: Page) => page.getByRole('complementary', { name: 'Drill: ki
 
 /** The stored result of the drill in these tests. */
 const kept: StoredDrill = {
-  ...{ lab: 'microovn-1', recipe: 'microovn', fault: 'kill', node: 'node-1', led: true, outcome: 'recovered' },
+  lab: 'microovn-1',
+  recipe: 'microovn',
+  fault: 'kill',
+  node: 'node-1',
+  led: true,
+  outcome: 'recovered',
   at: 1_795_000_000_000,
   leader: 1310,
   write: 1340,
@@ -37,8 +42,14 @@ const restoring = (ended: boolean): RunView => {
   const restored = { restored: true, restoredAt: Date.now() - 3400 + 12_000 };
   const run = drillRun(3400, true, ended ? restored : {});
   const step: StepView = {
-    ...{ id: 'restore', title: 'Bring node-1 back', on: 'engine', state: ended ? 'done' : 'running' },
-    ...{ startedAt: 0, endedAt: null, commands: [], note: 'node-1 does not answer yet.' },
+    id: 'restore',
+    title: 'Bring node-1 back',
+    on: 'engine',
+    state: ended ? 'done' : 'running',
+    startedAt: 0,
+    endedAt: null,
+    commands: [],
+    note: 'node-1 does not answer yet.',
   };
   return { ...run, id: 'run-10', state: ended ? 'done' : 'running', steps: [step] };
 };

@@ -32,7 +32,11 @@ test('a primary and its standbys have their own names, a timeline, and a lag in 
 
 test('hosts that share one database show what each of them owns, and that it has no standby', async ({ page }) => {
   const entity = (kind: string, name: string, node: string): EntityView => ({
-    ...{ kind, name, state: null, pending: false, on: [{ node, state: null }] },
+    kind,
+    name,
+    state: null,
+    pending: false,
+    on: [{ node, state: null }],
     facts: [{ label: 'Really', value: 'a sparse file' }],
   });
   const all = [

@@ -122,12 +122,21 @@ test('a walkthrough of somebody else shows all its commands before it starts', a
   const door = await setScene({
     walkthroughs: [
       {
-        ...{ name: '/home/me/own.md', title: 'My own', summary: '', minutes: 1, recipeTitle: 'OVN on Raft' },
-        ...{ needs: { recipe: 'ovn-raft', nodes: 3 }, steps: ['One'], shipped: false, progress: null },
+        name: '/home/me/own.md',
+        title: 'My own',
+        summary: '',
+        minutes: 1,
+        recipeTitle: 'OVN on Raft',
+        needs: { recipe: 'ovn-raft', nodes: 3 },
+        steps: ['One'],
+        shipped: false,
+        progress: null,
       },
     ],
     walkthroughFile: {
-      ...{ walkthrough: { ...walkthrough, title: 'My own' }, problems: [], shipped: false },
+      walkthrough: { ...walkthrough, title: 'My own' },
+      problems: [],
+      shipped: false,
       commands: [
         { on, text: 'ovn-nbctl show', byItself: false },
         { on, text: 'ovn-nbctl ls-add own', byItself: false },
@@ -206,8 +215,15 @@ test('the learner can open a link only after a question that shows its address',
 test('the learner can start a walkthrough that fits the open lab from its menu and the palette', async ({ page }) => {
   const door = await openScreen(page);
   const card = (name: string, recipe: string, nodes: number): WalkthroughCard => ({
-    ...{ name, title: `Tour ${name}`, summary: '', minutes: 1, recipeTitle: recipe },
-    ...{ needs: { recipe, nodes }, steps: ['One'], shipped: true, progress: null },
+    name,
+    title: `Tour ${name}`,
+    summary: '',
+    minutes: 1,
+    recipeTitle: recipe,
+    needs: { recipe, nodes },
+    steps: ['One'],
+    shipped: true,
+    progress: null,
   });
   door.walkthroughs([card('fits', 'microovn', 3), card('larger', 'microovn', 4), card('other', 'lxd', 3)]);
   door.answers['walkthrough.start'] = () => ({ lab, runId: null });

@@ -3,7 +3,9 @@ import { refusal, write } from './pacemaker-faults.ts';
 
 /** A fault that is one command on the balancer. */
 const onBalancer = (title: string, line: string, warning: string): Fault => ({
-  ...{ title, warning, canLose: 'broken' },
+  title,
+  warning,
+  canLose: 'broken',
   strike: async ({ sh }) => {
     await sh('balancer', line);
     return [];

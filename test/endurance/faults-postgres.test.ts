@@ -13,7 +13,10 @@ const makeSynchronous = ({ sh, leader }: FaultLab) =>
 
 /** A fault that is one command on a standby, which cannot take over afterwards. */
 const onStandby = (title: string, line: string, more: Partial<Fault> = {}): Fault => ({
-  ...{ title, canLose: 'backups', inSync: 1, ...more },
+  title,
+  canLose: 'backups',
+  inSync: 1,
+  ...more,
   strike: async (lab) => {
     await lab.sh(lab.followers[1], line);
     await writeAhead(lab);
@@ -23,7 +26,9 @@ const onStandby = (title: string, line: string, more: Partial<Fault> = {}): Faul
 
 /** A fault that is one command on the primary. */
 const onPrimary = (title: string, line: string, more: Partial<Fault> = {}): Fault => ({
-  ...{ title, canLose: 'broken', ...more },
+  title,
+  canLose: 'broken',
+  ...more,
   strike: async ({ sh, leader }) => {
     await sh(leader, line);
     return [];

@@ -62,7 +62,8 @@ export async function openMachineHost(): Promise<MachineHost> {
   const port = await freePort();
   const name = `quorate-test-host-${port}`;
   const settings = Object.entries({
-    ...{ hostname: 'host-1', addresses: '10.0.2.15/24' },
+    hostname: 'host-1',
+    addresses: '10.0.2.15/24',
     environment: 'export HOME=/root PATH=/usr/libexec/incus:/usr/local/sbin:/usr/sbin:/usr/bin; directory=/',
     command: `${shellLine(['sh', '-exc', setUp(port)])} </dev/null`,
   }).map(([key, value]) => `${key}=${shellLine([value])}\n`);

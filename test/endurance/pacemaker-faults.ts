@@ -31,7 +31,8 @@ export const withAddress: Omit<FaultSuite, 'faults'> = {
 
 /** A fault that is one command of an operator. The nodes stay usable for clients. */
 const typed = (title: string, line: (lab: FaultLab) => string, more: Omit<Fault, 'title' | 'strike'>): Fault => ({
-  ...{ title, ...more },
+  title,
+  ...more,
   strike: async (lab) => {
     await lab.sh(lab.leader, line(lab));
     return [];
@@ -117,16 +118,19 @@ export const nodeFaults: readonly Fault[] = [
     warning: 'replica/blocked',
   }),
   typed('both backups in standby', ({ followers }) => `pcs node standby ${followers.join(' ')}`, {
-    ...{ canLose: 'backups', warning: 'replica/blocked' },
+    canLose: 'backups',
+    warning: 'replica/blocked',
   }),
   typed('maintenance of the whole cluster', () => 'pcs property set maintenance-mode=true', {
-    ...{ canLose: 'backups', warning: 'resource/unmanaged' },
+    canLose: 'backups',
+    warning: 'resource/unmanaged',
   }),
 ];
 
 export const resourceFaults: readonly Fault[] = [
   typed('the promoted server was killed, its node runs', () => `pkill -KILL -F ${pidFile}`, {
-    ...{ canLose: 1, warning: 'resource/failed' },
+    canLose: 1,
+    warning: 'resource/failed',
   }),
   {
     title: 'the server of a backup hangs, and nothing monitors it',
@@ -187,7 +191,8 @@ export const resourceFaults: readonly Fault[] = [
     warning: 'resource/failed',
   },
   typed('the databases are disabled', () => `pcs resource disable ${resource}`, {
-    ...{ canLose: 'broken', warning: 'resource/disabled' },
+    canLose: 'broken',
+    warning: 'resource/disabled',
   }),
 ];
 
@@ -199,6 +204,7 @@ export const addressFaults: readonly Fault[] = [
     { canLose: 'broken', warning: 'address/nowhere' },
   ),
   typed('the address was disabled', () => 'pcs resource disable VirtualIP', {
-    ...{ canLose: 'broken', warning: 'resource/disabled' },
+    canLose: 'broken',
+    warning: 'resource/disabled',
   }),
 ];

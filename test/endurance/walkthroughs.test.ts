@@ -28,8 +28,11 @@ it.each(names)(
     expect(problems).toEqual([]);
     if (walkthrough === null) expect.fail(`${name} cannot be read.`);
     const reports = await runWalkthrough(walkthrough, {
-      ...{ client, engine: workbench.engine, signal: new AbortController().signal },
-      ...{ lab: `rel-walk-${names.indexOf(name)}`, onProgress: () => undefined },
+      client,
+      engine: workbench.engine,
+      signal: new AbortController().signal,
+      lab: `rel-walk-${names.indexOf(name)}`,
+      onProgress: () => undefined,
       onStep: ({ step, seconds }) => process.stdout.write(`${name}: ${step} ${seconds} s\n`),
     });
     expect(reports.flatMap(({ faults }) => faults)).toEqual([]);

@@ -37,7 +37,9 @@ export async function openByHand(name: string, recipe: Recipe): Promise<ByHandLa
   const waitFor = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
     labs.waitFor(name, unmet, { timeout, signal: new AbortController().signal });
   return {
-    ...{ open, inspect, waitFor },
+    open,
+    inspect,
+    waitFor,
     on: async (node, ...words) => {
       const { exitCode, stdout, stderr } = await open.exec(node, ...words);
       if (exitCode !== 0) throw new Error(`${node}: ${words.join(' ')}: ${stderr}${stdout}`);

@@ -59,7 +59,10 @@ export async function runDrillWithWitness(
     const { drill } = run;
     if (drill === undefined) return expect.fail('no drill in the run');
     expect(drill).toMatchObject({
-      ...{ fault: asked.fault, outcome: 'recovered', restored: asked.restore, left: null },
+      fault: asked.fault,
+      outcome: 'recovered',
+      restored: asked.restore,
+      left: null,
       target: { asked: 'leader', node: broken, led: true },
     });
     agrees(drill, seen);

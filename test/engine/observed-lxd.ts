@@ -96,7 +96,17 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   const node = (wanted: string) => view().nodes.find((one) => one.name === wanted) ?? expect.fail(`no ${wanted}`);
   const currentLeader = () => quorumOf(database()).leader ?? expect.fail('no leader');
   return {
-    ...{ name, engine, recipes, labs, runs, events, seen, view, database, node, currentLeader },
+    name,
+    engine,
+    recipes,
+    labs,
+    runs,
+    events,
+    seen,
+    view,
+    database,
+    node,
+    currentLeader,
     healthy: () =>
       seen((now) => {
         const { state, answering, disagreement } = quorumOf(database(now));

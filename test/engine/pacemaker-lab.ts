@@ -57,7 +57,10 @@ export function pacemakerIn(open: OpenLab): PacemakerLab {
       .join(' ');
   };
   return {
-    ...{ open, look, output, copyOn },
+    open,
+    look,
+    output,
+    copyOn,
     waitFor: async (unmet, timeout = 60_000) => {
       await open.labs.waitFor(lab, unmet, { timeout, signal: new AbortController().signal });
     },

@@ -65,7 +65,10 @@ it('deploys in one run, and accepts writes through the balancer', async () => {
   expect(missingHealth(view, two)).toBeNull();
   expect([view.state, view.warnings]).toEqual(['complete', []]);
   expect(view.nodes.find(({ name }) => name === 'balancer')).toMatchObject({
-    ...{ aside: 'balancer', services: ['haproxy'], memoryLimitMiB: 128, answers: { answers: true } },
+    aside: 'balancer',
+    services: ['haproxy'],
+    memoryLimitMiB: 128,
+    answers: { answers: true },
   });
   expect(['nb', 'sb'].map((name) => trafficTo(view, name))).toEqual([[active], [active]]);
   // It was started before any server was promoted. Unlike what OVN's documentation says, it listens.

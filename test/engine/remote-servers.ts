@@ -84,8 +84,11 @@ export async function startTlsServer(folder: string): Promise<RemoteServer> {
   let count = 0;
   const server = createServer(
     {
-      ...{ key: await read('server-key.pem'), cert: await read('server-cert.pem'), ca: await read('ca.pem') },
-      ...{ requestCert: true, rejectUnauthorized: true },
+      key: await read('server-key.pem'),
+      cert: await read('server-cert.pem'),
+      ca: await read('ca.pem'),
+      requestCert: true,
+      rejectUnauthorized: true,
     },
     (near) => {
       count++;

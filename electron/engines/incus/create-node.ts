@@ -71,7 +71,10 @@ export class NodeMaker {
       await this.#record(spec, { id, host }, data.labels, records);
       hasRecord = true;
       await api.operation({
-        ...{ method: 'POST', path: '/instances', query: { target: host }, what: `create the node ${spec.name}` },
+        method: 'POST',
+        path: '/instances',
+        query: { target: host },
+        what: `create the node ${spec.name}`,
         body: {
           ...instanceBody(spec, networks, pool, image?.environment ?? {}),
           source:
@@ -79,7 +82,8 @@ export class NodeMaker {
               ? { type: 'image', alias: aliasOf(spec.image, spec.vm) }
               : { type: 'copy', source: savedInstance(saved.name), instance_only: true },
         },
-        ...{ timeout: createTimeout, signal },
+        timeout: createTimeout,
+        signal,
       });
       return id;
     } catch (error) {

@@ -77,13 +77,18 @@ export class NodeFiles {
     content = Buffer.alloc(0),
   ): Promise<void> {
     const headers = {
-      ...{ 'x-incus-uid': '0', 'x-incus-gid': '0', 'x-incus-type': type },
+      'x-incus-uid': '0',
+      'x-incus-gid': '0',
+      'x-incus-type': type,
       'x-incus-mode': mode.toString(8).padStart(4, '0'),
       'content-type': 'application/octet-stream',
       'content-length': String(content.length),
     };
     await this.api.json({
-      ...{ method: 'POST', path: `${instancePath(id)}/files`, query: { path }, what: 'write files into the node' },
+      method: 'POST',
+      path: `${instancePath(id)}/files`,
+      query: { path },
+      what: 'write files into the node',
       upload: { content, headers },
     });
   }
@@ -122,9 +127,17 @@ export class NodeFiles {
     const what = 'read a volume of the node';
     const disks = Object.entries(instance.expanded_devices ?? {}).filter(([, { type }]) => type === 'disk');
     await api.operation({
-      ...{ method: 'POST', path: '/instances', query: { target: instance.location }, what, timeout: 120_000 },
+      method: 'POST',
+      path: '/instances',
+      query: { target: instance.location },
+      what,
+      timeout: 120_000,
       body: {
-        ...{ name, type: instanceType(isVirtual), profiles: [], ephemeral: true, devices: Object.fromEntries(disks) },
+        name,
+        type: instanceType(isVirtual),
+        profiles: [],
+        ephemeral: true,
+        devices: Object.fromEntries(disks),
         config: isVirtual
           ? machineConfig(128, { QUORATE_IDLE: 'yes' }, volumePaths(instance))
           : { 'environment.QUORATE_IDLE': 'yes', 'limits.memory': '64MiB', 'limits.processes': '20' },

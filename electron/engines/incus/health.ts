@@ -26,7 +26,10 @@ export async function readHealth(api: IncusApi): Promise<EngineHealth> {
   const [hosts, project] = await Promise.all([
     listHosts(api),
     api.json<{ readonly config: Readonly<Record<string, string>> }>({
-      ...{ method: 'GET', path: `/projects/${encodeURIComponent(api.project)}`, timeout, what: 'read the project' },
+      method: 'GET',
+      path: `/projects/${encodeURIComponent(api.project)}`,
+      timeout,
+      what: 'read the project',
     }),
   ]);
   api.patience = Math.min(Math.max(Number(project.config['user.time-factor']) || 1, 1), 20);

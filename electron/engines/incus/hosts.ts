@@ -26,7 +26,10 @@ export async function listHosts(api: IncusApi): Promise<readonly ClusterHost[]> 
   const call = { method: 'GET', path: '/cluster/members', query: { recursion: 1 }, timeout: 10_000 } as const;
   const members = await api.json<readonly MemberAnswer[]>({ ...call, what: 'list the hosts' });
   const hosts = members.map(({ server_name: name, url, status, message }) => ({
-    ...{ name, message, isOnline: status.toLowerCase() === 'online', address: new URL(url).host },
+    name,
+    message,
+    isOnline: status.toLowerCase() === 'online',
+    address: new URL(url).host,
   }));
   api.learn(hosts.map(({ address }) => address));
   return hosts.toSorted((a, b) => compareNames(a.name, b.name));

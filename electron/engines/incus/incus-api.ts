@@ -97,12 +97,10 @@ export class IncusApi {
     { what, signal, timeout = defaultTimeout }: Omit<IncusCall, 'method' | 'path'>,
   ): Promise<Operation> {
     const ended = await this.json<Operation>({
-      ...{
-        method: 'GET',
-        path: `/operations/${id}/wait`,
-        query: { timeout: Math.ceil((timeout * this.patience) / 1000) },
-        what,
-      },
+      method: 'GET',
+      path: `/operations/${id}/wait`,
+      query: { timeout: Math.ceil((timeout * this.patience) / 1000) },
+      what,
       timeout: timeout + 5000,
       ...(signal === undefined ? {} : { signal }),
     });

@@ -74,7 +74,9 @@ async function start(
   const mark = randomUUID();
   const what = 'run a command in the node';
   const operation = await api.json<Operation>({
-    ...{ method: 'POST', path: `${instancePath(id)}/exec`, what },
+    method: 'POST',
+    path: `${instancePath(id)}/exec`,
+    what,
     body: {
       command: tty ? command : ['sh', '-c', ownSession, 'sh', `${markName}=${mark}`, ...command],
       environment: { ...environment, ...(tty ? { [markName]: mark } : {}) },

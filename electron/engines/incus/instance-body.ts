@@ -35,7 +35,9 @@ export function instanceBody(spec: NodeSpec, networks: readonly Attachment[], po
   );
   const paths = volumes.map(({ path }) => path);
   return {
-    ...{ name, type: instanceType(isMachine), profiles: [name] },
+    name,
+    type: instanceType(isMachine),
+    profiles: [name],
     devices: {
       root: { type: 'disk', path: '/', pool },
       ...Object.fromEntries(networks.map((network, index) => [network.name, nic(network, index)])),

@@ -51,7 +51,10 @@ export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHos
     online.map((target) =>
       // `driver` is e.g. `lxc | qemu`.
       api.json<{ readonly environment: { readonly driver: string } }>({
-        ...{ method: 'GET', path: '', query: { target }, what: `ask whether ${target} can run virtual machines` },
+        method: 'GET',
+        path: '',
+        query: { target },
+        what: `ask whether ${target} can run virtual machines`,
       }),
     ),
   );

@@ -30,7 +30,12 @@ beforeEach(() => {
 });
 const { signal } = new AbortController();
 const spec = (name: string, third: number) => ({
-  ...{ name, lab: 'a', role: 'mgmt', subnet: `10.0.${third}.0/24`, internal: true, labels: {} },
+  name,
+  lab: 'a',
+  role: 'mgmt',
+  subnet: `10.0.${third}.0/24`,
+  internal: true,
+  labels: {},
 });
 const create = (name: string, third: number) => createNetwork(api, spec(name, third), signal);
 const bridges = async () =>

@@ -14,7 +14,9 @@ const claimName = (bridge: string) => `quorate-uses-${bridge}`;
 /** The bridges that an administrator made for this project: they span all hosts, and nodes have no other network. */
 async function labBridges(api: IncusApi): Promise<readonly string[]> {
   const { config } = await api.json<{ readonly config: Readonly<Record<string, string>> }>({
-    ...{ method: 'GET', path: `/projects/${encodeURIComponent(api.project)}`, what: 'read the project' },
+    method: 'GET',
+    path: `/projects/${encodeURIComponent(api.project)}`,
+    what: 'read the project',
   });
   const names = (config['restricted.networks.access'] ?? '').split(',').map((name) => name.trim());
   return names.filter((name) => name !== '');
@@ -103,7 +105,11 @@ export function listNetworks(records: readonly ObjectRecord[]): readonly FoundNe
   return records
     .filter(({ kind }) => kind === 'network')
     .map(({ name, facts, labels }) => ({
-      ...{ id: name, name, lab: labels[label.lab] ?? '', subnet: facts['subnet'] ?? '', labels },
+      id: name,
+      name,
+      lab: labels[label.lab] ?? '',
+      subnet: facts['subnet'] ?? '',
+      labels,
     }))
     .toSorted((a, b) => a.name.localeCompare(b.name));
 }

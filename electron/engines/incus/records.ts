@@ -30,7 +30,11 @@ const kinds: readonly ObjectRecord['kind'][] = ['node', 'network', 'claim', 'sna
 /** All records of the project. */
 export async function listRecords(api: IncusApi): Promise<readonly ObjectRecord[]> {
   const profiles = await api.json<readonly ProfileAnswer[]>({
-    ...{ method: 'GET', path: '/profiles', query: { recursion: 1 }, timeout: 10_000, what: 'list the labs' },
+    method: 'GET',
+    path: '/profiles',
+    query: { recursion: 1 },
+    timeout: 10_000,
+    what: 'list the labs',
   });
   return profiles.map(readRecord).filter((record) => record !== null);
 }
@@ -58,7 +62,9 @@ export async function createRecord(
   const withPrefix = (prefix: string, values: Readonly<Record<string, string>>) =>
     Object.entries(values).map(([key, value]) => [prefix + key, value]);
   await api.json({
-    ...{ method: 'POST', path: '/profiles', what: `create the record of ${name}` },
+    method: 'POST',
+    path: '/profiles',
+    what: `create the record of ${name}`,
     body: {
       name,
       description: 'Belongs to a lab of Quorate',

@@ -55,19 +55,21 @@ export class ClusterSnapshots {
     const disks = isMachine(id) ? volumes.map((_name, index) => volumeDevice(index)) : volumes;
     const none = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [device, { type: 'none' }]);
     await this.api.operation({
-      ...{ method: 'POST', path: '/instances', query: { target: host }, what: `save the disk of ${short}` },
+      method: 'POST',
+      path: '/instances',
+      query: { target: host },
+      what: `save the disk of ${short}`,
       body: {
-        ...{
-          name: savedInstance(name),
-          type: instanceType(isMachine(id)),
-          profiles: [name],
-          devices: Object.fromEntries(none),
-        },
+        name: savedInstance(name),
+        type: instanceType(isMachine(id)),
+        profiles: [name],
+        devices: Object.fromEntries(none),
         // Limits of projects also count instances that never run.
         config: { 'limits.memory': '1MiB', ...(isMachine(id) ? {} : { 'limits.processes': '1' }) },
         source: { type: 'copy', source: node.name, instance_only: true, allow_inconsistent: true },
       },
-      ...{ timeout: copyTimeout, signal },
+      timeout: copyTimeout,
+      signal,
     });
   }
 

@@ -48,7 +48,10 @@ export class ClusterVolumes {
   async list(): Promise<readonly (VolumeAnswer & { readonly labels: Readonly<Record<string, string>> })[]> {
     const path = `${await this.#path()}`;
     const found = await this.api.json<readonly VolumeAnswer[]>({
-      ...{ method: 'GET', path, query: { recursion: 1 }, what: 'list volumes' },
+      method: 'GET',
+      path,
+      query: { recursion: 1 },
+      what: 'list volumes',
     });
     return found
       .map((volume) => {
@@ -61,7 +64,10 @@ export class ClusterVolumes {
 
   async create(name: string, host: string, labels: Readonly<Record<string, string>>, isDisk: boolean): Promise<void> {
     await this.api.operation({
-      ...{ method: 'POST', path: await this.#path(), query: { target: host }, what: `create the volume ${name}` },
+      method: 'POST',
+      path: await this.#path(),
+      query: { target: host },
+      what: `create the volume ${name}`,
       body: volumeBody(name, labels, isDisk),
     });
   }
@@ -75,9 +81,13 @@ export class ClusterVolumes {
     const { from, to, host, isDisk } = copy;
     const source = { type: 'copy', name: from, pool: await this.pool(), volume_only: true, location: host };
     await this.api.operation({
-      ...{ method: 'POST', path: await this.#path(), query: { target: host }, what: `copy the volume ${from}` },
+      method: 'POST',
+      path: await this.#path(),
+      query: { target: host },
+      what: `copy the volume ${from}`,
       body: { ...volumeBody(to, labels, isDisk), source },
-      ...{ timeout: copyTimeout, signal },
+      timeout: copyTimeout,
+      signal,
     });
   }
 
@@ -88,7 +98,10 @@ export class ClusterVolumes {
     const path = `${await this.#path()}/${encodeURIComponent(name)}`;
     await ignoreMissing(
       this.api.operation({
-        ...{ method: 'DELETE', path, query: { target: found.location }, what: `remove the volume ${name}` },
+        method: 'DELETE',
+        path,
+        query: { target: found.location },
+        what: `remove the volume ${name}`,
       }),
     );
   }

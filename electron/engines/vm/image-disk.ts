@@ -44,7 +44,11 @@ export async function ensureImageDisk(
     await image.writeTo(createWriteStream(`${next}/files.tar`), signal);
     await copyFile(`${kit}/empty.qcow2`, `${next}/disk.qcow2`);
     const printed = await runKernel({
-      ...{ kit, accelerator: await findAccelerator(kit), task: 'quorate.unpack', timeout: unpackTimeout, signal },
+      kit,
+      accelerator: await findAccelerator(kit),
+      task: 'quorate.unpack',
+      timeout: unpackTimeout,
+      signal,
       words: [
         ...drive(`${next}/disk.qcow2`, 'format=qcow2,cache=unsafe'),
         ...drive(`${kit}/kit.img`, 'format=raw,readonly=on'),

@@ -37,7 +37,8 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
     version.build,
   ];
   const child = spawn('flock', ['--no-fork', '--timeout', String(lockSeconds), at('lock'), ...command], {
-    ...{ detached: true, stdio: ['ignore', log.fd, log.fd] },
+    detached: true,
+    stdio: ['ignore', log.fd, log.fd],
     // In the desktop app, this program is Electron's.
     env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
   });

@@ -16,8 +16,17 @@ function requestFor(recipe: Recipe, settings: Readonly<Record<string, Setting>> 
 }
 
 const node = (name: string, labels: Readonly<Record<string, string>> = {}): FoundNode => ({
-  ...{ lab: 'a', since: 1, exitCode: null, createdAt: 1, memoryMiB: 256, attached: [], state: 'running' },
-  ...{ id: name, name: `a-${name}`, node: name, labels },
+  lab: 'a',
+  since: 1,
+  exitCode: null,
+  createdAt: 1,
+  memoryMiB: 256,
+  attached: [],
+  state: 'running',
+  id: name,
+  name: `a-${name}`,
+  node: name,
+  labels,
 });
 const lab = (...nodes: FoundNode[]): Found => ({ ...nothing, nodes });
 const three = lab(node('node-1'), node('node-2'), node('node-3'));

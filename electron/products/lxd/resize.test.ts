@@ -141,7 +141,8 @@ describe('adding and removing members', () => {
     if (view === null) throw new Error('presentOf gives a view');
     const members = view.members.map((member) => ({
       ...member,
-      ...{ node: member.name, name: member.name.replace('node-', 'host') },
+      node: member.name,
+      name: member.name.replace('node-', 'host'),
     }));
     const byHand = { found: there, view: { ...view, members } };
     expect(remove(byHand, 'node-3', false)).toEqual(['node-1: lxc cluster remove host3']);
@@ -188,7 +189,8 @@ describe('adding and removing members', () => {
       const replicas = database?.replicas.map((one) => (one.node === 'node-3' ? one : { ...one, impaired }));
       const nodes = view?.nodes.map((one) => ({
         ...one,
-        ...{ state: one.name === 'node-3' ? state : one.state, answers: { ...one.answers, answers: false } },
+        state: one.name === 'node-3' ? state : one.state,
+        answers: { ...one.answers, answers: false },
       }));
       return { found: there, view: { ...view, nodes, members: [], databases: [{ ...database, replicas }] } as LabView };
     }

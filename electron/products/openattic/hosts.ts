@@ -12,7 +12,10 @@ export const hostNameOf = (node: string): string => `${shortName(Number(node.rep
 
 /** A host that knows the names of all others, as with DNS. */
 export const nodeKind = (image: string): NodeKind => ({
-  ...{ image, networks, needs: ['become-users'], pids: 256 },
+  image,
+  networks,
+  needs: ['become-users'],
+  pids: 256,
   names: (place) => ({ hostname: hostNameOf(place.node), hosts: otherHosts(place) }),
 });
 

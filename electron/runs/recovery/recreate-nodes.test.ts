@@ -61,7 +61,8 @@ it('reuses volumes that existed at any plan of the run, and no others', () => {
     request: remains({}, []).request,
     subnets: { mgmt: '172.28.0' },
     image: 'quorate/lxd:1',
-    ...{ found: found({}), view: null },
+    found: found({}),
+    view: null,
   });
   const reused = new Set<string>();
   const reusing = (nodes: Readonly<Record<string, FoundNode['state']>>, volumes: readonly number[]) =>

@@ -11,7 +11,9 @@ import { defineRecipe, type RecipeFlow } from '../../recipes/recipe.ts';
 import { Runs } from '../runs.ts';
 
 const kind: NodeKind = {
-  ...{ image: 'toy', needs: [], pids: 10 },
+  image: 'toy',
+  needs: [],
+  pids: 10,
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 };
 
@@ -30,8 +32,15 @@ const flow: RecipeFlow = {
 };
 const recipe = defineRecipe({
   info: {
-    ...{ kind: 'toy', title: 'Toy', summary: '', defaultNodes: 3, databases: [], parameters: [], console: [] },
-    ...{ privileges: [], canResize: true },
+    kind: 'toy',
+    title: 'Toy',
+    summary: '',
+    defaultNodes: 3,
+    databases: [],
+    parameters: [],
+    console: [],
+    privileges: [],
+    canResize: true,
   },
   image: 'toy',
   networks: () => kind.networks,

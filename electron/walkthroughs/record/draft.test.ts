@@ -14,7 +14,10 @@ function view(at: number, members: readonly string[], down: readonly string[] = 
   const names = ['node-1', 'node-2', 'node-3'];
   const isDown = (name: string) => down.includes(name);
   return {
-    ...{ observed: true, at, logical: { switches: [], routers: [] }, entities: null },
+    observed: true,
+    at,
+    logical: { switches: [], routers: [] },
+    entities: null,
     request: { name: 'a', recipe: 'lxd', nodes: 3, memoryMiB: 256, settings: { form: false, offlineThreshold: 20 } },
     nodes: names.map((name) => ({
       name,

@@ -3,7 +3,12 @@ import type { FlowInfo } from '../../../shared/model/recipe.ts';
 import { flowsWith, groupsOf, isFor } from './choices.ts';
 
 const flow = (id: string, group: string): FlowInfo => ({
-  ...{ id, title: id, help: '', group, on: 'lab', parameters: [] },
+  id,
+  title: id,
+  help: '',
+  group,
+  on: 'lab',
+  parameters: [],
 });
 const flows = [flow('a', 'Members'), flow('b', 'Instances'), flow('c', 'Members')];
 

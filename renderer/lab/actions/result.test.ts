@@ -3,7 +3,14 @@ import type { RunView, StepView } from '../../../shared/model/run.ts';
 import { resultOf } from './result.ts';
 
 const step = (note: string, more: Partial<StepView> = {}): StepView => ({
-  ...{ id: note, title: '', on: 'all', state: 'done', startedAt: 0, endedAt: 0, commands: [], note },
+  id: note,
+  title: '',
+  on: 'all',
+  state: 'done',
+  startedAt: 0,
+  endedAt: 0,
+  commands: [],
+  note,
   ...more,
 });
 const steps = [step('2 leads'), step('node-3 took it', { hasResult: true }), step('a remark')];

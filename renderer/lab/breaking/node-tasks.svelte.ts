@@ -140,7 +140,11 @@ export class NodeTasks {
     if (this.lab.recipe?.canResize !== true || aside !== undefined) return [];
     return [
       {
-        ...{ id: 'remove', title: words.removeItem, icon: UserMinus, danger: true, separator: true },
+        id: 'remove',
+        title: words.removeItem,
+        icon: UserMinus,
+        danger: true,
+        separator: true,
         run: () => void this.removeMember(node),
       },
     ];

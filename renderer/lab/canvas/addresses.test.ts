@@ -3,7 +3,10 @@ import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { movingAddresses } from './addresses.ts';
 
 const address: EntityView = {
-  ...{ kind: 'address', name: 'VirtualIP', state: 'Started', pending: false },
+  kind: 'address',
+  name: 'VirtualIP',
+  state: 'Started',
+  pending: false,
   on: [{ node: 'node-2', state: 'Started' }],
   facts: [{ label: 'Address', value: '172.28.31.100' }],
 };

@@ -63,10 +63,15 @@ describe('cardsOf', () => {
     const on = (holder: string, answers = true, absent: { readonly absent?: true } = {}) => ({
       ...view([node(1), node(2)]),
       entities: {
-        ...{ source: 'test', observedAt: 1, answers },
+        source: 'test',
+        observedAt: 1,
+        answers,
         entities: [
           {
-            ...{ kind: 'address', name: 'VirtualIP', state: 'Started', pending: false },
+            kind: 'address',
+            name: 'VirtualIP',
+            state: 'Started',
+            pending: false,
             on: [{ node: holder, state: 'Started', ...absent }],
             facts: [{ label: 'Address', value: '172.28.31.100' }],
           },
@@ -83,7 +88,11 @@ describe('cardsOf', () => {
 
   it('shows where a load balancer sends traffic, instead of database roles', () => {
     const backend = (on: readonly string[], state: string) => ({
-      ...{ kind: 'backend', name: 'nb', state, pending: false, on: on.map((name) => ({ node: name, state })) },
+      kind: 'backend',
+      name: 'nb',
+      state,
+      pending: false,
+      on: on.map((name) => ({ node: name, state })),
       facts: [{ label: 'Database', value: 'OVN NB' }],
     });
     const balancer = (on: readonly string[], state = 'UP', answers = true) => {
@@ -92,7 +101,10 @@ describe('cardsOf', () => {
       return cardsOf(lab).get('balancer');
     };
     expect(balancer(['node-1'])).toMatchObject({
-      ...{ state: 'running', roles: [], weakest: null, label: 'balancer, running, OVN NB to node-1' },
+      state: 'running',
+      roles: [],
+      weakest: null,
+      label: 'balancer, running, OVN NB to node-1',
       routes: [{ short: 'OVN NB', to: 'node-1', tone: 'lead' }],
     });
     const route = (card: ReturnType<typeof balancer>) => card?.routes.map(({ to, tone }) => `${to} ${tone}`).join();

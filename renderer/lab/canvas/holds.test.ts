@@ -4,11 +4,17 @@ import { holdsOf } from './holds.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3'];
 const thing = (kind: string, name: string, state: string | null, on: readonly string[]): EntityView => ({
-  ...{ kind, name, state, pending: state === 'Pending', facts: [] },
+  kind,
+  name,
+  state,
+  pending: state === 'Pending',
+  facts: [],
   on: on.map((node) => ({ node, state: null })),
 });
 const kept = (...entities: readonly EntityView[]): EntitiesView => ({
-  ...{ source: 'lxc query', observedAt: Date.UTC(2026, 0, 1), answers: true },
+  source: 'lxc query',
+  observedAt: Date.UTC(2026, 0, 1),
+  answers: true,
   entities,
 });
 const pool = thing('storage pool', 'local', 'Created', nodes);
@@ -22,7 +28,10 @@ test('the summary of a node leaves out objects that all nodes have', () => {
     thing('storage volume', 'web', null, ['node-2']),
   );
   expect(holdsOf(all, 'node-2', 3)).toEqual({
-    ...{ count: 3, pending: false, failed: false, old: false },
+    count: 3,
+    pending: false,
+    failed: false,
+    old: false,
     label: 'has 2 instances, 1 storage volume',
   });
   expect(holdsOf(all, 'node-1', 3)).toBeNull();
@@ -33,7 +42,9 @@ test('pending and failed objects are named even if all nodes have them', () => {
   const data = thing('storage pool', 'data', 'Pending', nodes);
   const broken = { ...pool, on: nodes.map((node) => ({ node, state: node === 'node-3' ? 'Errored' : 'Created' })) };
   expect(holdsOf(kept(data, broken, c1), 'node-3', 3)).toMatchObject({
-    ...{ count: 2, pending: true, failed: true },
+    count: 2,
+    pending: true,
+    failed: true,
     label: 'has 2 storage pools; storage pool data Pending; storage pool local Errored',
   });
   expect(holdsOf(kept(data, broken, c1), 'node-1', 3)).toMatchObject({ count: 1, pending: true, failed: false });

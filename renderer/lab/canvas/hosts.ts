@@ -50,7 +50,10 @@ export function hostFrames(
     const y = last.y - box.height / 2 - gap.top;
     const own = [...cards.values()].filter((card) => card.host === host);
     return {
-      ...{ id: first, host, x, y },
+      id: first,
+      host,
+      x,
+      y,
       width: last.x + box.width / 2 + gap.side - x,
       height: last.y + box.height / 2 + gap.side - y,
       isAway: own.every(({ state }) => state === 'unknown'),

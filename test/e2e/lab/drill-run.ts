@@ -53,7 +53,10 @@ export function drillRun(ms: number, ended: boolean, facts: Partial<DrillView> =
     ],
     canary: { from: 'node-2', every, ticks: all },
     path: {
-      ...{ from: 'vm2', to: 'vm3', sent: Math.floor(ms / every), answered: Math.floor(ms / every) },
+      from: 'vm2',
+      to: 'vm3',
+      sent: Math.floor(ms / every),
+      answered: Math.floor(ms / every),
       ticks: ticks(Infinity, Infinity, ms),
     },
     left: null,

@@ -9,16 +9,18 @@ const subnets = { mgmt: '172.28.31', api: '172.28.32' };
 /** The preseeds of a lab as the backend returns them. They come from the recipe itself, so the tests use real ones. */
 export function documentsFor({ request, nodes }: LabView): LabDocuments {
   const found = nodes.map(({ name, id }) => ({
-    ...{
-      id,
-      lab: request.name,
-      name: `${request.name}-${name}`,
-      node: name,
-      state: 'running',
-      labels: {},
-      attached: [],
-    },
-    ...{ since: null, exitCode: null, createdAt: 1, memoryMiB: 256, address: placeOf(name, subnets) },
+    id,
+    lab: request.name,
+    name: `${request.name}-${name}`,
+    node: name,
+    state: 'running',
+    labels: {},
+    attached: [],
+    since: null,
+    exitCode: null,
+    createdAt: 1,
+    memoryMiB: 256,
+    address: placeOf(name, subnets),
   })) as never;
   return {
     request,

@@ -18,13 +18,18 @@ export function pacemakerView(address: Place): LabView {
     return { ...database, replicas: database.replicas.map((one) => ({ ...one, observedAt: base.at })) };
   };
   const virtualIp: EntityView = {
-    ...{ kind: 'address', name: 'VirtualIP', state: address === null ? 'Stopped' : 'Started', pending: false },
+    kind: 'address',
+    name: 'VirtualIP',
+    state: address === null ? 'Stopped' : 'Started',
+    pending: false,
     on: address === null ? [] : [{ node: `node-${String(address)}`, state: 'Started' }],
     facts: [{ label: 'Address', value: '172.28.31.100' }],
   };
   return {
     ...base,
-    ...{ recipeTitle: 'OVN on Pacemaker', members: [], warnings: [] },
+    recipeTitle: 'OVN on Pacemaker',
+    members: [],
+    warnings: [],
     databases: [servers('nb', 'OVN NB', 'OVN Northbound'), servers('sb', 'OVN SB', 'OVN Southbound')],
     entities: { source: 'crm_mon', observedAt: base.at, answers: true, entities: [virtualIp] },
   };
@@ -34,7 +39,10 @@ export function pacemakerView(address: Place): LabView {
 export function addressEvents(): readonly LabEvent[] {
   const event = (secondsAgo: number, was: string, is: string): LabEvent => ({
     timestamp: new Date(Date.now() - secondsAgo * 1000).toISOString(),
-    ...{ type: 'entity', action: 'on', actor_id: 'address VirtualIP', actor_name: 'address VirtualIP' },
+    type: 'entity',
+    action: 'on',
+    actor_id: 'address VirtualIP',
+    actor_name: 'address VirtualIP',
     attributes: { was, is },
   });
   return [event(50, '', 'node-1'), event(30, 'node-1', ''), event(20, '', 'node-2')];

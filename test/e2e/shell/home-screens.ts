@@ -6,7 +6,14 @@ import { button, chooseFile, fromMenu, labs, type Screen } from './screen.ts';
 import { lab, missing, ready } from './stage.ts';
 
 const emulated = {
-  ...{ engine: 'vm', version: '7.2', apiVersion: null, cores: 2, memoryMiB: 8192, tried: [], message: '', fix: '' },
+  engine: 'vm',
+  version: '7.2',
+  apiVersion: null,
+  cores: 2,
+  memoryMiB: 8192,
+  tried: [],
+  message: '',
+  fix: '',
   state: 'ready' as const,
   notes: [{ message: 'Virtual machines are emulated: slow.', why: '', fix: 'sudo usermod -aG kvm $USER' }],
 };
@@ -27,7 +34,9 @@ const refusedPreseed: CheckedFile = {
     { line: 2, column: 23, message: '"192.0.2.1:8443" is not an address of the node.', fix: 'Write `$ADDRESS:8443`.' },
     { line: 9, column: 11, message: 'The nodes do not have the programs for zfs.', fix: 'Write `driver: dir`.' },
     {
-      ...{ line: 12, column: 1, message: 'This preseed is for a single machine, because it has no `cluster`.' },
+      line: 12,
+      column: 1,
+      message: 'This preseed is for a single machine, because it has no `cluster`.',
       fix: 'Add these lines at the end:\ncluster:\n  server_name: $NODE\n  enabled: true',
     },
   ],

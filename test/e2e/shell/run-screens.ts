@@ -107,7 +107,9 @@ export const runScreens: readonly Screen[] = [
     scene: {
       runs: [
         run('done', ['done'], {
-          ...{ kind: 'destroy', title: 'Destroy a', endedAt: 4100 },
+          kind: 'destroy',
+          title: 'Destroy a',
+          endedAt: 4100,
           receipt: { ...receipt, remained: [], keptSnapshots: ['before-upgrade', 'snapshot-1'] },
         }),
       ],

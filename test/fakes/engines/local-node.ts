@@ -40,8 +40,16 @@ export async function localNode(): Promise<LocalNode> {
     program.onInputEnd(() => child.stdin.end());
   };
   const node = {
-    ...{ name: folder, lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [] },
-    ...{ memoryMiB: 256, pids: 100, environment: {}, labels: {} },
+    name: folder,
+    lab: 'a',
+    node: 'node-1',
+    image: 'i',
+    networks: [],
+    needs: [],
+    memoryMiB: 256,
+    pids: 100,
+    environment: {},
+    labels: {},
   };
   const id = await engine.createNode(node, new AbortController().signal);
   await engine.start(id);

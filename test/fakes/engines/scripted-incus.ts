@@ -33,7 +33,10 @@ export class ScriptedIncus {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const addresses = [`127.0.0.1:${(server.address() as AddressInfo).port}`];
     const scripted = new ScriptedIncus(server, {
-      ...{ name: 'test', project: 'anna', addresses, fingerprint: fingerprintOf(own) },
+      name: 'test',
+      project: 'anna',
+      addresses,
+      fingerprint: fingerprintOf(own),
       ...makeCertificate('client'),
     });
     server.on('request', (request, response) => {

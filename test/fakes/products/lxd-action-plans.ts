@@ -22,14 +22,22 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
   const votes = (role: NodeRole) => role === 'leader' || role === 'voter' || role === 'dead';
   const leader = roles.indexOf('leader');
   const servers = roles.map((role, i) => ({
-    ...{ id: String(i + 1), address: address(i + 1), node: `node-${i + 1}` },
+    id: String(i + 1),
+    address: address(i + 1),
+    node: `node-${i + 1}`,
     role: votes(role) ? 'voter' : 'spare',
   }));
   const kindOf = (role: NodeRole): ReplicaKind => (role === 'dead' ? 'gone' : role);
   const replicas = roles.map((role, i) =>
     replica(i + 1, {
-      ...{ kind: kindOf(role), answers: role !== 'dead', votes: votes(role), leads: role === 'leader' },
-      ...{ serverId: String(i + 1), address: address(i + 1), servers, term: 1 },
+      kind: kindOf(role),
+      answers: role !== 'dead',
+      votes: votes(role),
+      leads: role === 'leader',
+      serverId: String(i + 1),
+      address: address(i + 1),
+      servers,
+      term: 1,
       leader: leader === -1 ? null : `node-${leader + 1}`,
     }),
   );
@@ -37,12 +45,18 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
   return {
     name: 'a',
     nodes: roles.map((role, i) => ({
-      ...{ name: `node-${i + 1}`, state: role === 'dead' ? 'stopped' : 'running', cut: false },
+      name: `node-${i + 1}`,
+      state: role === 'dead' ? 'stopped' : 'running',
+      cut: false,
       answers: { ...observed, answers: role !== 'dead' },
     })),
     databases: [database(replicas, { id: 'dqlite', title: 'LXD database', short: 'dqlite', protocol: 'dqlite' })],
     members: roles.map((_, i) => ({
-      ...{ ...observed, name: `node-${i + 1}`, address: address(i + 1), role: '', status: 'Online' },
+      ...observed,
+      name: `node-${i + 1}`,
+      address: address(i + 1),
+      role: '',
+      status: 'Online',
       facts: [{ label: 'Failure domain', value: domains[`node-${i + 1}`] ?? 'default' }],
     })),
     entities: entities === null ? null : { ...observed, entities },

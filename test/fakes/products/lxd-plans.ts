@@ -15,8 +15,17 @@ export function requestFor(recipe: Recipe, settings: Readonly<Record<string, Set
 }
 
 export const node = (name: string, state: FoundNode['state'] = 'running'): FoundNode => ({
-  ...{ lab: 'a', since: 1, exitCode: null, createdAt: 1, memoryMiB: 256, labels: {}, attached: [] },
-  ...{ id: name, name: `a-${name}`, node: name, state },
+  lab: 'a',
+  since: 1,
+  exitCode: null,
+  createdAt: 1,
+  memoryMiB: 256,
+  labels: {},
+  attached: [],
+  id: name,
+  name: `a-${name}`,
+  node: name,
+  state,
 });
 export const found = (...nodes: FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
 export const nothing: LabNow = { found: found(), view: null };
@@ -30,13 +39,23 @@ export function presentOf(roles: Readonly<Record<string, Kind>>, silent: readonl
   const answers = (name: string) => ({ source: '', observedAt: 1, answers: !silent.includes(name) });
   const replicas = Object.entries(roles).map(([name, kind]) => ({
     ...answers(name),
-    ...{ node: name, kind, votes: kind === 'leader' || kind === 'voter', leads: kind === 'leader', servers, term: 1 },
-    ...{ serverId: name, connections: voting.map(([other]) => `->${other}`), leader: voting[0]?.[0] ?? null },
+    node: name,
+    kind,
+    votes: kind === 'leader' || kind === 'voter',
+    leads: kind === 'leader',
+    servers,
+    term: 1,
+    serverId: name,
+    connections: voting.map(([other]) => `->${other}`),
+    leader: voting[0]?.[0] ?? null,
   }));
   const members = Object.entries(roles)
     .filter(([, kind]) => kind !== 'none')
     .map(([name, kind]) => ({
-      ...{ name, source: '', observedAt: 1, answers: true },
+      name,
+      source: '',
+      observedAt: 1,
+      answers: true,
       role: kind === 'standby' ? 'stand-by' : kind,
       status: silent.includes(name) ? 'Offline' : 'Online',
     }));

@@ -7,8 +7,7 @@ import type { Opinion, Reasons } from '../../../electron/products/ovn/pacemaker/
 import { readScores } from '../../../electron/products/ovn/pacemaker/observe/scores.ts';
 
 /** Output that was recorded on real nodes. */
-export const recorded = (name: string) =>
-  readFileSync(new URL(`../../fixtures/ha/${name}`, import.meta.url), 'utf8');
+export const recorded = (name: string) => readFileSync(new URL(`../../fixtures/ha/${name}`, import.meta.url), 'utf8');
 
 /** The opinion of p1, p2 or p3 of a healthy cluster: p1 promoted with the address, p2 the DC. */
 export function opinionOf(node: string, change: Partial<Opinion> = {}): Opinion {
@@ -41,7 +40,9 @@ export function isolated(node: string): Opinion {
     corosync: own.corosync === null ? null : { ...own.corosync, quorate: false, blocked: true, totalVotes: 1 },
     pacemaker: {
       ...mon,
-      ...{ dc: node, quorate: false, noQuorumPolicy: 'ignore' },
+      dc: node,
+      quorate: false,
+      noQuorumPolicy: 'ignore',
       instances: [
         { ...promotedOn(mon, node), nodes: [node] },
         ...mon.instances.filter(({ id }) => id === 'VirtualIP').map((one) => ({ ...one, nodes: [node] })),

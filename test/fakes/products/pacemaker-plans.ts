@@ -14,14 +14,26 @@ export const names = ['node-1', 'node-2', 'node-3'];
 const defaults = Object.fromEntries(ovnPacemaker.info.parameters.map(({ key, default: value }) => [key, value]));
 /** A request with these settings and the defaults for all others. */
 export const requestFor = (settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest => ({
-  ...{ name: 'a', recipe: 'ovn-pacemaker', nodes, memoryMiB: 512 },
+  name: 'a',
+  recipe: 'ovn-pacemaker',
+  nodes,
+  memoryMiB: 512,
   settings: { ...defaults, ...settings },
 });
 
 /** A node as the engine lists it. */
 export const nodeOf = (node: string, state: FoundNode['state']): FoundNode => ({
-  ...{ id: node, name: `a-${node}`, lab: 'a', node, state, since: 1, exitCode: null, createdAt: 1 },
-  ...{ memoryMiB: 512, labels: {}, attached: [] },
+  id: node,
+  name: `a-${node}`,
+  lab: 'a',
+  node,
+  state,
+  since: 1,
+  exitCode: null,
+  createdAt: 1,
+  memoryMiB: 512,
+  labels: {},
+  attached: [],
 });
 /** A lab with these containers. */
 export const found = (...nodes: FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
@@ -33,7 +45,10 @@ export const nothing: LabNow = { found: found(), view: null };
 const fact = (label: string, value: string) => ({ label, value });
 /** The resource for the databases, promoted on node-1. */
 export const resource: EntityView = {
-  ...{ kind: 'resource', name: 'ovndb_servers', state: 'Promoted', pending: false },
+  kind: 'resource',
+  name: 'ovndb_servers',
+  state: 'Promoted',
+  pending: false,
   on: [
     { node: 'node-1', state: 'Promoted' },
     { node: 'node-2', state: 'Unpromoted' },
@@ -43,13 +58,11 @@ export const resource: EntityView = {
 const order = 'promote ovndb_servers-master then start VirtualIP';
 /** The virtual IP address on node-1, with both constraints. */
 export const address: EntityView = {
-  ...{
-    kind: 'address',
-    name: 'VirtualIP',
-    state: 'Started',
-    pending: false,
-    on: [{ node: 'node-1', state: 'Started' }],
-  },
+  kind: 'address',
+  name: 'VirtualIP',
+  state: 'Started',
+  pending: false,
+  on: [{ node: 'node-1', state: 'Started' }],
   facts: [fact('Constraints', `${order}; VirtualIP with Promoted ovndb_servers-master (score INFINITY)`)],
 };
 
@@ -73,7 +86,9 @@ export function viewOf(
   );
   const answers = { source: 'test', observedAt: 1, answers: true };
   return {
-    ...{ name: 'a', nodes: names.map((name) => ({ name, answers, services: ['pacemaker'] })), warnings: [] },
+    name: 'a',
+    nodes: names.map((name) => ({ name, answers, services: ['pacemaker'] })),
+    warnings: [],
     databases: [database(replicas, { id: 'corosync', protocol: 'corosync', short: 'Corosync' })],
     members: configured.map((name) => ({
       ...answers,

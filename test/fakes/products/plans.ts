@@ -16,7 +16,9 @@ export function requestFor(recipe: string, settings: LabRequest['settings'] = {}
 
 /** The lab `a` in this state, as plans get it. */
 export const labOf = (recipe: string, now: LabNow, settings: LabRequest['settings'] = {}): Lab => ({
-  ...{ request: requestFor(recipe, settings), subnets, image: 'tag' },
+  request: requestFor(recipe, settings),
+  subnets,
+  image: 'tag',
   ...now,
 });
 

@@ -8,18 +8,30 @@ export const place: Place = {
 };
 
 const watched = (name: string, facts: Partial<WatchedNode>): WatchedNode => ({
-  ...{ id: name, name, state: 'running', since: 1, detached: [] },
+  id: name,
+  name,
+  state: 'running',
+  since: 1,
+  detached: [],
   ...facts,
 });
 
 const report: ServerReport = {
-  ...{ recovery: false, system: '77', timeline: 1, position: '0/3000060', receiver: null, primary: null },
+  recovery: false,
+  system: '77',
+  timeline: 1,
+  position: '0/3000060',
+  receiver: null,
+  primary: null,
   received: null,
   paused: false,
   limits: { max_connections: 100 },
   error: null,
   neededLimits: {},
-  ...{ synchronous: '', standbys: [], roles: [], databases: [] },
+  synchronous: '',
+  standbys: [],
+  roles: [],
+  databases: [],
 };
 
 /** A server for tests, as its node reports it. */
@@ -30,7 +42,12 @@ export function server(
   node: Partial<WatchedNode> = {},
 ): ServerFacts {
   return {
-    ...{ node: watched(name, node), answers: true, asking: false, absence: 'unknown', refusal: null, lastAnswerAt: 1 },
+    node: watched(name, node),
+    answers: true,
+    asking: false,
+    absence: 'unknown',
+    refusal: null,
+    lastAnswerAt: 1,
     report: { ...report, ...own },
     ...facts,
   };
@@ -40,8 +57,12 @@ export function server(
 export const primary = (name: string, standbys: readonly number[], own: Partial<ServerReport> = {}) =>
   server(name, {
     standbys: standbys.map((number) => ({
-      ...{ address: `172.28.0.1${number}`, name: `node-${number}`, state: 'streaming' },
-      ...{ sync: own.synchronous === undefined ? 'async' : 'quorum', bytes: 100 * number, seconds: 0.5 },
+      address: `172.28.0.1${number}`,
+      name: `node-${number}`,
+      state: 'streaming',
+      sync: own.synchronous === undefined ? 'async' : 'quorum',
+      bytes: 100 * number,
+      seconds: 0.5,
     })),
     ...own,
   });

@@ -2,15 +2,29 @@ import { LabError } from '../../../shared/errors.ts';
 import type { FlowInfo } from '../../../shared/model/recipe.ts';
 import type { NodeCommand, Step } from '../../../electron/steps/step.ts';
 import { commandsStep, on, procedureStep } from '../../../electron/recipes/commands.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../../electron/recipes/lab-objects.ts';
+import {
+  imageAndNetworkSteps,
+  nodesStep,
+  requestedNodes,
+  placeOf,
+  type NodeKind,
+} from '../../../electron/recipes/lab-objects.ts';
 import { defineRecipe, type FlowRequest, type RecipeFlow } from '../../../electron/recipes/recipe.ts';
 
 const info = (id: string, on: FlowInfo['on'], keys: readonly string[] = []): FlowInfo => ({
-  ...{ id, on, title: id, help: '', group: '' },
+  id,
+  on,
+  title: id,
+  help: '',
+  group: '',
   parameters: keys.map((key) => ({ key, title: key, help: '', type: 'text', default: 'x', max: 9 })),
 });
 const commands = (id: string, words: readonly string[], undo: readonly NodeCommand[] = []): Step => ({
-  ...{ kind: 'commands', id, title: id, timeout: 1000, chains: [[{ node: 'node-1', words }]] },
+  kind: 'commands',
+  id,
+  title: id,
+  timeout: 1000,
+  chains: [[{ node: 'node-1', words }]],
   ...(undo.length === 0 ? {} : { undo, nothingToUndo: (output) => output.includes('not found') }),
 });
 
@@ -59,14 +73,23 @@ const switchFlow: RecipeFlow = {
 };
 
 const kind: NodeKind = {
-  ...{ image: 'quorate/ovn:1', needs: [], pids: 10 },
+  image: 'quorate/ovn:1',
+  needs: [],
+  pids: 10,
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 };
 /** A recipe with two nodes and short commands. */
 export const toyRecipe = defineRecipe({
   info: {
-    ...{ kind: 'toy', title: 'Toy', summary: '', defaultNodes: 2, databases: [], parameters: [], console: [] },
-    ...{ privileges: [], canResize: true },
+    kind: 'toy',
+    title: 'Toy',
+    summary: '',
+    defaultNodes: 2,
+    databases: [],
+    parameters: [],
+    console: [],
+    privileges: [],
+    canResize: true,
   },
   image: 'ovn',
   upgrade: { image: 'ovn-next' },

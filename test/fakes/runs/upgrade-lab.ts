@@ -20,7 +20,10 @@ const file = '/data/kept';
 
 /** A node with its data in a volume. */
 export const kindOf = (image: string): NodeKind => ({
-  ...{ image, needs: [], pids: 10, data: '/data' },
+  image,
+  needs: [],
+  pids: 10,
+  data: '/data',
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 });
 
@@ -34,7 +37,11 @@ const upgrade: RecipeFlow = {
     }
     return [
       {
-        ...{ kind: 'remove-nodes', id: 'container', title: 'Remove', timeout: 1000, nodes: [place.node] },
+        kind: 'remove-nodes',
+        id: 'container',
+        title: 'Remove',
+        timeout: 1000,
+        nodes: [place.node],
         keepVolumes: true,
         again: [nodeSpec(request, place, kindOf(image))],
       },
@@ -49,10 +56,18 @@ const note: RecipeFlow = {
 };
 const recipe = defineRecipe({
   info: {
-    ...{ kind: 'toy', title: 'Toy', summary: '', defaultNodes: 2, databases: [], parameters: [], console: [] },
-    ...{ privileges: [], canResize: true },
+    kind: 'toy',
+    title: 'Toy',
+    summary: '',
+    defaultNodes: 2,
+    databases: [],
+    parameters: [],
+    console: [],
+    privileges: [],
+    canResize: true,
   },
-  ...{ image: 'toy', upgrade: { image: 'toy-next' } },
+  image: 'toy',
+  upgrade: { image: 'toy-next' },
   networks: () => kindOf('').networks,
   deploy: ({ request, subnets, image, found }) => {
     const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));

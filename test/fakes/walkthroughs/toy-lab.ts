@@ -176,7 +176,12 @@ class ToyObserver implements Observer {
 
   current(): Observations {
     return {
-      ...{ databases: [], tunnels: [], entities: null, warnings: [], services: new Map(), members: this.#members },
+      databases: [],
+      tunnels: [],
+      entities: null,
+      warnings: [],
+      services: new Map(),
+      members: this.#members,
       logical: { switches: [], routers: [], ports: [], chassis: [], nb: silent, sb: silent },
       answers: new Map(this.#nodes.filter(({ state }) => state === 'running').map(({ node }) => [node, this.#source])),
     };

@@ -4,7 +4,13 @@ import { machineSettings } from './machine-settings.ts';
 import type { StoredNode } from './stored-node.ts';
 
 export const node: StoredNode = {
-  ...{ version: 1, id: 'b2f0', name: 'a-node-1', hostname: 'node-1', created: '', image: 'quorate/ovn:1', labels: {} },
+  version: 1,
+  id: 'b2f0',
+  name: 'a-node-1',
+  hostname: 'node-1',
+  created: '',
+  image: 'quorate/ovn:1',
+  labels: {},
   environment: ['PATH=/bin', "WORDS=it's $HOME\nand more"],
   directory: '/',
   command: ['runit', 'a b'],
@@ -13,7 +19,10 @@ export const node: StoredNode = {
     { network: 'a-mgmt', cidr: '10.0.1.11/24', mac: '02:42:0a:00:01:0b' },
     { network: 'a-underlay', cidr: '10.0.2.11/24', mac: '02:42:0a:00:02:0b' },
   ],
-  ...{ cut: [], started: null, finished: null, exitCode: null },
+  cut: [],
+  started: null,
+  finished: null,
+  exitCode: null,
   volumes: [{ name: 'a-node-1-data', path: '/var/lib/data' }],
   hardware: { machine: 'pc-q35-7.2', cpu: 'host' },
 };

@@ -49,7 +49,9 @@ export class Machine {
     const log = await open(path, 'w');
     try {
       const child = spawn('qemu-system-x86_64', words, {
-        ...{ cwd: folder, detached: true, stdio: ['ignore', log.fd, log.fd] },
+        cwd: folder,
+        detached: true,
+        stdio: ['ignore', log.fd, log.fd],
       });
       const ended = new Promise<never>((_, reject) => {
         child.once('error', reject);

@@ -38,7 +38,12 @@ const volumes: Volumes = new Volumes((volume) =>
   namesOf(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
 );
 const nodes = new Nodes({
-  ...{ events, networks, volumes, saved, kit, keys: await openKeys('keys.json') },
+  events,
+  networks,
+  volumes,
+  saved,
+  kit,
+  keys: await openKeys('keys.json'),
   accelerator: () => (accelerator ??= findAccelerator(kit)),
   imageFolder: (tag) => imageFolder(folders, tag),
 });
@@ -51,7 +56,13 @@ await nodes.open();
 const commands = new Commands();
 const files = new Files(new StoppedFiles());
 const routes = routesOf({
-  ...{ commands, events, files, networks, nodes, saved, volumes },
+  commands,
+  events,
+  files,
+  networks,
+  nodes,
+  saved,
+  volumes,
   imageTags: () => imagesWithDisks(folders),
   version: { build, builtAt: Number(builtAt) },
   quit,

@@ -93,15 +93,13 @@ export class Networks {
 
   list(): readonly Listed[] {
     return [...this.#all.values()].map(({ stored: { id, name, subnet, internal, labels, links } }) => ({
-      ...{
-        Id: id,
-        Name: name,
-        Driver: 'switch',
-        Internal: internal,
-        Labels: labels,
-        Links: links,
-        IPAM: { Config: [{ Subnet: subnet }] },
-      },
+      Id: id,
+      Name: name,
+      Driver: 'switch',
+      Internal: internal,
+      Labels: labels,
+      Links: links,
+      IPAM: { Config: [{ Subnet: subnet }] },
     }));
   }
 

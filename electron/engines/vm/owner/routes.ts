@@ -58,7 +58,12 @@ export function routesOf({
       nodes.all
         .filter(({ stored }) => matches(stored.labels, query))
         .map(({ stored: { id, name, image, labels }, status }) => ({
-          ...{ Id: id, Names: [`/${name}`], Image: image, ImageID: image, State: status, Labels: labels },
+          Id: id,
+          Names: [`/${name}`],
+          Image: image,
+          ImageID: image,
+          State: status,
+          Labels: labels,
         })),
     'POST /containers/create': async ({ query, body }) => ({
       Id: (await nodes.create(query.get('name') ?? '', body<NodeBody>())).id,

@@ -26,7 +26,9 @@ export function saveNode(node: Node, to: string): Promise<void> {
   return node.turns.take(async () => {
     await shareFiles(`${node.folder}/kit`, `${to}/${savedFiles.kit}`);
     const volumes = node.stored.volumes.map(({ name }, index) => ({
-      ...{ name: volumeSerial(index), folder: volumeDisk(name), to: `${to}/${savedFiles.volume(index)}` },
+      name: volumeSerial(index),
+      folder: volumeDisk(name),
+      to: `${to}/${savedFiles.volume(index)}`,
     }));
     const disks = [{ name: 'root', folder: `${node.folder}/root`, to: `${to}/${savedFiles.root}` }, ...volumes];
     const memory = `${to}/${savedFiles.memory}`;
@@ -71,8 +73,11 @@ async function saveDisks(qmp: Qmp, folder: string, disks: readonly SavedDisk[]):
     const layer = await addLayer(disk.folder);
     const current = blocks.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true)?.inserted?.['node-name'];
     const data = {
-      ...{ 'node-name': current, 'snapshot-node-name': `${disk.name}-${basename(layer, '.qcow2')}` },
-      ...{ 'snapshot-file': relative(folder, layer), format: 'qcow2', mode: 'existing' },
+      'node-name': current,
+      'snapshot-node-name': `${disk.name}-${basename(layer, '.qcow2')}`,
+      'snapshot-file': relative(folder, layer),
+      format: 'qcow2',
+      mode: 'existing',
     };
     return { type: 'blockdev-snapshot-sync', data };
   });

@@ -23,7 +23,8 @@ describe.each([lxdDialect, incusDialect])('every flow of $title', (dialect) => {
       const lost = viewOf(['voter', 'dead', 'dead']);
       const left = viewOf(three);
       const steps = plan(id, {
-        ...{ dialect, instances: true },
+        dialect,
+        instances: true,
         ...(flow.info.on === 'node' ? { node: nodes[id] ?? 'node-2' } : {}),
         ...(id === 'recover-quorum' ? { roles: ['voter', 'dead', 'dead'], view: lost } : { view: left }),
         ...(id === 'remove-raft-node' ? { set: { address: address(3) } } : {}),

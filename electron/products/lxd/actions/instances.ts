@@ -14,7 +14,11 @@ const tiny = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as 
 const text = { type: 'text', max: 200, required: true } as const;
 const name: Parameter = { ...text, key: 'name', title: 'Name', help: 'Name of the instance.', default: 'c1' };
 const target: Parameter = {
-  ...{ key: 'target', title: 'Member', type: 'text', default: '', max: 63 },
+  key: 'target',
+  title: 'Member',
+  type: 'text',
+  default: '',
+  max: 63,
   help: 'The member that should run the instance, e.g. node-2. Leave it empty to let the cluster choose the one with the fewest instances.',
 };
 const group = 'Instances';
@@ -33,7 +37,9 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'launch',
         title: 'Launch an instance',
         help: 'Starts a small container (busybox, 1 MB) and shows which member runs it.',
-        ...{ group, on: 'lab', parameters: [name, target] },
+        group,
+        on: 'lab',
+        parameters: [name, target],
       },
       check: (lab) => {
         refuseWithout(lab);
@@ -46,7 +52,9 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'create-instance',
         title: 'Create an instance without starting it',
         help: 'Creates a stopped container. This also works in labs that cannot run instances.',
-        ...{ group, on: 'lab', parameters: [name, target] },
+        group,
+        on: 'lab',
+        parameters: [name, target],
       },
       check: checkName,
       plan: (lab) => make(dialect, lab, 'init'),
@@ -56,7 +64,9 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'list-instances',
         title: 'List the instances',
         help: 'Shows the instances of the whole cluster, with the member that has each of them.',
-        ...{ group, on: 'node', parameters: [] },
+        group,
+        on: 'node',
+        parameters: [],
       },
       plan: (lab) => [list(nodeOf(lab))],
     },
@@ -65,7 +75,8 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'exec',
         title: 'Run a command in an instance',
         help: 'Runs the command from this node, whichever member has the instance.',
-        ...{ group, on: 'node' },
+        group,
+        on: 'node',
         parameters: [
           name,
           {
@@ -89,7 +100,8 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'pull-file',
         title: 'Pull a file from an instance',
         help: 'Prints a file of an instance from this node. This also works for stopped instances.',
-        ...{ group, on: 'node' },
+        group,
+        on: 'node',
         parameters: [
           name,
           { ...text, key: 'path', title: 'Path', help: 'Absolute path in the instance.', default: '/etc/hosts' },
@@ -111,7 +123,8 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'stop-instance',
         title: 'Stop an instance',
         help: 'Stops an instance, whichever member runs it.',
-        ...{ group, on: 'lab' },
+        group,
+        on: 'lab',
         parameters: [
           name,
           {
@@ -138,7 +151,9 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'delete-instance',
         title: 'Delete an instance',
         help: 'Deletes a stopped instance, whichever member has it.',
-        ...{ group, on: 'lab', parameters: [name] },
+        group,
+        on: 'lab',
+        parameters: [name],
         loses: 'The instance with its files.',
       },
       hasNothingToDo: hasNoInstance,

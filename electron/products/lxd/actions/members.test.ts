@@ -1,13 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import type { StepOf } from '../../../steps/step.ts';
-import { plan, refusal, three, typed, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
+import {
+  plan,
+  refusal,
+  three,
+  typed,
+  viewOf,
+  type NodeRole,
+} from '../../../../test/fakes/products/lxd-action-plans.ts';
 
 describe('storage pools and networks', () => {
   it('are not changed while a member does not respond, because the change would be incomplete', () => {
     const roles: readonly NodeRole[] = ['leader', 'voter', 'dead'];
     for (const id of ['storage-pool', 'network', 'storage-pool-too-early', 'network-too-early'])
       expect(refusal(id, { roles })).toMatchObject({
-        ...{ code: 'input/invalid', field: 'flow' },
+        code: 'input/invalid',
+        field: 'flow',
         message: expect.stringMatching(
           /^A (storage pool|network) is created on all members, but node-3 does not respond\.$/,
         ) as string,
@@ -40,7 +48,11 @@ describe('volumes while a member does not respond', () => {
 
   it('are deleted on their members, but only if all of these respond', () => {
     const volume = (...on: readonly string[]) => ({
-      ...{ kind: 'custom volume', name: 'default/web', state: null, pending: false, facts: [] },
+      kind: 'custom volume',
+      name: 'default/web',
+      state: null,
+      pending: false,
+      facts: [],
       on: on.map((node) => ({ node, state: null })),
     });
     const given = (...on: readonly string[]) => ({ roles, view: viewOf(roles, [volume(...on)]) });

@@ -28,7 +28,11 @@ interface Resource {
 }
 
 const pool: Resource = {
-  ...{ noun: 'storage pool', group: 'Storage', verb: 'storage', id: 'storage-pool', name: 'data' },
+  noun: 'storage pool',
+  group: 'Storage',
+  verb: 'storage',
+  id: 'storage-pool',
+  name: 'data',
   parameters: [
     {
       key: 'driver',
@@ -50,7 +54,11 @@ const pool: Resource = {
 };
 
 const network: Resource = {
-  ...{ noun: 'network', group: 'Networks', verb: 'network', id: 'network', name: 'my-network' },
+  noun: 'network',
+  group: 'Networks',
+  verb: 'network',
+  id: 'network',
+  name: 'my-network',
   parameters: [
     perMemberText(
       'externalInterfaces',

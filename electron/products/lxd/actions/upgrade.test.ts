@@ -36,7 +36,8 @@ it('refuses a node with data in its container, and an upgraded one, except for a
 it('refuses to start while another member does not respond', () => {
   const roles: readonly NodeRole[] = ['leader', 'voter', 'dead'];
   expect(refusal('upgrade', { node: 'node-1', roles })).toMatchObject({
-    ...{ code: 'input/invalid', field: 'settings.force' },
+    code: 'input/invalid',
+    field: 'settings.force',
     message: 'node-3 does not respond. node-1 would wait for the upgrade of node-3 and serve no requests until then.',
   });
   expect(plan('upgrade', { node: 'node-1', roles, set: { force: true } })[0]?.id).toBe('image');

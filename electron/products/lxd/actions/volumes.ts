@@ -32,7 +32,9 @@ export function volumeFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'same-volumes',
         title: 'Create two volumes with the same name',
         help: 'Each member can have a volume with the same name. Shows that commands then need `--target`.',
-        ...{ group: 'Storage', on: 'lab', parameters },
+        group: 'Storage',
+        on: 'lab',
+        parameters,
       },
       check: checkName,
       plan: (lab) => {
@@ -57,7 +59,9 @@ export function volumeFlows(dialect: Dialect): readonly RecipeFlow[] {
         id: 'delete-volumes',
         title: 'Delete both volumes',
         help: 'Deletes the volume with this name on every member that has one.',
-        ...{ group: 'Storage', on: 'lab', parameters },
+        group: 'Storage',
+        on: 'lab',
+        parameters,
         loses: 'Both volumes with their contents.',
       },
       plan: (lab) => {

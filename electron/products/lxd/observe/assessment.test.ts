@@ -27,7 +27,14 @@ function server(
   const address = addressOf(n);
   const self = raft.find((one) => one.address === (more.address ?? address)) ?? null;
   const daemon = {
-    ...{ answers: true, databaseAnswers: true, lastAnswerAt: 1, address, raft, self, dqlite, metadata: null },
+    answers: true,
+    databaseAnswers: true,
+    lastAnswerAt: 1,
+    address,
+    raft,
+    self,
+    dqlite,
+    metadata: null,
     ...more,
   };
   return { node, api: { source: '', observedAt: 1, answers: more.serves !== false }, daemon };
@@ -58,7 +65,10 @@ test('a member whose address was changed with `cluster edit` is found by the add
   const raft = raftOf(moved, addressOf(2), addressOf(3));
   const servers = [server(1, raft, { address: moved }), server(2, raft), server(3, raft)];
   expect(assessed(servers, { rows: rowsOf(raft) })).toMatchObject({
-    ...{ state: 'quorum', voters: 3, answering: 3, canLose: 1 },
+    state: 'quorum',
+    voters: 3,
+    answering: 3,
+    canLose: 1,
     follows: ['node-1', 'node-1', 'node-1'],
     kinds: ['leader leader', 'voter voter', 'voter voter'],
   });
@@ -68,7 +78,9 @@ test('a member that was removed while it was down is shown as removed, although 
   const left = raftOf(addressOf(1), addressOf(2));
   const servers = [server(1, left), server(2, left), server(3, three, { dqlite: null })];
   expect(assessed(servers, { rows: rowsOf(left) })).toMatchObject({
-    ...{ state: 'quorum', voters: 2, answering: 2 },
+    state: 'quorum',
+    voters: 2,
+    answering: 2,
     kinds: ['leader leader', 'voter voter', 'none removed'],
   });
   // A new member is in the table of members before the leader's list is read.
@@ -85,7 +97,10 @@ test('the vote of a member that waits for the upgrade of others does not count, 
   const servers = [server(1, three), server(2, three), server(3, three, { serves: false })];
   const rows = rowsOf(three).map((row, i) => ({ ...row, schema: i === 2 ? 77 : 73, api_extensions: 450 }));
   expect(assessed(servers, { rows })).toMatchObject({
-    ...{ state: 'quorum', voters: 3, answering: 2, canLose: 0 },
+    state: 'quorum',
+    voters: 3,
+    answering: 2,
+    canLose: 0,
     impaired: ['node-3 waits for the upgrade of node-1 and node-2'],
   });
 });
@@ -119,7 +134,10 @@ test('a disconnected node responds, although its dqlite server cannot be asked',
 test('a voter that the leader cannot reach does not count', () => {
   const servers = [server(1, three), server(2, three), server(3, three)];
   expect(assessed(servers, { unreachable: new Set([addressOf(3)]) })).toMatchObject({
-    ...{ state: 'quorum', voters: 3, answering: 2, canLose: 0 },
+    state: 'quorum',
+    voters: 3,
+    answering: 2,
+    canLose: 0,
     impaired: ['node-3 does not respond to the leader, node-1'],
   });
   // If the leader reaches nobody, the others are about to elect another one.

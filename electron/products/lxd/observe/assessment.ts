@@ -57,7 +57,11 @@ export function assess(facts: AssessmentFacts): Assessment {
     offlineThreshold: Number(config['cluster.offline_threshold']),
     database: reported,
     nodeAt: nodeWith,
-    ...{ product, members, unreachable, upgrade, lasting },
+    product,
+    members,
+    unreachable,
+    upgrade,
+    lasting,
   });
   lasting.end();
   const serves = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);

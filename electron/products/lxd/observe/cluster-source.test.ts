@@ -25,7 +25,10 @@ beforeEach(async () => {
   const member = { sockets: { stream: () => connect(join(folder, 'sock')), patience: 1 } } as unknown as DaemonSource;
   // No dqlite server is steady, so there are no SQL queries.
   source = new ClusterSource({
-    ...{ sources: lxdSources, now: Date.now, members: () => [member], steadyMembers: () => [] },
+    sources: lxdSources,
+    now: Date.now,
+    members: () => [member],
+    steadyMembers: () => [],
     onChange: () => undefined,
   });
 });

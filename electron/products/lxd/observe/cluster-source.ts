@@ -39,7 +39,9 @@ export class ClusterSource {
   constructor({ sources, now, members, steadyMembers, onChange }: ClusterOptions) {
     const query = (node: DaemonSource, question: Question) => askDaemon(node.sockets, sources.socket, question);
     this.members = new ClusterQuery({
-      ...{ now, onChange, nodes: members },
+      now,
+      onChange,
+      nodes: members,
       source: `GET /1.0/cluster/members`,
       pace: { every: 1000, answer: 2000, retry: 1000 },
       ask: async (node, timeout) =>
@@ -49,7 +51,9 @@ export class ClusterSource {
     // `DialFunc` holds `Gateway.lock` and waits for the daemon's own handler, the handler waits for that lock behind `Gateway.init`, and
     // `Gateway.init` waits for `DialFunc` (lxd/cluster/gateway.go of 5.0). This happened in 3 of about 60 bootstraps on a busy machine.
     this.contents = new ClusterQuery({
-      ...{ now, onChange, nodes: steadyMembers },
+      now,
+      onChange,
+      nodes: steadyMembers,
       source: `${sources.admin} sql global`,
       pace: { every: 2000, answer: 3000, retry: 2000 },
       ask: async (node, timeout) => {

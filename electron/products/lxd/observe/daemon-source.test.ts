@@ -18,13 +18,15 @@ it('reports that a daemon responds again after a pause of its node, although its
   const stream = (path: string) => connect(join(folder, path === lxdSources.socket ? 'sock' : 'no file'));
   const reported: boolean[] = [];
   const source: DaemonSource = new DaemonSource({
-    ...{
-      engine: {} as Engine,
-      sockets: { stream, patience: 1 } as unknown as NodeSockets,
-      sources: lxdSources,
-      now: Date.now,
-    },
-    ...{ nodeId: 'id', node: 'node-1', since: null, addresses: [], onEvent: () => undefined },
+    engine: {} as Engine,
+    sockets: { stream, patience: 1 } as unknown as NodeSockets,
+    sources: lxdSources,
+    now: Date.now,
+    nodeId: 'id',
+    node: 'node-1',
+    since: null,
+    addresses: [],
+    onEvent: () => undefined,
     onChange: () => reported.push(source.answers),
   });
   onTestFinished(() => {
@@ -53,20 +55,16 @@ it('does not say that the API responds while the daemon waits for the upgrade of
   await new Promise<void>((resolve) => server.listen(join(folder, 'sock'), resolve));
   const stream = (path: string) => connect(join(folder, path === lxdSources.socket ? 'sock' : 'no file'));
   const source = new DaemonSource({
-    ...{
-      engine: {} as Engine,
-      sockets: { stream, patience: 1 } as unknown as NodeSockets,
-      sources: lxdSources,
-      now: Date.now,
-    },
-    ...{
-      nodeId: 'id',
-      node: 'node-1',
-      since: null,
-      addresses: [],
-      onEvent: () => undefined,
-      onChange: () => undefined,
-    },
+    engine: {} as Engine,
+    sockets: { stream, patience: 1 } as unknown as NodeSockets,
+    sources: lxdSources,
+    now: Date.now,
+    nodeId: 'id',
+    node: 'node-1',
+    since: null,
+    addresses: [],
+    onEvent: () => undefined,
+    onChange: () => undefined,
   });
   onTestFinished(() => {
     source.close();

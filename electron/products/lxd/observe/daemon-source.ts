@@ -261,8 +261,15 @@ export class DaemonSource extends PolledSource {
     if (this.closed) return;
     const { answers, databaseAnswers, absent, serves, settled, address, raft, dqlite, metadata } = this;
     const reported = JSON.stringify({
-      ...{ answers, databaseAnswers, absent, serves, settled },
-      ...{ address, raft, dqlite, metadata },
+      answers,
+      databaseAnswers,
+      absent,
+      serves,
+      settled,
+      address,
+      raft,
+      dqlite,
+      metadata,
     });
     if (reported === this.#reported) return;
     this.#reported = reported;

@@ -24,7 +24,13 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
   const lasting = new LastingOrInitial();
   lasting.begin(0, true);
   const facts = {
-    ...{ lab: 'a', product: 'LXD', offlineThreshold: 20, members: null, upgrade: null, lasting, nodeAt },
+    lab: 'a',
+    product: 'LXD',
+    offlineThreshold: 20,
+    members: null,
+    upgrade: null,
+    lasting,
+    nodeAt,
     unreachable: new Set<string>(),
   };
   const impairments = impairmentsOf({ ...facts, database, ...more });
@@ -38,7 +44,9 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
 describe('a member that LXD calls Offline', () => {
   test('has no vote, although its daemon responds', () => {
     expect(look({ members: members(online, lost(24), online) })).toMatchObject({
-      ...{ state: 'quorum', answering: 2, canLose: 0 },
+      state: 'quorum',
+      answering: 2,
+      canLose: 0,
       detail: 'LXD calls node-2 Offline: the leader gets no heartbeat from it',
     });
     expect(look({ members: members(online, online, online) }).impairments.size).toBe(0);
@@ -92,7 +100,9 @@ describe('an upgrade', () => {
     rollingUpgrade({
       notServing: numbers.map((n) => `node-${n}`),
       rows: nodes.map((name, i) => ({
-        ...{ name, address: `10.90.1.1${i + 1}:8443`, api_extensions: 0 },
+        name,
+        address: `10.90.1.1${i + 1}:8443`,
+        api_extensions: 0,
         schema: numbers.includes(i + 1) ? 77 : 73,
       })),
       nodeAt,
@@ -102,7 +112,9 @@ describe('an upgrade', () => {
     const one = look({ product: 'Incus', members: blocked(1), upgrade: upgraded(3) });
     expect(blocked(1).map(({ status }) => status)).toEqual(['Blocked', 'Blocked', 'Online']);
     expect(one).toMatchObject({
-      ...{ state: 'quorum', canLose: 0, detail: 'node-3 waits for the upgrade of node-1 and node-2' },
+      state: 'quorum',
+      canLose: 0,
+      detail: 'node-3 waits for the upgrade of node-1 and node-2',
     });
     expect(one.impairments.get('node-1')?.fix).toBe('`quorate do a upgrade node-1`');
   });
@@ -110,7 +122,9 @@ describe('an upgrade', () => {
   test('is what the cluster waits for if all running members wait for a stopped one', () => {
     const database = dqlite(['up', 'up', 'gone']);
     expect(look({ database, upgrade: upgraded(1, 2) }, false)).toMatchObject({
-      ...{ state: 'lost', answering: 0, text: 'Waiting for the upgrade of node-3' },
+      state: 'lost',
+      answering: 0,
+      text: 'Waiting for the upgrade of node-3',
     });
   });
 
@@ -124,7 +138,8 @@ describe('an upgrade', () => {
   test('is reported in the words of the product if the upgraded member is not running', () => {
     const { impairments } = look({ product: 'Incus', members: blocked(1) });
     expect(impairments.get('node-2')).toEqual({
-      ...{ cause: 'blocked', message: 'Incus calls node-2 Blocked: needs updating to newer version' },
+      cause: 'blocked',
+      message: 'Incus calls node-2 Blocked: needs updating to newer version',
       fix: '`quorate do a upgrade node-2`',
       remedies: [{ do: 'flow', flow: 'upgrade', node: 'node-2' }],
     });

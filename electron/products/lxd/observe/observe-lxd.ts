@@ -230,7 +230,8 @@ class LxdObserver implements Observer {
       product: this.sources.product,
       about: {
         ...this.sources.database,
-        ...{ protocol: 'dqlite', electionTimer: null },
+        protocol: 'dqlite',
+        electionTimer: null,
         ...(since === null ? {} : { leaderlessSince: since }),
       },
       servers,

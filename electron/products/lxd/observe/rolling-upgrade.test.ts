@@ -4,7 +4,8 @@ import { rollingUpgrade } from './rolling-upgrade.ts';
 /** Members with Incus 6.0, or 7.0 if they are upgraded; see `upgrade-incus.txt`. */
 const rowsOf = (...upgraded: readonly number[]) =>
   [1, 2, 3].map((n) => ({
-    ...{ name: `node-${n}`, address: `172.28.31.1${n}:8443` },
+    name: `node-${n}`,
+    address: `172.28.31.1${n}:8443`,
     ...(upgraded.includes(n) ? { schema: 77, api_extensions: 562 } : { schema: 73, api_extensions: 450 }),
   }));
 const nodeAt = (address: string) => `node-${/\.1(\d):/.exec(address)?.[1]}`;

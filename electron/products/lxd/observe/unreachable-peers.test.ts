@@ -14,7 +14,10 @@ test('reads the connections of a node from /proc/net/tcp', () => {
 
 describe('a peer', () => {
   const connection = (local: string, resent: number, established = true): Connection => ({
-    ...{ local, peer: 'node-2', established, resent },
+    local,
+    peer: 'node-2',
+    established,
+    resent,
   });
   /** Whether the peer is unreachable after each look. */
   const looks = (...all: readonly (readonly Connection[])[]) => {

@@ -23,7 +23,10 @@ const hasDrbd = ({ view }: FlowRequest, node: string) =>
 /** Mirrors a new volume between two hosts with DRBD. */
 export const createMirrorFlow: RecipeFlow = {
   info: {
-    ...{ id: 'create-mirror', title: 'Create a DRBD mirror', group, on: 'lab' },
+    id: 'create-mirror',
+    title: 'Create a DRBD mirror',
+    group,
+    on: 'lab',
     help: 'Creates a volume in pools on two hosts. DRBD copies every write from the first to the second. Needs virtual machines.',
     parameters: [
       { ...name('mirror', 'mirror1'), type: 'text', default: 'mirror1', max: 32 },
@@ -99,7 +102,10 @@ export const createMirrorFlow: RecipeFlow = {
         [on(first.node, 'drbdadm', 'primary', '--force', mirror)],
       ]),
       {
-        ...{ kind: 'wait', id: 'sync', title: `Wait until ${second.node} has all data`, timeout: 300_000 },
+        kind: 'wait',
+        id: 'sync',
+        title: `Wait until ${second.node} has all data`,
+        timeout: 300_000,
         unmet: (view) => {
           const seen = objects(view, 'mirror').find((one) => one.name === mirror);
           const isCopied = seen?.state === 'Connected' && seen.on.every(({ state }) => state?.endsWith('UpToDate'));
@@ -114,7 +120,10 @@ export const createMirrorFlow: RecipeFlow = {
 /** Removes a mirror from its hosts, with both volumes. */
 export const deleteMirrorFlow: RecipeFlow = {
   info: {
-    ...{ id: 'delete-mirror', title: 'Delete a DRBD mirror', group, on: 'lab' },
+    id: 'delete-mirror',
+    title: 'Delete a DRBD mirror',
+    group,
+    on: 'lab',
     help: 'Stops DRBD on both hosts, and deletes both volumes.',
     parameters: [name('mirror', 'mirror1')],
     loses: 'Everything in it.',

@@ -9,19 +9,22 @@ const anywhere = 'The command is given on this node, and carried out by the owne
 
 export const createPoolFlow: RecipeFlow = {
   info: {
-    ...{
-      id: 'create-pool',
-      title: 'Create a pool',
-      help: `Creates a pool on any host. ${anywhere}`,
-      group,
-      on: 'node',
-    },
+    id: 'create-pool',
+    title: 'Create a pool',
+    help: `Creates a pool on any host. ${anywhere}`,
+    group,
+    on: 'node',
     parameters: [
       name('pool', 'pool1'),
       megs(1000),
       {
-        ...{ key: 'owner', title: 'Owner', help: 'The node that gets the pool.', type: 'text' },
-        ...{ default: 'node-2', max: 20, required: true },
+        key: 'owner',
+        title: 'Owner',
+        help: 'The node that gets the pool.',
+        type: 'text',
+        default: 'node-2',
+        max: 20,
+        required: true,
       },
     ],
   },
@@ -37,7 +40,10 @@ export const createPoolFlow: RecipeFlow = {
 
 export const createVolumeFlow: RecipeFlow = {
   info: {
-    ...{ id: 'create-volume', title: 'Create a volume', help: `Creates a volume in any pool. ${anywhere}`, group },
+    id: 'create-volume',
+    title: 'Create a volume',
+    help: `Creates a volume in any pool. ${anywhere}`,
+    group,
     on: 'node',
     parameters: [
       name('volume', 'volume1'),
@@ -54,16 +60,18 @@ export const createVolumeFlow: RecipeFlow = {
 
 export const deleteFlow: RecipeFlow = {
   info: {
-    ...{
-      id: 'delete',
-      title: 'Delete a pool or volume',
-      help: `Deletes it on its host. ${anywhere}`,
-      group,
-      on: 'node',
-    },
+    id: 'delete',
+    title: 'Delete a pool or volume',
+    help: `Deletes it on its host. ${anywhere}`,
+    group,
+    on: 'node',
     parameters: [
       {
-        ...{ key: 'kind', title: 'Kind', help: 'A pool must be empty.', type: 'choice', default: 'volumes' },
+        key: 'kind',
+        title: 'Kind',
+        help: 'A pool must be empty.',
+        type: 'choice',
+        default: 'volumes',
         choices: [
           { value: 'volumes', title: 'Volume' },
           { value: 'pools', title: 'Pool' },

@@ -15,14 +15,14 @@ export const name = (what: string, example: string): Parameter => ({
 
 /** The setting for a size, with this default. */
 export const megs = (value: number): Parameter => ({
-  ...{
-    key: 'megs',
-    title: 'Size',
-    help: 'Only takes the space that is written. Snapshots of containers store volumes in full.',
-    type: 'integer',
-    default: value,
-  },
-  ...{ min: 1, max: 1_000_000, unit: 'MB' },
+  key: 'megs',
+  title: 'Size',
+  help: 'Only takes the space that is written. Snapshots of containers store volumes in full.',
+  type: 'integer',
+  default: value,
+  min: 1,
+  max: 1_000_000,
+  unit: 'MB',
 });
 
 /** A text setting with the characters that names can have. @throws LabError 'input/invalid' */

@@ -7,7 +7,9 @@ const inventory = { hosts, disks: [], pools: [], volumes: [volume] };
 const nodeAt = (address: string) => `node-${address.slice(-1)}`;
 
 const agent = (n: number, error: string | null): AgentFacts => ({
-  ...{ node: `node-${n}`, answers: true, lastAnswerAt: 1 },
+  node: `node-${n}`,
+  answers: true,
+  lastAnswerAt: 1,
   status: { name: `openattic0${n}`, isSetUp: true, database: 'a', error, inventory: error === null ? inventory : null },
 });
 

@@ -57,7 +57,11 @@ export function readEntities(all: readonly AgentFacts[], nodeOf: (host: string) 
   ): EntityView => {
     const node = nodeOf(one.host);
     return {
-      ...{ kind, name: one.name, state: null, pending: false, on: node === null ? [] : [{ node, state: null }] },
+      kind,
+      name: one.name,
+      state: null,
+      pending: false,
+      on: node === null ? [] : [{ node, state: null }],
       facts: [
         { label: 'Owner', value: one.host },
         { label: 'Size', value: `${one.megs} MB` },

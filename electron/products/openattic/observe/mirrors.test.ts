@@ -3,9 +3,15 @@ import type { AgentFacts } from './inventory.ts';
 import { mirrorEntities } from './mirrors.ts';
 
 const host = (node: string, role: string, answers: boolean): AgentFacts => ({
-  ...{ node, answers, lastAnswerAt: 1 },
+  node,
+  answers,
+  lastAnswerAt: 1,
   status: {
-    ...{ name: node, isSetUp: true, database: null, error: null, inventory: null },
+    name: node,
+    isSetUp: true,
+    database: null,
+    error: null,
+    inventory: null,
     mirrors: [{ name: 'data', minor: 10, connection: 'Connected', role, disk: 'UpToDate' }],
   },
 });

@@ -14,7 +14,10 @@ export function mirrorEntities(all: readonly AgentFacts[]): readonly EntityView[
     // DRBD needs some seconds to notice that its peer is gone.
     const agreed = states.length === 2 ? 'Connected' : null;
     return {
-      ...{ kind: 'mirror', name, pending: false, state: states.find((state) => state !== 'Connected') ?? agreed },
+      kind: 'mirror',
+      name,
+      pending: false,
+      state: states.find((state) => state !== 'Connected') ?? agreed,
       on: own.map(({ node, answers, role, disk }) => ({
         node,
         state: answers && role !== null ? `${role}, ${disk}` : null,

@@ -13,14 +13,26 @@ import { ovnPacemaker } from './ovn-pacemaker.ts';
 const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
 const defaults = Object.fromEntries(ovnPacemaker.info.parameters.map(({ key, default: value }) => [key, value]));
 const requestFor = (settings: Readonly<Record<string, Setting>> = {}): LabRequest => ({
-  ...{ name: 'a', recipe: 'ovn-pacemaker', nodes: 2, memoryMiB: 512 },
+  name: 'a',
+  recipe: 'ovn-pacemaker',
+  nodes: 2,
+  memoryMiB: 512,
   settings: { ...defaults, address: 'haproxy', ...settings },
 });
 
 const members = ['node-1', 'node-2'];
 const nodeOf = (node: string, state: FoundNode['state'] = 'running'): FoundNode => ({
-  ...{ id: node, name: `a-${node}`, lab: 'a', node, state, since: 1, exitCode: null, createdAt: 1, memoryMiB: 512 },
-  ...{ labels: { [label.role]: node === 'balancer' ? 'balancer' : 'node' }, attached: [] },
+  id: node,
+  name: `a-${node}`,
+  lab: 'a',
+  node,
+  state,
+  since: 1,
+  exitCode: null,
+  createdAt: 1,
+  memoryMiB: 512,
+  labels: { [label.role]: node === 'balancer' ? 'balancer' : 'node' },
+  attached: [],
 });
 const otherImages = new Map([['haproxy', 'quorate/haproxy:1']]);
 const found = (...nodes: readonly FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
@@ -36,7 +48,9 @@ function viewOf(nodes: readonly string[], up: readonly string[] = ['node-1']): L
   const on = (names: readonly string[], state: string) => names.map((node) => ({ node, state }));
   const entity = (kind: string, name: string, at: readonly object[]) => ({ kind, name, on: at, facts: [] });
   return {
-    ...{ name: 'a', request: requestFor(), warnings: [] },
+    name: 'a',
+    request: requestFor(),
+    warnings: [],
     nodes: nodes.map((name) => ({ name, answers, services: ['pacemaker'] })),
     databases: [database(replicas, { id: 'corosync', protocol: 'corosync', short: 'Corosync' })],
     members: nodes.map((name) => ({ ...answers, name, address: '', role: 'member', status: 'online' })),
@@ -52,7 +66,8 @@ function viewOf(nodes: readonly string[], up: readonly string[] = ['node-1']): L
 
 const present = (balancer: FoundNode['state'] | null = 'running', view = viewOf(members)) => ({
   found: found(...members.map((node) => nodeOf(node)), ...(balancer === null ? [] : [nodeOf('balancer', balancer)])),
-  ...{ view, otherImages },
+  view,
+  otherImages,
 });
 const deploy = (request = requestFor(), of = nothing) => ovnPacemaker.deploy({ request, subnets, image: 'tag', ...of });
 const nodesIn = (steps: readonly Step[]) => steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
@@ -73,7 +88,10 @@ describe('the balancer', () => {
     const [spec, ...more] = nodesIn(deploy(requestFor({ master_ip: 77 }))).filter(({ node }) => node === 'balancer');
     expect(more).toEqual([]);
     expect(spec).toMatchObject({
-      ...{ image: 'quorate/haproxy:1', needs: [], memoryMiB: 128, pids: 128 },
+      image: 'quorate/haproxy:1',
+      needs: [],
+      memoryMiB: 128,
+      pids: 128,
       networks: [{ name: 'a-mgmt', address: '172.28.0.77' }],
       labels: { 'io.quorate.role': 'balancer', 'io.quorate.addresses': '{"a-mgmt":"172.28.0.77"}' },
     });
@@ -213,8 +231,14 @@ describe('a lab behind a balancer', () => {
     const { canary } = ovnPacemaker;
     const request = requestFor();
     const drill = {
-      ...{ request, subnets, image: 'tag', ...present(), view: viewOf(members), nodes: members },
-      ...{ target: 'node-1', fault: 'kill' as const },
+      request,
+      subnets,
+      image: 'tag',
+      ...present(),
+      view: viewOf(members),
+      nodes: members,
+      target: 'node-1',
+      fault: 'kill' as const,
     };
     expect(canary?.remotes(drill)).toEqual([{ address: 'tcp:172.28.0.100:6641', node: null }]);
     expect(canary?.way?.(request)).toBe('haproxy');

@@ -40,7 +40,10 @@ export function membersOf(found: Found): Found {
 
 /** Only a network: no capabilities, and an unprivileged user. It uses 10 MiB and eight processes when idle. Terminals need some processes too. */
 const kind = (image: string): NodeKind => ({
-  ...{ image, needs: [], pids: 128, labels: { [label.role]: balancer } },
+  image,
+  needs: [],
+  pids: 128,
+  labels: { [label.role]: balancer },
   networks: ovnNetworks.filter(({ role }) => role === 'mgmt'),
 });
 const memoryMiB = 128;

@@ -32,7 +32,10 @@ const integer = (
   help: string,
   range: { default: number; min: number; max: number; unit: string },
 ): Parameter => ({
-  ...{ key, title, help, type: 'integer' as const },
+  key,
+  title,
+  help,
+  type: 'integer' as const,
   ...range,
 });
 
@@ -55,7 +58,10 @@ const all: readonly Parameter[] = [
     'Token timeout',
     'If a node does not respond for this long, Corosync considers it lost. The third node adds 650 ms. The default of Corosync is 3000 ms.',
     {
-      ...{ default: 1000, min: 500, max: 60_000, unit: 'ms' },
+      default: 1000,
+      min: 500,
+      max: 60_000,
+      unit: 'ms',
     },
   ),
   integer(
@@ -63,7 +69,10 @@ const all: readonly Parameter[] = [
     'Last number of the shared address',
     'The address that clients and backups connect to, in the management network (master_ip). It moves with the promoted server, or belongs to the load balancer.',
     {
-      ...{ default: 100, min: 20, max: 250, unit: '' },
+      default: 100,
+      min: 20,
+      max: 250,
+      unit: '',
     },
   ),
   {
@@ -122,7 +131,10 @@ const all: readonly Parameter[] = [
     'Probe interval for idle clients',
     'After this time without a message, the servers check whether a client still responds (inactive_probe_interval).',
     {
-      ...{ default: 5000, min: 1000, max: 600_000, unit: 'ms' },
+      default: 5000,
+      min: 1000,
+      max: 600_000,
+      unit: 'ms',
     },
   ),
   integer('monitorInterval', 'Monitor interval, backups', 'How often Pacemaker checks the backup servers.', {
@@ -136,7 +148,10 @@ const all: readonly Parameter[] = [
     'Monitor interval, promoted',
     'How often Pacemaker checks the promoted servers. It can take this long until it notices a killed server. The value must differ from that for backups.',
     {
-      ...{ default: 15, min: 1, max: 600, unit: 's' },
+      default: 15,
+      min: 1,
+      max: 600,
+      unit: 's',
     },
   ),
   integer(
@@ -144,7 +159,10 @@ const all: readonly Parameter[] = [
     'Monitor interval, address',
     'How often Pacemaker checks that the address is still on its node. It can take this long until a disconnected node notices that it lost it. If the network returns earlier, either of two promoted nodes can win.',
     {
-      ...{ default: 30, min: 1, max: 600, unit: 's' },
+      default: 30,
+      min: 1,
+      max: 600,
+      unit: 's',
     },
   ),
   {
@@ -210,7 +228,12 @@ export function readSettings(request: LabRequest): PacemakerSettings {
   if (balanced) refuseBalanced(request, nbPort, sbPort);
   return {
     balanced,
-    ...{ token: Number(settings['token']), masterIp: Number(settings['master_ip']), ovnCtl, nbPort, sbPort, monitor },
+    token: Number(settings['token']),
+    masterIp: Number(settings['master_ip']),
+    ovnCtl,
+    nbPort,
+    sbPort,
+    monitor,
     nbProtocol: settings['nb_master_protocol'] === 'ssl' ? 'ssl' : 'tcp',
     sbProtocol: settings['sb_master_protocol'] === 'ssl' ? 'ssl' : 'tcp',
     manageNorthd: settings['manage_northd'] === true,

@@ -8,7 +8,11 @@ import { commitsWaitFor } from './report.ts';
 import { place, primary, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
 
 const view = (...all: readonly ServerFacts[]): DatabaseView => ({
-  ...{ id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', protocol: 'postgres-stream', electionTimer: null },
+  id: 'postgres',
+  title: 'PostgreSQL',
+  short: 'PostgreSQL',
+  protocol: 'postgres-stream',
+  electionTimer: null,
   ...readCommits(all, place),
   replicas: readReplicas(all, place),
 });

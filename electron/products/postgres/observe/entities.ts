@@ -11,7 +11,11 @@ export function readEntities(all: readonly ServerFacts[]): EntitiesView {
     .filter(({ answers, report: own }) => answers && own?.system === report?.system)
     .map(({ node }) => ({ node: node.name, state: null }));
   const entity = (kind: string, name: string, label: string, value: string): EntityView => ({
-    ...{ kind, name, on, state: null, pending: false },
+    kind,
+    name,
+    on,
+    state: null,
+    pending: false,
     facts: [{ label, value }],
   });
   return {

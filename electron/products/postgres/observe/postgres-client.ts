@@ -31,7 +31,12 @@ export class PostgresClient {
   constructor(stream: Duplex, { user, database, password }: PostgresLogin, onEnd: (reason: string) => void) {
     // Without explicit values, pg uses the environment variables and the password file of this process.
     this.#client = new pg.Client({
-      ...{ user, database, host: 'node', port: 5432, ssl: false, application_name: 'quorate' },
+      user,
+      database,
+      host: 'node',
+      port: 5432,
+      ssl: false,
+      application_name: 'quorate',
       password: typeof password === 'string' ? () => password : password,
       stream: () => asSocket(stream),
     });
@@ -102,6 +107,9 @@ function asSocket(stream: Duplex): Duplex {
       setImmediate(() => stream.emit('connect'));
       return stream;
     },
-    ...{ setNoDelay: none, setKeepAlive: none, ref: none, unref: none },
+    setNoDelay: none,
+    setKeepAlive: none,
+    ref: none,
+    unref: none,
   });
 }

@@ -66,7 +66,7 @@ async function change(
       'SELECT host(address) AS address FROM host WHERE name = $1',
       [owner],
     );
-    return relay({ ...{ method, path: request.url ?? '', body, token }, owner, address: rows[0]?.address ?? '', own });
+    return relay({ method, path: request.url ?? '', body, token, owner, address: rows[0]?.address ?? '', own });
   }
   if (wanted === null) await remove(session, kind, name ?? '');
   else await create(session, kind, wanted);

@@ -23,7 +23,10 @@ export function readDatabaseIni(text: string): DatabaseLogin {
     throw new Refusal(400, `${databaseIni} has no "${key}".`);
   };
   return {
-    ...{ name: of('name'), user: of('user'), password: values.get('password') ?? '', host: of('host') },
+    name: of('name'),
+    user: of('user'),
+    password: values.get('password') ?? '',
+    host: of('host'),
     port: Number(values.get('port') || 5432),
   };
 }

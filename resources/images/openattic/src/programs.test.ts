@@ -11,7 +11,11 @@ const login = readDatabaseIni(ini);
 describe('database.ini', () => {
   it('has the login, with the usual port if there is none', () => {
     expect(login).toEqual({
-      ...{ name: 'openattic', user: 'openattic', password: '', host: 'openattic01.yourdomain.com', port: 5432 },
+      name: 'openattic',
+      user: 'openattic',
+      password: '',
+      host: 'openattic01.yourdomain.com',
+      port: 5432,
     });
     expect(readDatabaseIni(withPassword(ini, 'a=b')).password).toBe('a=b');
     expect(() => readDatabaseIni('host = a')).toThrow('has no "name"');

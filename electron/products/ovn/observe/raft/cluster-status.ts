@@ -82,7 +82,8 @@ export function readClusterStatus(text: string): ClusterStatus {
       if (id === undefined || address === undefined) return [];
       return [
         {
-          ...{ id, address },
+          id,
+          address,
           matchIndex: number(/ match_index=(\d+)/.exec(rest)?.[1]),
           lastMessage: number(/ last msg (\d+) ms ago/.exec(rest)?.[1]),
         },

@@ -9,7 +9,11 @@ beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());
 
 const nodes: readonly WatchedNode[] = [1, 2, 3].map((number) => ({
-  ...{ id: String(number), name: `node-${number}`, state: 'running', since: 0, detached: [] },
+  id: String(number),
+  name: `node-${number}`,
+  state: 'running',
+  since: 0,
+  detached: [],
 }));
 
 function watch(raft: FakeRaft): DatabaseWatch {

@@ -207,7 +207,10 @@ export class DatabaseWatch {
         impaired:
           source?.files.settled === true && node.state === 'running'
             ? impairmentOf({
-                ...{ node: node.name, database: this.database, answers, leader: this.#leader?.node ?? null },
+                node: node.name,
+                database: this.database,
+                answers,
+                leader: this.#leader?.node ?? null,
                 status: source.status?.status ?? null,
                 problem: this.#problemOf(source),
                 error: source.files.error,

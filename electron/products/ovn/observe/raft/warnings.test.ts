@@ -48,8 +48,11 @@ test('a server that cannot vote is named, with the repair', () => {
   const one = { ...rest, replicas: replicas.map((each) => (each.node === 'node-2' ? { ...each, impaired } : each)) };
   expect(make().of([one], 0)).toEqual([
     {
-      ...{ code: 'replica/cannot-write', message: 'node-2 cannot write: disk full.', fix: 'Free space on node-2.' },
-      ...{ node: 'node-2', database: 'nb' },
+      code: 'replica/cannot-write',
+      message: 'node-2 cannot write: disk full.',
+      fix: 'Free space on node-2.',
+      node: 'node-2',
+      database: 'nb',
     },
   ]);
 });
@@ -62,12 +65,29 @@ function recorded(answers: Readonly<Record<string, string>>): DatabaseView {
     const path = new URL(`../../../../../test/fixtures/ovn/cluster-status-nb-${file}.txt`, import.meta.url);
     const status = readClusterStatus(readFileSync(path, 'utf8'));
     const row = {
-      ...{ model: 'clustered', connected: true, leads: status.role === 'leader', index: status.lastIndex },
-      ...{ clusterId: status.clusterId, serverId: status.serverId },
+      model: 'clustered',
+      connected: true,
+      leads: status.role === 'leader',
+      index: status.lastIndex,
+      clusterId: status.clusterId,
+      serverId: status.serverId,
     };
     return replicaOf({
-      ...{ node, status, row, nodeAt, state: 'running', detached: [], answers: true, asking: false, absent: false },
-      ...{ nodeAnswers: true, lastAnswerAt: 1, hasFile: true, impaired: null, left: false, memberRole: null },
+      node,
+      status,
+      row,
+      nodeAt,
+      state: 'running',
+      detached: [],
+      answers: true,
+      asking: false,
+      absent: false,
+      nodeAnswers: true,
+      lastAnswerAt: 1,
+      hasFile: true,
+      impaired: null,
+      left: false,
+      memberRole: null,
     });
   });
   return database(replicas);

@@ -55,7 +55,10 @@ test('a new server is asked for its role at once, even if its arrival causes mor
   try {
     const { asked, sockets } = server();
     const made: SyncSource = new SyncSource({
-      ...{ sockets, node: 'node-1', database, now: () => 5 },
+      sockets,
+      node: 'node-1',
+      database,
+      now: () => 5,
       // As SyncWatch does after each change.
       onChange: () => void source?.ask(),
     });
@@ -103,7 +106,9 @@ test.each([
   return new Promise<void>((resolve) => {
     const made: SyncSource = new SyncSource({
       sockets: { open, patience: 1 } as unknown as NodeSockets,
-      ...{ node: 'node-1', database: { ...database, file: '/nb.db' }, now: () => 5 },
+      node: 'node-1',
+      database: { ...database, file: '/nb.db' },
+      now: () => 5,
       onChange: () => {
         if (!made.settled) return;
         expect([made.absent, made.stopped, made.asking]).toEqual([true, isThere, false]);

@@ -123,7 +123,8 @@ describe('SyncWarnings', () => {
         message: 'The active server of OVN NB on node-1 does not respond, so writes fail.',
         fix: 'A restart keeps its rows: `quorate restart a node-1`. Or `quorate kill a node-1`, then promote node-2 or node-3: `quorate do a promote node-2`',
         remedies: [{ do: 'restart', nodes: ['node-1'] }],
-        ...{ node: 'node-1', database: 'nb' },
+        node: 'node-1',
+        database: 'nb',
       },
     ]);
     expect(warned(view({ outage, promotedBy: 'Pacemaker' }))[0]?.fix).toMatch(/^Pacemaker should restart it/);

@@ -1,7 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { Setting } from '../../../../../shared/model/request.ts';
 import { ovnPacemaker } from '../ovn-pacemaker.ts';
-import { address, lines, names, requestFor, resource, running, runsOn, subnets, viewOf } from '../../../../../test/fakes/products/pacemaker-plans.ts';
+import {
+  address,
+  lines,
+  names,
+  requestFor,
+  resource,
+  running,
+  runsOn,
+  subnets,
+  viewOf,
+} from '../../../../../test/fakes/products/pacemaker-plans.ts';
 
 describe('the flows of Pacemaker', () => {
   const plan = (
@@ -14,7 +24,12 @@ describe('the flows of Pacemaker', () => {
     if (flow === undefined) throw new Error(`No flow ${id}`);
     const own = Object.fromEntries(flow.info.parameters.map(({ key, default: value }) => [key, value]));
     return flow.plan({
-      ...{ request: requestFor(), subnets, image: 'tag', found: running, view, node },
+      request: requestFor(),
+      subnets,
+      image: 'tag',
+      found: running,
+      view,
+      node,
       settings: { ...own, ...settings },
     });
   };

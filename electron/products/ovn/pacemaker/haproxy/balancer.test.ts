@@ -6,14 +6,26 @@ import { BalancerWarnings } from './warnings.ts';
 
 const backends = [{ name: 'nb', database: 'nb', short: 'OVN NB' }];
 const server = (number: number, status: string, check: string, sessions = 0): WatchedServer => ({
-  ...{ name: `node-${number}`, status, up: status.startsWith('UP'), check, lastChange: 5, sessions, since: null },
+  name: `node-${number}`,
+  status,
+  up: status.startsWith('UP'),
+  check,
+  lastChange: 5,
+  sessions,
+  since: null,
 });
 const up = (number: number, check = 'L7OK') => server(number, 'UP', check);
 const down = (number: number, check = 'L7TOUT') => server(number, 'DOWN', check);
 
 function facts(servers: readonly WatchedServer[], more: Partial<BalancerFacts> = {}): BalancerFacts {
   return {
-    ...{ node: 'balancer', state: 'running', cut: false, answers: true, asking: false, absent: false, lastAnswerAt: 1 },
+    node: 'balancer',
+    state: 'running',
+    cut: false,
+    answers: true,
+    asking: false,
+    absent: false,
+    lastAnswerAt: 1,
     stats: servers.length === 0 ? [] : [{ name: 'nb', status: servers.some((one) => one.up) ? 'UP' : 'DOWN', servers }],
     ...more,
   };

@@ -78,7 +78,8 @@ class BalancerObserver implements Observer {
       return outage === null ? database : { ...database, outage };
     });
     return {
-      ...{ ...behind, databases },
+      ...behind,
+      databases,
       entities: joined(behind.entities, observed, backendEntities(facts, backends)),
       services: new Map([...behind.services, [node, facts.answers ? ['haproxy'] : []]]),
       answers: new Map([...behind.answers, [node, observed]]),

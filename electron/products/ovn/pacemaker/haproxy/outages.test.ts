@@ -6,11 +6,22 @@ import { balancerOutage } from './outages.ts';
 const backend = { name: 'nb', database: 'nb', short: 'OVN NB' };
 const outage = (up: readonly string[], change: Partial<BalancerFacts> = {}, active: string | null = 'node-1') => {
   const servers = ['node-1', 'node-2', 'node-3'].map((name): WatchedServer => ({
-    ...{ name, up: up.includes(name), status: up.includes(name) ? 'UP' : 'DOWN' },
-    ...{ check: null, lastChange: null, sessions: null, since: null },
+    name,
+    up: up.includes(name),
+    status: up.includes(name) ? 'UP' : 'DOWN',
+    check: null,
+    lastChange: null,
+    sessions: null,
+    since: null,
   }));
   const facts: BalancerFacts = {
-    ...{ node: 'balancer', state: 'running', cut: false, answers: true, asking: false, absent: false, lastAnswerAt: 1 },
+    node: 'balancer',
+    state: 'running',
+    cut: false,
+    answers: true,
+    asking: false,
+    absent: false,
+    lastAnswerAt: 1,
     stats: [{ name: 'nb', status: 'UP', servers }],
     ...change,
   };
@@ -25,7 +36,8 @@ it('names where clients are sent instead', () => {
   expect(outage([])).toEqual({ why: 'balancer has no server for OVN NB' });
   expect(outage(['node-2'])).toEqual({ why: 'balancer sends clients to node-2, but only node-1 is active' });
   expect(outage(['node-1', 'node-2', 'node-3'])).toEqual({
-    ...{ why: 'balancer also sends clients to node-2 and node-3, but only node-1 is active', partly: true },
+    why: 'balancer also sends clients to node-2 and node-3, but only node-1 is active',
+    partly: true,
   });
 });
 

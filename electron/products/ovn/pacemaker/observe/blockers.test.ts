@@ -47,7 +47,12 @@ function verdict(mon: ReturnType<typeof monWith>, scores: Scores | null = null) 
         configured: [],
       };
       return {
-        ...{ node, state: 'running', cut: false, answers: true, asking: false, lastAnswerAt: 1 },
+        node,
+        state: 'running',
+        cut: false,
+        answers: true,
+        asking: false,
+        lastAnswerAt: 1,
         opinion,
       } as const;
     }),

@@ -5,7 +5,14 @@ import { readEntities } from './entities.ts';
 import { readMembers } from './members.ts';
 import { bestReport, reportedRoles } from './node-reports.ts';
 import { readOpinion } from './opinion.ts';
-import { healthy, isolated, opinionOf, reasons, recorded, reportsOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import {
+  healthy,
+  isolated,
+  opinionOf,
+  reasons,
+  recorded,
+  reportsOf,
+} from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 
 describe('while Pacemaker responds on no node', () => {
   const stored = readOpinion(`=== cib-stored\n${recorded('cib.xml')}=== end 0\n`);
@@ -64,9 +71,7 @@ describe('where resources run', () => {
 
   it('comes with the reason', () => {
     const mon = readCrmMon(recorded('crm-mon-standby.xml'));
-    const reports = [
-      { ...{ node: 'node-2', answers: true, cut: false }, opinion: opinionOf('p2', { pacemaker: mon }) },
-    ];
+    const reports = [{ node: 'node-2', answers: true, cut: false, opinion: opinionOf('p2', { pacemaker: mon }) }];
     const promotion = [
       { resource: 'ovndb_servers', node: 'node-2', score: '10' },
       { resource: 'ovndb_servers', node: 'node-3', score: '5' },

@@ -4,7 +4,12 @@ import { membershipView, type MembershipFacts } from './membership.ts';
 import { healthy, isolated, opinionOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 
 const facts = (node: string, change: Partial<MembershipFacts> = {}): MembershipFacts => ({
-  ...{ node, state: 'running', cut: false, answers: true, asking: false, lastAnswerAt: 1 },
+  node,
+  state: 'running',
+  cut: false,
+  answers: true,
+  asking: false,
+  lastAnswerAt: 1,
   opinion: opinionOf(node),
   ...change,
 });

@@ -53,7 +53,10 @@ let members = 0;
 let source: NodeSource;
 const open = () =>
   (source = new NodeSource({
-    ...{ sockets: node.sockets, node: 'node-1', now: () => Date.now(), onChange: () => {} },
+    sockets: node.sockets,
+    node: 'node-1',
+    now: () => Date.now(),
+    onChange: () => {},
     onMembers: () => members++,
   }));
 

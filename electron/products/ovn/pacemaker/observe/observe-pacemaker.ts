@@ -51,7 +51,9 @@ class PacemakerObserver implements Observer {
     this.#sources = new NodeSources(
       (node) =>
         new NodeSource({
-          ...{ sockets: this.#sockets.of(node.id), node: node.name, now },
+          sockets: this.#sockets.of(node.id),
+          node: node.name,
+          now,
           onChange: () => this.#changed(),
           onMembers: () => this.#sources.all.forEach((source) => source.node !== node.name && source.news()),
         }),
@@ -123,7 +125,12 @@ class PacemakerObserver implements Observer {
       ),
       warnings: [
         ...this.#warnings.of({
-          ...{ corosync, databases, reports, reasons, entities, roles: ownRoles(databases) },
+          corosync,
+          databases,
+          reports,
+          reasons,
+          entities,
+          roles: ownRoles(databases),
           resource: this.sources.resource,
           running: this.#found.filter(({ node }) => this.#sources.of(node)?.answers === true).map(({ node }) => node),
           now: this.context.now(),

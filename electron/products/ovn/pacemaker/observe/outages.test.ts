@@ -5,7 +5,12 @@ import { addressOutage } from './outages.ts';
 
 const database = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });
 const address = (...on: EntityView['on']): EntityView => ({
-  ...{ kind: 'address', name: 'VirtualIP', state: 'Started', pending: false, facts: [], on },
+  kind: 'address',
+  name: 'VirtualIP',
+  state: 'Started',
+  pending: false,
+  facts: [],
+  on,
 });
 
 it('there is no outage while the active node has the address', () => {

@@ -18,7 +18,9 @@ export function ownRoles(databases: readonly DatabaseView[]): readonly OwnRole[]
       replicas
         .filter(({ answers, role }) => answers && (role === 'active' || role === 'backup'))
         .map(({ node, role, status }) => ({
-          ...{ database: id, short, node },
+          database: id,
+          short,
+          node,
           state: role === 'active' ? ('active' as const) : ('backup' as const),
           line: role === 'active' ? null : status,
         })),

@@ -7,7 +7,8 @@ import { readOpinion } from './opinion.ts';
 import { readParts, textOf } from './parts.ts';
 import { readScores, valueOf } from './scores.ts';
 
-const recorded = (name: string) => readFileSync(new URL(`../../../../../test/fixtures/ha/${name}`, import.meta.url), 'utf8');
+const recorded = (name: string) =>
+  readFileSync(new URL(`../../../../../test/fixtures/ha/${name}`, import.meta.url), 'utf8');
 
 describe('corosync.conf', () => {
   it('lists the nodes of the cluster even if nothing runs', () => {
@@ -53,7 +54,9 @@ describe('crm_mon', () => {
   it('has the DC, the nodes and where each instance runs', () => {
     const { dc, quorate, noQuorumPolicy, nodes, instances, failures } = readCrmMon(recorded('crm-mon.xml'));
     expect({ dc, quorate, noQuorumPolicy, failures }).toEqual({
-      ...{ dc: 'p2', quorate: true, noQuorumPolicy: 'stop' },
+      dc: 'p2',
+      quorate: true,
+      noQuorumPolicy: 'stop',
       failures: [],
     });
     expect(nodes.map(({ name, id, status, isDc, attributes }) => [name, id, status, isDc, attributes])).toEqual([
@@ -117,8 +120,14 @@ describe('crm_mon', () => {
 describe('Corosync', () => {
   it('reads membership and votes', () => {
     expect(readQuorumtool(recorded('quorumtool.txt'))).toEqual({
-      ...{ nodeId: '1', ringId: '1.9', quorate: true, expectedVotes: 3, totalVotes: 3, needed: 2 },
-      ...{ flags: ['Quorate'], blocked: false },
+      nodeId: '1',
+      ringId: '1.9',
+      quorate: true,
+      expectedVotes: 3,
+      totalVotes: 3,
+      needed: 2,
+      flags: ['Quorate'],
+      blocked: false,
       members: [
         { id: '1', votes: 1, name: 'p1', local: true },
         { id: '2', votes: 1, name: 'p2', local: false },
@@ -132,7 +141,8 @@ describe('Corosync', () => {
       transport: 'knet',
       links: [
         {
-          ...{ id: '0', address: '10.233.0.21' },
+          id: '0',
+          address: '10.233.0.21',
           nodes: [
             { id: '1', state: 'localhost' },
             { id: '2', state: 'connected' },

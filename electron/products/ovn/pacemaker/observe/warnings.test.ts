@@ -58,7 +58,11 @@ it('warns about two promoted nodes, and about two nodes with the same address', 
 
 describe('a database server whose role differs from what Pacemaker says', () => {
   const role = (node: string, state: OwnRole['state'], line: string | null): OwnRole => ({
-    ...{ database: 'nb', short: 'OVN NB', node, state, line },
+    database: 'nb',
+    short: 'OVN NB',
+    node,
+    state,
+    line,
   });
 
   it('has a warning once this lasts', () => {
@@ -77,7 +81,8 @@ describe('a database server whose role differs from what Pacemaker says', () => 
           'OVN NB on p2 replicates nothing, and Pacemaker does not notice. Its status is `connecting: tcp:192.0.2.254:6641`.',
         fix: 'pcs resource restart ovndb_servers-master p2',
         remedies: [{ do: 'type', command: 'pcs resource restart ovndb_servers-master p2' }],
-        ...{ node: 'p2', database: 'nb' },
+        node: 'p2',
+        database: 'nb',
       },
     ]);
     const active = warningsLater(factsOf(reportsOf(), { roles: [role('p3', 'active', null)] }));
