@@ -95,7 +95,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       'lab.flow': ({ lab, ...asked }) => runs.flow(lab, asked),
-      'lab.possibleFlows': ({ lab, node }) => runs.possibleFlows(lab, node ?? null),
+      'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
       'lab.drill': ({ lab, ...asked }) => runs.drill(lab, asked),
       'drill.restore': ({ runId }) => runs.restore(runId),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),

@@ -28,7 +28,7 @@ export type ErrorCode =
   | 'internal';
 
 /** A place in a text. Both numbers count from 1. */
-export interface Place {
+export interface TextPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -43,7 +43,7 @@ export interface WireError {
   /** The invalid input, e.g. `nodes`, or `line 4: nodes` for a lab file. */
   readonly field?: string;
   /** Where the mistake is, if the input is a text with several lines, e.g. a preseed or a lab file. */
-  readonly at?: Place;
+  readonly at?: TextPosition;
   /** The output of the program or the error of the engine, with masked secrets. */
   readonly detail?: string;
   /** The other errors, if several inputs were wrong. Each has another `field`, or another place in it. */
@@ -54,7 +54,7 @@ export interface LabErrorOptions {
   readonly cause?: unknown;
   readonly fix?: string;
   readonly field?: string;
-  readonly at?: Place;
+  readonly at?: TextPosition;
   readonly detail?: string;
   readonly others?: readonly WireError[];
 }
@@ -64,7 +64,7 @@ export class LabError extends Error {
   override readonly name = 'LabError';
   readonly fix: string | undefined;
   readonly field: string | undefined;
-  readonly at: Place | undefined;
+  readonly at: TextPosition | undefined;
   readonly detail: string | undefined;
   readonly others: readonly WireError[] | undefined;
 

@@ -51,7 +51,7 @@ test('no warning or error names a command of the command line as the only way', 
 test('every action that a remedy names exists', () => {
   const known = new Set([...recipes.values()].flatMap(({ info }) => info.flows.map(({ id }) => id)));
   const named = lines.flatMap(({ text }) =>
-    [...text.matchAll(/(?:flowRemedy\(|consentTo\(|do: 'flow', flow: )'([^']+)'/g)].map(([, id = '']) => id),
+    [...text.matchAll(/(?:actionRemedy\(|consentTo\(|do: 'flow', flow: )'([^']+)'/g)].map(([, id = '']) => id),
   );
   expect(named).toContain('recover-quorum');
   expect(named.filter((id) => !known.has(id))).toEqual([]);

@@ -72,12 +72,12 @@ const value = fc
   .filter((text) => text.trim() === text && !/^[“”„‘’‚]/.test(text) && !/[\r\u0085\ufeff]/.test(text));
 const setting = fc.oneof(value, fc.boolean(), fc.integer());
 const settings = fc.dictionary(value, setting, { maxKeys: 5, noNullPrototype: true });
-const flows = fc.array(fc.record({ do: value, on: value, with: settings }, { requiredKeys: ['do'] }), {
+const actions = fc.array(fc.record({ do: value, on: value, with: settings }, { requiredKeys: ['do'] }), {
   minLength: 1,
   maxLength: 3,
 });
 const request = fc.record(
-  { recipe: value, name: value, nodes: fc.integer(), settings, then: flows },
+  { recipe: value, name: value, nodes: fc.integer(), settings, then: actions },
   { requiredKeys: ['recipe'], noNullPrototype: true },
 );
 

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { LabError } from '../../shared/errors.ts';
 import type { Cli } from './cli.ts';
-import { flowsOf } from './do.ts';
+import { actionsOf } from './do.ts';
 import { labSummaries } from './labs.ts';
 
 /** What completion knows of a command. */
@@ -49,9 +49,9 @@ export async function candidates(
   if (kind === 'lab') return labs.map((lab) => lab.name);
   const lab = labs.find(({ name }) => name === given[0]);
   if (lab === undefined) return [];
-  const flows = verb.arguments.includes('action') ? await flowsOf(cli, lab.name) : [];
-  if (kind === 'action') return flows.map(({ id }) => id);
-  const isForLab = flows.some(({ id, on }) => id === given[1] && on === 'lab');
+  const actions = verb.arguments.includes('action') ? await actionsOf(cli, lab.name) : [];
+  if (kind === 'action') return actions.map(({ id }) => id);
+  const isForLab = actions.some(({ id, on }) => id === given[1] && on === 'lab');
   return isForLab ? [] : lab.nodes.map((node) => node.name);
 }
 

@@ -1,13 +1,13 @@
 import { LabError } from '../../shared/errors.ts';
-import { flowTitle } from '../../shared/text/action-title.ts';
-import type { FlowInfo } from '../../shared/model/recipe.ts';
+import { actionTitle } from '../../shared/text/action-title.ts';
+import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
 import { requireConsent, needEngine, print, type Cli } from './cli.ts';
 import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
-import { flowLines } from './show.ts';
+import { actionLines } from './show.ts';
 import { unknownLab } from './unknown-lab.ts';
 
 export interface DoOptions {
@@ -18,11 +18,11 @@ export interface DoOptions {
 }
 
 /**
- * Runs a flow of the lab's recipe, and prints the output of its commands. Without a flow, it lists the available ones.
- * A flow that loses data asks first.
+ * Runs an action of the lab's recipe, and prints the output of its commands. Without an action, it lists the available ones.
+ * An action that loses data asks first.
  * @throws LabError 'input/*' before anything was done; the error of the run; 'cancelled'
  */
-export async function doFlow(
+export async function doAction(
   cli: Cli,
   lab: string,
   flow: string | undefined,
@@ -30,11 +30,11 @@ export async function doFlow(
   options: DoOptions,
 ): Promise<void> {
   await needEngine(cli);
-  const flows = await flowsOf(cli, lab);
+  const flows = await actionsOf(cli, lab);
   if (flow === undefined) return print(cli, flows, () => listLines(lab, flows));
   const info = flows.find(({ id }) => id === flow);
-  if (info === undefined) throw unknownFlow(lab, flow, flows);
-  const question = `${flowTitle(info, node ?? null)}? ${info.loses ?? ''}`.trimEnd();
+  if (info === undefined) throw unknownAction(lab, flow, flows);
+  const question = `${actionTitle(info, node ?? null)}? ${info.loses ?? ''}`.trimEnd();
   if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   const settings = Object.fromEntries(options.set.map((text) => readSet(text)));
   const asked = { lab, flow, ...(node === undefined ? {} : { node }), settings };
@@ -43,8 +43,8 @@ export async function doFlow(
   print(cli, run, () => transcript(run));
 }
 
-/** The flows of a lab's recipe. @throws LabError 'input/unknown' */
-export async function flowsOf(cli: Cli, lab: string): Promise<readonly FlowInfo[]> {
+/** The actions of a lab's recipe. @throws LabError 'input/unknown' */
+export async function actionsOf(cli: Cli, lab: string): Promise<readonly ActionInfo[]> {
   const labs = await labSummaries(cli);
   const found = labs.find(({ name }) => name === lab);
   if (found === undefined) throw unknownLab(lab);
@@ -52,7 +52,7 @@ export async function flowsOf(cli: Cli, lab: string): Promise<readonly FlowInfo[
   return cards.find(({ kind }) => kind === found.recipe)?.flows ?? [];
 }
 
-function unknownFlow(lab: string, flow: string, flows: readonly FlowInfo[]): LabError {
+function unknownAction(lab: string, flow: string, flows: readonly ActionInfo[]): LabError {
   const known = flows.map(({ id }) => id);
   const near = didYouMean(flow, known);
   const there = known.length === 0 ? 'its recipe has none' : `available: ${known.join(', ')}`;
@@ -62,14 +62,14 @@ function unknownFlow(lab: string, flow: string, flows: readonly FlowInfo[]): Lab
   });
 }
 
-/** The flows by group, each with its argument and its settings. */
-function listLines(lab: string, flows: readonly FlowInfo[]): string[] {
+/** The actions by group, each with its argument and its settings. */
+function listLines(lab: string, flows: readonly ActionInfo[]): string[] {
   if (flows.length === 0) return [`The recipe of ${lab} has no actions.`];
   const groups = [...new Set(flows.map(({ group }) => group))];
   return groups.flatMap((group, index) => [
     ...(index === 0 ? [] : ['']),
     group,
-    ...flows.filter((flow) => flow.group === group).flatMap((flow) => flowLines(flow).map((line) => `  ${line}`)),
+    ...flows.filter((flow) => flow.group === group).flatMap((flow) => actionLines(flow).map((line) => `  ${line}`)),
   ]);
 }
 

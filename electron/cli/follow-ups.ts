@@ -11,15 +11,15 @@ const words: Readonly<Record<FollowUpState, string>> = {
 };
 
 /** The actions after the deploy with their states. Empty once all are done or skipped. */
-export function followUpLines(lab: string, flows: readonly FollowUp[]): readonly string[] {
-  if (flows.every(({ state }) => state === 'done' || state === 'left')) return [];
+export function followUpLines(lab: string, actions: readonly FollowUp[]): readonly string[] {
+  if (actions.every(({ state }) => state === 'done' || state === 'left')) return [];
   return [
     '',
     ...table([
       ['#', 'AFTER THE DEPLOY', 'STATE'],
-      ...flows.map((flow, index) => [String(index + 1), flowWords(flow), words[flow.state]]),
+      ...actions.map((action, index) => [String(index + 1), actionWords(action), words[action.state]]),
     ]),
-    `\`quorate finish ${lab} --from NUMBER\` continues with that action. Use ${flows.length + 1} to skip the rest.`,
+    `\`quorate finish ${lab} --from NUMBER\` continues with that action. Use ${actions.length + 1} to skip the rest.`,
   ];
 }
 
@@ -27,7 +27,7 @@ export function followUpLines(lab: string, flows: readonly FollowUp[]): readonly
  * E.g. `Set cluster.max_voters on node-2, value 5`. Includes the settings, because an action can be in the list
  * twice.
  */
-function flowWords({ title, on, with: settings }: FollowUp): string {
+function actionWords({ title, on, with: settings }: FollowUp): string {
   const given = Object.entries(settings).map(
     ([key, value]) => `${key} ${shorten(String(value).replaceAll(/\s+/g, ' '))}`,
   );

@@ -1,5 +1,5 @@
 import type { RecipeCard } from '../../shared/rpc/rpc.ts';
-import type { FlowInfo } from '../../shared/model/recipe.ts';
+import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Parameter } from '../../shared/model/request.ts';
 import { recipes as known } from '../products/index.ts';
 import { findRecipe } from '../requests/request.ts';
@@ -18,7 +18,7 @@ export async function recipes(cli: Cli, name?: string): Promise<void> {
       ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${kind}\`):`]),
       ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
       ...(card.flows.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
-      ...card.flows.flatMap((flow) => flowLines(flow).map((line) => `  ${line}`)),
+      ...card.flows.flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
     ]);
 }
 
@@ -39,22 +39,25 @@ function recipeLines(card: RecipeCard): string[] {
     ...parameterLines(card.parameters),
     ...(card.flows.length === 0
       ? []
-      : ['  Actions (`quorate do LAB ACTION`):', ...card.flows.map((flow) => `    ${usageOf(flow)}  ${flow.title}`)]),
+      : [
+          '  Actions (`quorate do LAB ACTION`):',
+          ...card.flows.map((action) => `    ${usageOf(action)}  ${action.title}`),
+        ]),
   ];
 }
 
-/** A flow with its usage, description and settings. */
-export function flowLines(flow: FlowInfo): string[] {
+/** An action with its usage, description and settings. */
+export function actionLines(action: ActionInfo): string[] {
   return [
-    `${usageOf(flow)}  ${flow.title}`,
-    `    ${flow.help}`,
-    ...parameterLines(flow.parameters).map((line) => `  ${line}`),
-    ...(flow.loses === undefined ? [] : [`    Loses: ${flow.loses}`]),
+    `${usageOf(action)}  ${action.title}`,
+    `    ${action.help}`,
+    ...parameterLines(action.parameters).map((line) => `  ${line}`),
+    ...(action.loses === undefined ? [] : [`    Loses: ${action.loses}`]),
   ];
 }
 
-/** The arguments for a flow after `quorate do LAB`. */
-const usageOf = (flow: FlowInfo) => `${flow.id}${flow.on === 'node' ? ' NODE' : ''}`;
+/** The arguments for an action after `quorate do LAB`. */
+const usageOf = (action: ActionInfo) => `${action.id}${action.on === 'node' ? ' NODE' : ''}`;
 
 /** A line for each setting, in the form in which it is typed. */
 function parameterLines(parameters: readonly Parameter[]): string[] {

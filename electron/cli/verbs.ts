@@ -3,7 +3,7 @@ export { addMember, change, finish, removeMember } from './change.ts';
 export { candidates, verbsOf } from './complete.ts';
 export { deploy } from './deploy.ts';
 export { destroy } from './destroy.ts';
-export { doFlow } from './do.ts';
+export { doAction } from './do.ts';
 export { doctor } from './doctor.ts';
 export { drill } from './drill.ts';
 export { events } from './events.ts';

@@ -74,8 +74,8 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .addOption(yes())
     .addOption(json())
     .addHelpText('after', doHelp)
-    .action((lab: string, flow: string | undefined, node: string | undefined, options: Options<DoOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doFlow(cli, lab, flow, node, options)),
+    .action((lab: string, action: string | undefined, node: string | undefined, options: Options<DoOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doAction(cli, lab, action, node, options)),
     );
   const member = program.command('member').description('add or remove nodes');
   member

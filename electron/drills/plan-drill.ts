@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import type { DrillAsked, DrillView } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import { actOnNode, type ActionDeps } from '../engines/node-actions.ts';
+import { actOnNode, type NodeActionDeps } from '../engines/node-actions.ts';
 import type { Engine } from '../engines/engine.ts';
-import type { FlowDeps } from '../steps/execution.ts';
+import type { ExecutionDeps } from '../steps/execution.ts';
 import { commandLine } from '../steps/command-line.ts';
 import type { NodeCommand, Step, Task } from '../steps/step.ts';
 import type { DrillRequest, Lab, Recipe } from '../recipes/recipe.ts';
@@ -18,7 +18,7 @@ import { chooseTarget, chooseWriter } from './targets.ts';
 
 export interface DrillPlanDeps {
   readonly engine: Engine;
-  readonly labs: FlowDeps['labs'] & ActionDeps['labs'];
+  readonly labs: ExecutionDeps['labs'] & NodeActionDeps['labs'];
   readonly recipes: ReadonlyMap<string, Recipe>;
   /** Saves the result of a drill in the shared history. Missing if there is none. */
   readonly saveDrill?: (drill: DrillView) => Promise<void>;

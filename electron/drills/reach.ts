@@ -3,7 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
-import type { FlowDeps } from '../steps/execution.ts';
+import type { ExecutionDeps } from '../steps/execution.ts';
 import { NodeSockets } from '../nodes/node-sockets.ts';
 import type { Canary as CanaryPlan, LabNow } from '../recipes/recipe.ts';
 import type { Remote } from './canary-link.ts';
@@ -46,7 +46,7 @@ const lastField = (line: string): string => line.trim().split(':').at(-1) ?? '';
 
 /** Passes on the views of a lab until the lab is gone. Returns a function that stops it. */
 export function followLab(
-  deps: { readonly labs: Pick<FlowDeps['labs'], 'waitFor'> },
+  deps: { readonly labs: Pick<ExecutionDeps['labs'], 'waitFor'> },
   lab: string,
   onView: (view: LabView) => void,
   onGone: () => void,

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { NodeState } from '../../shared/model/lab.ts';
 import type { NodeAction } from '../../shared/rpc/rpc.ts';
-import { actOnLab, actOnNode, type ActionDeps } from './node-actions.ts';
+import { actOnLab, actOnNode, type NodeActionDeps } from './node-actions.ts';
 import type { FoundNode, FoundSnapshot } from './engine.ts';
 import { label } from './labels.ts';
 
@@ -38,7 +38,7 @@ function node(name: string, state: NodeState, attached: FoundNode['attached'] = 
 }
 
 /** Dependencies with an engine that records all calls. */
-function deps(...nodes: FoundNode[]): ActionDeps {
+function deps(...nodes: FoundNode[]): NodeActionDeps {
   const write =
     (what: string) =>
     (...words: unknown[]): Promise<void> => {

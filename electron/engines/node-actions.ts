@@ -5,7 +5,7 @@ import type { NodeAction } from '../../shared/rpc/rpc.ts';
 import type { Engine, Found, FoundNode } from './engine.ts';
 import { label } from './labels.ts';
 
-export interface ActionDeps {
+export interface NodeActionDeps {
   readonly engine: Pick<
     Engine,
     'start' | 'stop' | 'kill' | 'pause' | 'unpause' | 'connect' | 'disconnect' | 'listSnapshots'
@@ -18,7 +18,12 @@ export interface ActionDeps {
  * @throws LabError 'input/unknown' | 'input/invalid' if the state of the node does not allow the action | 'lab/busy' if a snapshot is being
  * taken | 'engine/*'
  */
-export async function actOnNode(deps: ActionDeps, lab: string, nodeName: string, action: NodeAction): Promise<void> {
+export async function actOnNode(
+  deps: NodeActionDeps,
+  lab: string,
+  nodeName: string,
+  action: NodeAction,
+): Promise<void> {
   const { nodes } = await deps.labs.find(lab);
   const node = nodes.find((candidate) => candidate.node === nodeName);
   if (!node) {
@@ -32,7 +37,7 @@ export async function actOnNode(deps: ActionDeps, lab: string, nodeName: string,
  * Stops or starts all nodes of a lab at the same time. Starting also resumes paused nodes.
  * @throws LabError of the first node that failed, after all nodes are done
  */
-export async function actOnLab(deps: ActionDeps, lab: string, action: 'stop' | 'start'): Promise<void> {
+export async function actOnLab(deps: NodeActionDeps, lab: string, action: 'stop' | 'start'): Promise<void> {
   const { nodes } = await deps.labs.find(lab);
   const results = await Promise.allSettled(
     nodes.map((node) => act(deps, node, action === 'start' && node.state === 'paused' ? 'resume' : action)),
@@ -40,7 +45,7 @@ export async function actOnLab(deps: ActionDeps, lab: string, action: 'stop' | '
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
-async function act(deps: ActionDeps, node: FoundNode, action: NodeAction): Promise<void> {
+async function act(deps: NodeActionDeps, node: FoundNode, action: NodeAction): Promise<void> {
   const { engine } = deps;
   const isUp = node.state === 'running' || node.state === 'paused';
   switch (action) {
@@ -91,7 +96,7 @@ async function resume(engine: Pick<Engine, 'unpause' | 'listSnapshots'>, { id, l
 }
 
 /** Attaches the node to the networks of its label that are missing, with the same addresses. */
-async function restore(deps: ActionDeps, node: FoundNode): Promise<void> {
+async function restore(deps: NodeActionDeps, node: FoundNode): Promise<void> {
   const missing = Object.entries(addressesOf(node)).filter(
     ([network]) => !node.attached.some((attached) => attached.network === network),
   );

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { LabError, type Place, type WireError } from '../../shared/errors.ts';
+import { LabError, type TextPosition, type WireError } from '../../shared/errors.ts';
 import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
 
 /** Most mistakes that are reported of one file. Nobody reads more, and they often have the same cause. */
@@ -12,7 +12,7 @@ export interface Mistake extends WireError {
 }
 
 /** A mistake of a value in a file. @param field its key, e.g. `settings.tls`; empty for the whole file */
-export function mistake(at: Place, field: string, message: string, fix?: string): Mistake {
+export function mistake(at: TextPosition, field: string, message: string, fix?: string): Mistake {
   return { code: 'input/invalid', message, field, at, ...(fix === undefined ? {} : { fix }) };
 }
 

@@ -11,7 +11,7 @@ import {
   type YAMLError,
   type YAMLMap,
 } from 'yaml';
-import type { Place } from '../../shared/errors.ts';
+import type { TextPosition } from '../../shared/errors.ts';
 import { explainYaml } from './explain-yaml.ts';
 import { nesting, tidyYaml } from './tidy-yaml.ts';
 
@@ -22,7 +22,7 @@ const mostErrors = 500;
 
 /** Something that is wrong with the YAML itself. */
 export interface YamlFault {
-  readonly at: Place;
+  readonly at: TextPosition;
   readonly message: string;
   readonly fix?: string;
 }
@@ -87,12 +87,12 @@ export class YamlText {
   }
 
   /** Where a part begins. The first line for parts that do not exist. */
-  placeOf(part: unknown): Place {
+  placeOf(part: unknown): TextPosition {
     return this.#place((part as Node | null | undefined)?.range?.[0] ?? 0);
   }
 
   /** The place in the file of something in a value of several lines (`|`). @param at its place in the value */
-  placeWithin(value: unknown, at: Place): Place {
+  placeWithin(value: unknown, at: TextPosition): TextPosition {
     const start = this.placeOf(value);
     if (!isScalar(value) || value.type !== 'BLOCK_LITERAL') return start;
     const [from = 0, to = 0] = value.range ?? [];
@@ -137,7 +137,7 @@ export class YamlText {
     };
   }
 
-  #place(offset: number): Place {
+  #place(offset: number): TextPosition {
     const { line, col } = this.#lines.linePos(offset);
     return { line: Math.max(1, line) + this.#firstLine - 1, column: Math.max(1, col) };
   }

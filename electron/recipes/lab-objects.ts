@@ -8,7 +8,7 @@ import type { Step } from '../steps/step.ts';
 import type { LabNow, NetworkRole, Subnets } from './recipe.ts';
 
 /** A node and its addresses. The last byte of each address is 10 + the number of the node. */
-export interface NodePlace<R extends string = string> {
+export interface NodeAddresses<R extends string = string> {
   /** Short name, e.g. `node-2`. */
   readonly node: string;
   readonly number: number;
@@ -17,7 +17,7 @@ export interface NodePlace<R extends string = string> {
 }
 
 /** The addresses of a node, by its name, e.g. `node-2`. */
-export function placeOf<R extends string>(node: string, subnets: Subnets<R>): NodePlace<R> {
+export function placeOf<R extends string>(node: string, subnets: Subnets<R>): NodeAddresses<R> {
   const number = Number(node.replace('node-', ''));
   const addresses = Object.entries<string>(subnets).map(([role, prefix]) => [role, `${prefix}.${10 + number}`]);
   return { node, number, address: Object.fromEntries(addresses) as Record<R, string> };
@@ -74,9 +74,9 @@ export interface NodeKind {
   readonly needs: readonly Need[];
   /** Maximum number of processes and threads. */
   readonly pids: number;
-  readonly environment?: (place: NodePlace) => Readonly<Record<string, string>>;
+  readonly environment?: (place: NodeAddresses) => Readonly<Record<string, string>>;
   /** The host name of a node, and the other names that it knows. */
-  readonly names?: (place: NodePlace) => Pick<NodeSpec, 'hostname' | 'hosts'>;
+  readonly names?: (place: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
   /** A folder that is kept in a volume, so that the container can be replaced by one with another image. */
   readonly data?: string;
   /** New containers use the existing volumes. */
@@ -89,7 +89,7 @@ export interface NodeKind {
  * Creates the missing containers of these nodes, and starts all.
  * @param first short name of a node that is started before the others
  */
-export function nodesStep(request: LabRequest, places: readonly NodePlace[], kind: NodeKind, first?: string): Step {
+export function nodesStep(request: LabRequest, places: readonly NodeAddresses[], kind: NodeKind, first?: string): Step {
   const one = places.length === 1 ? places[0] : undefined;
   return {
     kind: 'nodes',
@@ -102,7 +102,7 @@ export function nodesStep(request: LabRequest, places: readonly NodePlace[], kin
 }
 
 /** The container of a node. */
-export function nodeSpec(request: LabRequest, place: NodePlace, kind: NodeKind): NodeSpec {
+export function nodeSpec(request: LabRequest, place: NodeAddresses, kind: NodeKind): NodeSpec {
   const networks = kind.networks.map(({ role }) => ({
     name: `${request.name}-${role}`,
     address: place.address[role] ?? '',

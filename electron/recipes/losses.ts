@@ -5,7 +5,7 @@ import type { Parameter } from '../../shared/model/request.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
 import type { Operator, Step } from '../steps/step.ts';
 import { procedureStep } from './commands.ts';
-import type { FlowRequest } from './recipe.ts';
+import type { ActionRequest } from './recipe.ts';
 
 /** The setting of an action that can erase the only copy of acknowledged writes. */
 export const forceParameter: Parameter = {
@@ -24,7 +24,7 @@ export interface Consent {
 }
 
 /** The consent for an action with {@link forceParameter}. @param settings that its command needs */
-export function consentTo(flow: string, asked: FlowRequest, settings: FlowRequest['settings'] = {}): Consent {
+export function consentTo(flow: string, asked: ActionRequest, settings: ActionRequest['settings'] = {}): Consent {
   const on = asked.node === null ? {} : { node: asked.node };
   return {
     force: asked.settings[forceParameter.key] === true,

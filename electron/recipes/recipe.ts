@@ -1,5 +1,5 @@
 import type { LabView } from '../../shared/model/lab.ts';
-import type { FlowInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
+import type { ActionInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Remote } from '../drills/canary-link.ts';
@@ -37,7 +37,7 @@ export interface Recipe {
   /** @param lab `force`: also if the node does not respond, or its data would be lost */
   removeMember(lab: Lab & { readonly node: string; readonly force: boolean }): readonly Step[];
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
-  readonly flows: readonly RecipeFlow[];
+  readonly flows: readonly RecipeAction[];
   /** What a drill writes to. Without it the recipe has no drills. */
   readonly canary?: Canary;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
@@ -94,27 +94,27 @@ export interface NetworkRole {
 export type Subnets<R extends string = string> = Readonly<Record<R, string>>;
 
 /** An action for a running lab, as a plan of the commands that a user would type. */
-export interface RecipeFlow {
-  readonly info: FlowInfo;
-  /** Refuses settings that are wrong for any lab, before a lab is created whose file contains this flow. @throws LabError 'input/*' */
-  check?(asked: Pick<FlowRequest, 'request' | 'settings'>): void;
-  /** @throws LabError 'input/*' if the flow is not possible now, before anything runs */
-  plan(asked: FlowRequest): readonly Step[];
+export interface RecipeAction {
+  readonly info: ActionInfo;
+  /** Refuses settings that are wrong for any lab, before a lab is created whose file contains this action. @throws LabError 'input/*' */
+  check?(asked: Pick<ActionRequest, 'request' | 'settings'>): void;
+  /** @throws LabError 'input/*' if the action is not possible now, before anything runs */
+  plan(asked: ActionRequest): readonly Step[];
   /** E.g. to start a daemon that is running, or to delete an instance if there is none. Menus leave it out then, but it can still be started. */
-  hasNothingToDo?(asked: FlowRequest): boolean;
-  /** Id of a database. Menus leave the flow out while that has no quorum or no active copy, because its commands would fail or hang. */
+  hasNothingToDo?(asked: ActionRequest): boolean;
+  /** Id of a database. Menus leave the action out while that has no quorum or no active copy, because its commands would fail or hang. */
   readonly needs?: string;
 }
 
-/** These flows with {@link RecipeFlow.needs}. */
-export const needing = (database: string, flows: readonly RecipeFlow[]): readonly RecipeFlow[] =>
-  flows.map((flow) => ({ ...flow, needs: database }));
+/** These actions with {@link RecipeAction.needs}. */
+export const needing = (database: string, actions: readonly RecipeAction[]): readonly RecipeAction[] =>
+  actions.map((action) => ({ ...action, needs: database }));
 
-/** A flow that was started on a lab. */
-export interface FlowRequest extends Lab {
-  /** The node it was started on; null for a flow of the whole lab. */
+/** An action that was started on a lab. */
+export interface ActionRequest extends Lab {
+  /** The node it was started on; null for an action of the whole lab. */
   readonly node: string | null;
-  /** Complete, and valid for the flow's parameters. */
+  /** Complete, and valid for the action's parameters. */
   readonly settings: Readonly<Record<string, Setting>>;
   /** Tag of `Recipe.upgrade.image`, if the recipe has one. */
   readonly nextImage?: string;

@@ -175,10 +175,10 @@ const bad: readonly Case<readonly [CallName, unknown]>[] = [
   ],
 ];
 
-/** A deploy with one setting or one flow. In these recipes such texts become arguments of commands. */
+/** A deploy with one setting or one action. In these recipes such texts become arguments of commands. */
 const set = (recipe: string, key: string, value: unknown) => deploy({ recipe, settings: { [key]: value } });
-const follow = (recipe: string, flow: string, on: string | undefined, settings: object) =>
-  deploy({ recipe, then: [{ do: flow, ...(on === undefined ? {} : { on }), with: settings }] });
+const follow = (recipe: string, action: string, on: string | undefined, settings: object) =>
+  deploy({ recipe, then: [{ do: action, ...(on === undefined ? {} : { on }), with: settings }] });
 
 const ofRecipes: readonly Case<readonly [CallName, unknown]>[] = [
   ['one node for Pacemaker', deploy({ recipe: 'ovn-pacemaker', nodes: 1 }), 'input/invalid', 'nodes'],

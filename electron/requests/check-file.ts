@@ -69,8 +69,8 @@ function labOf(input: RequestInput, context: RequestContext | null = null): NonN
     ...(Number.isFinite(memoryMiB) ? { memoryMiB } : {}),
     ...(on === undefined ? {} : { on }),
     ...(vm === true ? { vm } : {}),
-    then: then.map(({ do: flow, on: node, with: values = {} }) => ({
-      do: flow,
+    then: then.map(({ do: action, on: node, with: values = {} }) => ({
+      do: action,
       with: values,
       ...(node === undefined ? {} : { on: node }),
     })),

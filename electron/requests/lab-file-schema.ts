@@ -1,5 +1,5 @@
-import { flowsToFollow } from '../../shared/model/member-actions.ts';
-import type { FlowInfo, RecipeInfo } from '../../shared/model/recipe.ts';
+import { actionsToFollow } from '../../shared/model/member-actions.ts';
+import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import { memoryLimits, nextLimit, nodeLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
 
 /** Path of the schema in this project. Lab files refer to it in `# yaml-language-server: $schema=…`. */
@@ -69,26 +69,26 @@ export function labFileSchema(recipes: readonly RecipeInfo[]): object {
         properties: {
           nodes: { default: recipe.defaultNodes, maximum: nodeLimitsOf(recipe).max },
           settings: parametersSchema(recipe.parameters),
-          then: followSchema(flowsToFollow(recipe)),
+          then: followSchema(actionsToFollow(recipe)),
         },
       },
     })),
   };
 }
 
-function followSchema(flows: readonly FlowInfo[]): object {
-  if (flows.length === 0) return { maxItems: 0 };
-  return { items: { properties: { do: { enum: flows.map(({ id }) => id) } }, allOf: flows.map(flowSchema) } };
+function followSchema(actions: readonly ActionInfo[]): object {
+  if (actions.length === 0) return { maxItems: 0 };
+  return { items: { properties: { do: { enum: actions.map(({ id }) => id) } }, allOf: actions.map(actionSchema) } };
 }
 
-function flowSchema(flow: FlowInfo): object {
+function actionSchema(action: ActionInfo): object {
   const node = { pattern: '^node-[1-9][0-9]?$' };
   return {
-    if: { properties: { do: { const: flow.id } } },
+    if: { properties: { do: { const: action.id } } },
     then: {
-      description: flow.help,
-      properties: { with: parametersSchema(flow.parameters), on: flow.on === 'node' ? node : false },
-      ...(flow.on === 'node' ? { required: ['on'] } : {}),
+      description: action.help,
+      properties: { with: parametersSchema(action.parameters), on: action.on === 'node' ? node : false },
+      ...(action.on === 'node' ? { required: ['on'] } : {}),
     },
   };
 }

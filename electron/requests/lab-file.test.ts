@@ -36,7 +36,7 @@ it('reads "on" as the engine at the top, and as a node under "then"', () => {
   expect(mistakes('recipe: lxd\non: [docker, podman]\n')).toEqual([expect.stringMatching(/^2:5: /)]);
 });
 
-it('reads the flows under "then"', () => {
+it('reads the actions under "then"', () => {
   const text = `recipe: lxd
 then:
   - do: max-voters

@@ -40,7 +40,7 @@ export interface LabFile {
  *   - { do: evacuate, on: node-2 }
  *   - do: add-member
  * ```
- * `then` lists flows of the recipe, and nodes to add and remove, which run one after another once the lab is healthy.
+ * `then` lists actions of the recipe, and nodes to add and remove, which run one after another once the lab is healthy.
  */
 export function readLabFile(text: string): LabFile {
   const yaml = new YamlText(text);
@@ -124,7 +124,7 @@ class Reader {
     return value.items.map((item, index) => this.#flow(`then.${index}`, item, value));
   }
 
-  /** Also returns something for a flow that was refused, so that the ones after it keep their numbers. */
+  /** Also returns something for an action that was refused, so that the ones after it keep their numbers. */
   #flow(at: string, item: unknown, list: unknown): object {
     const next: Record<string, unknown> = { do: '' };
     if (!isMap(item)) {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import type { FlowInfo, RecipeInfo } from '../../shared/model/recipe.ts';
+import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { readRequest } from './request.ts';
 
 const text = { type: 'text', title: '', help: '', max: 5, default: '3' } as const;
-const flow = (id: string, on: FlowInfo['on'], keys: readonly string[]): FlowInfo => ({
+const action = (id: string, on: ActionInfo['on'], keys: readonly string[]): ActionInfo => ({
   id,
   on,
   title: id,
@@ -23,7 +23,7 @@ const info = {
   console: [],
   privileges: [],
   canResize: true,
-  flows: [flow('max-voters', 'lab', ['value']), flow('evacuate', 'node', [])],
+  flows: [action('max-voters', 'lab', ['value']), action('evacuate', 'node', [])],
 } satisfies RecipeInfo;
 const context = { recipes: new Map([['lxd', { info }]]), taken: [] };
 
@@ -41,7 +41,7 @@ function failure(then: RequestInput['then'], nodes = 3): LabError {
   throw new Error('was read');
 }
 
-describe('the flows after a deploy', () => {
+describe('the actions after a deploy', () => {
   it('get all their settings, and are left out if there are none', () => {
     expect(read([{ do: 'max-voters' }, { do: 'evacuate', on: 'node-2' }]).then).toEqual([
       { do: 'max-voters', with: { value: '3' } },
@@ -76,7 +76,7 @@ describe('the flows after a deploy', () => {
     expect(error.message).toContain(says);
   });
 
-  it('can add and remove nodes, which affects the flows after them', () => {
+  it('can add and remove nodes, which affects the actions after them', () => {
     const add = { do: 'add-member' };
     expect(read([add, { do: 'evacuate', on: 'node-4' }, { do: 'remove-member', on: 'node-1' }]).then).toEqual([
       { do: 'add-member', with: {} },
@@ -90,7 +90,7 @@ describe('the flows after a deploy', () => {
     expect(failure([remove('node-1')], 1)).toMatchObject({ code: 'input/invalid', field: 'then.0.do' });
   });
 
-  it('suggest the most similar name for a mistyped flow', () => {
+  it('suggest the most similar name for a mistyped action', () => {
     expect(failure([{ do: 'max-voter' }]).fix).toBe(
       'Did you mean max-voters? Available actions: add-member, remove-member, max-voters, evacuate.',
     );

@@ -1,29 +1,29 @@
 import { LabError } from '../../shared/errors.ts';
-import { flowsToFollow, memberFlows } from '../../shared/model/member-actions.ts';
-import type { FlowInfo, RecipeInfo } from '../../shared/model/recipe.ts';
+import { actionsToFollow, memberActions } from '../../shared/model/member-actions.ts';
+import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import {
   nodeLimits,
   nodeLimitsOf,
   type LabRequest,
-  type NextFlow,
+  type NextAction,
   type RequestInput,
   type Setting,
 } from '../../shared/model/request.ts';
 import { AllErrors } from '../lib/all-errors.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
 import { readSettings, shorten } from './read-settings.ts';
-import type { Recipe, RecipeFlow } from '../recipes/recipe.ts';
+import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
 
-/** A requested flow. Missing settings get their defaults. */
-export interface FlowInput {
+/** A requested action. Missing settings get their defaults. */
+export interface ActionInput {
   readonly flow: string;
   readonly node?: string | undefined;
   readonly settings?: Readonly<Record<string, Setting>> | undefined;
 }
 
-/** A validated flow with all its settings. `node` is null for flows of the whole lab. */
-export interface AskedFlow {
-  readonly info: FlowInfo;
+/** A validated action with all its settings. `node` is null for actions of the whole lab. */
+export interface RequestedAction {
+  readonly info: ActionInfo;
   readonly node: string | null;
   readonly settings: Readonly<Record<string, Setting>>;
 }
@@ -38,19 +38,19 @@ interface Fields {
 const callFields: Fields = { flow: 'flow', node: 'node', settings: 'settings' };
 
 /**
- * Validates a requested flow.
- * @param nodes nodes that the lab has, or will have when the flow runs
+ * Validates a requested action.
+ * @param nodes nodes that the lab has, or will have when the action runs
  * @throws LabError 'input/unknown' | 'input/invalid' with the field `flow`, `node` or `settings.KEY`, or its
  * name in `fields`
  */
-export function readAskedFlow(
+export function readRequestedAction(
   recipe: RecipeInfo,
   nodes: readonly string[],
-  asked: FlowInput,
+  asked: ActionInput,
   fields: Fields = callFields,
-): AskedFlow {
+): RequestedAction {
   const info = recipe.flows.find(({ id }) => id === asked.flow);
-  if (info === undefined) throw unknownFlow(recipe, asked.flow, fields.flow);
+  if (info === undefined) throw unknownAction(recipe, asked.flow, fields.flow);
   const settings = readSettings(asked.settings ?? {}, info.parameters, 'action', fields.settings);
   if (info.on === 'lab') {
     if (asked.node === undefined) return { info, node: null, settings };
@@ -60,7 +60,7 @@ export function readAskedFlow(
   }
   const fix = `Available nodes: ${nodes.join(', ')}.`;
   if (asked.node === undefined) {
-    // In a lab file the missing node has no position, so the error points to the flow.
+    // In a lab file the missing node has no position, so the error points to the action.
     const field = fields === callFields ? fields.node : fields.flow;
     throw new LabError('input/invalid', `"${info.id}" needs a node.`, { field, fix });
   }
@@ -69,7 +69,7 @@ export function readAskedFlow(
   return { info, node: asked.node, settings };
 }
 
-function unknownFlow(recipe: RecipeInfo, asked: string, field: string): LabError {
+function unknownAction(recipe: RecipeInfo, asked: string, field: string): LabError {
   const known = recipe.flows.map(({ id }) => id);
   const near = didYouMean(asked, known);
   const all = known.length === 0 ? 'It has no actions.' : `Available actions: ${known.join(', ')}.`;
@@ -81,11 +81,11 @@ function unknownFlow(recipe: RecipeInfo, asked: string, field: string): LabError
 
 /** The parts of a recipe that are needed to validate a request before there is a lab. */
 export interface RecipeRules extends Pick<Recipe, 'info' | 'check' | 'settingsFrom'> {
-  readonly flows?: readonly Pick<RecipeFlow, 'info' | 'check'>[];
+  readonly flows?: readonly Pick<RecipeAction, 'info' | 'check'>[];
 }
 
 /**
- * Validates the flows that run after a deploy, each against the nodes that the lab will have at that point. Adds the errors to these, with
+ * Validates the actions that run after a deploy, each against the nodes that the lab will have at that point. Adds the errors to these, with
  * fields such as `then.0.do`, `then.0.on`, `then.0.with.value`.
  */
 export function readFollowUps(
@@ -93,16 +93,16 @@ export function readFollowUps(
   recipe: RecipeRules,
   request: LabRequest,
   errors: AllErrors,
-): readonly NextFlow[] {
-  const info = { ...recipe.info, flows: flowsToFollow(recipe.info) };
+): readonly NextAction[] {
+  const info = { ...recipe.info, flows: actionsToFollow(recipe.info) };
   let nodes = named(request.nodes);
-  const read = (next: (typeof asked)[number], index: number): NextFlow => {
+  const read = (next: (typeof asked)[number], index: number): NextAction => {
     const at = `then.${index}`;
     const fields = { flow: `${at}.do`, node: `${at}.on`, settings: `${at}.with` };
-    const flow = { flow: next.do, node: next.on, settings: next.with };
-    const { info: found, node, settings } = readAskedFlow(info, nodes, flow, fields);
+    const action = { flow: next.do, node: next.on, settings: next.with };
+    const { info: found, node, settings } = readRequestedAction(info, nodes, action, fields);
     const { max } = nodeLimitsOf(info);
-    if (found.id === memberFlows.add.id && nodes.length >= max) {
+    if (found.id === memberActions.add.id && nodes.length >= max) {
       const message = `The lab already has ${max} nodes at that point, which is the maximum.`;
       throw new LabError('input/invalid', message, { field: fields.flow });
     }
@@ -121,15 +121,15 @@ export function readFollowUps(
 const named = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
 
 /**
- * Names of the nodes after a flow.
+ * Names of the nodes after an action.
  * @throws LabError 'input/invalid' if it would remove the last node
  */
-function nodesAfter(nodes: readonly string[], flow: string, node: string | null, field: string): readonly string[] {
-  if (flow === memberFlows.remove.id) {
+function nodesAfter(nodes: readonly string[], action: string, node: string | null, field: string): readonly string[] {
+  if (action === memberActions.remove.id) {
     if (nodes.length > 1) return nodes.filter((one) => one !== node);
     throw new LabError('input/invalid', `${node} is the only node left at that point.`, { field });
   }
-  if (flow !== memberFlows.add.id) return nodes;
+  if (action !== memberActions.add.id) return nodes;
   const free = freeName(nodes);
   return named(nodeLimits.max).filter((one) => one === free || nodes.includes(one));
 }
@@ -137,9 +137,9 @@ function nodesAfter(nodes: readonly string[], flow: string, node: string | null,
 const freeName = (nodes: readonly string[]) => named(nodeLimits.max).find((one) => !nodes.includes(one));
 
 /**
- * The name of the node that a flow of a lab file adds. It depends only on the file, so that later flows can
- * refer to the node, and repeating the flow after a crash does not add a second one.
- * @param index index of the flow in `then`
+ * The name of the node that an action of a lab file adds. It depends only on the file, so that later actions can
+ * refer to the node, and repeating the action after a crash does not add a second one.
+ * @param index index of the action in `then`
  */
 export function nodeAddedBy({ nodes, then = [] }: Pick<LabRequest, 'nodes' | 'then'>, index: number): string {
   const before = then

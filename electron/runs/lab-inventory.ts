@@ -1,6 +1,6 @@
 import type { Receipt } from '../../shared/model/run.ts';
 import type { Engine, Found } from '../engines/engine.ts';
-import type { FlowRecord } from '../steps/execution-record.ts';
+import type { ExecutionRecord } from '../steps/execution-record.ts';
 
 type Item = Receipt['removed'][number];
 
@@ -26,7 +26,7 @@ export async function takeInventory(engine: Engine, lab: string): Promise<Invent
 export function compare(
   before: Inventory,
   after: Inventory,
-  record: FlowRecord | null,
+  record: ExecutionRecord | null,
 ): Pick<Receipt, 'removed' | 'remained'> {
   const remaining = new Map(itemsOf(after).map((item) => [key(item), item]));
   return {
@@ -46,7 +46,7 @@ function itemsOf({ found, volumes, snapshots }: Inventory): readonly Item[] {
 
 const key = ({ kind, name }: Item) => `${kind} ${name}`;
 
-function reason({ name }: Item, record: FlowRecord | null): string {
+function reason({ name }: Item, record: ExecutionRecord | null): string {
   const commands = record?.steps.flatMap((step) => step.commands) ?? [];
   const failed = commands.find(({ state, line }) => state === 'failed' && line.split(' ').includes(name));
   return failed === undefined ? 'it was not removed' : failed.output.trim();

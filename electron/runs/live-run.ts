@@ -3,21 +3,21 @@ import { LabError, toWireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { Receipt, RunKind, RunState, RunView } from '../../shared/model/run.ts';
 import { deferred } from '../lib/deferred.ts';
-import { FlowRecord } from '../steps/execution-record.ts';
-import { undoFlow } from '../steps/execute.ts';
-import type { FlowDeps } from '../steps/execution.ts';
+import { ExecutionRecord } from '../steps/execution-record.ts';
+import { undoExecution } from '../steps/execute.ts';
+import type { ExecutionDeps } from '../steps/execution.ts';
 import { compare, takeInventory, type Inventory } from './lab-inventory.ts';
 import { PlannedSteps } from './planned-steps.ts';
 import type { RunPlan } from './run-plan.ts';
 
-export interface RunDeps extends FlowDeps {
+export interface RunDeps extends ExecutionDeps {
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
 }
 
 /** A run, also after it has ended. Pushes a new {@link RunView} after changes, at most one per turn of the event loop. */
 export class LiveRun {
   readonly startedAt = Date.now();
-  readonly flow: FlowRecord;
+  readonly flow: ExecutionRecord;
   #steps: PlannedSteps;
   #state: RunState = 'running';
   #endedAt: number | null = null;
@@ -35,7 +35,7 @@ export class LiveRun {
     private plan: RunPlan,
     private readonly deps: RunDeps,
   ) {
-    this.flow = new FlowRecord(plan.steps, deps.engine.traits.cli, plan.lab, deps.engine.traits.lacks);
+    this.flow = new ExecutionRecord(plan.steps, deps.engine.traits.cli, plan.lab, deps.engine.traits.lacks);
     this.#steps = this.#stepsOf(plan);
   }
 
@@ -145,7 +145,7 @@ export class LiveRun {
       const before = await takeInventory(this.deps.engine, this.lab);
       const made = new Set(this.flow.steps.flatMap((step) => step.made));
       this.#closedTerminals += this.plan.closeTerminals();
-      const failures = await undoFlow(this.flow, this.deps, () => this.#changed());
+      const failures = await undoExecution(this.flow, this.deps, () => this.#changed());
       // A container that the undo has recreated could be the only one, and has no states of the actions after the deploy.
       if (this.flow.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
@@ -163,7 +163,7 @@ export class LiveRun {
 
   /** Starts what a failed run has stopped. @returns the run's error, which also says if that has failed */
   async #goBack(error: LabError): Promise<LabError> {
-    const [failure] = await undoFlow(this.flow, this.deps, () => this.#changed(), 'at once').catch(
+    const [failure] = await undoExecution(this.flow, this.deps, () => this.#changed(), 'at once').catch(
       (thrown: unknown) => [{ why: toWireError(thrown).message }],
     );
     if (failure === undefined) return error;

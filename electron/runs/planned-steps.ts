@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Found } from '../engines/engine.ts';
-import type { FlowRecord, StepRecord } from '../steps/execution-record.ts';
-import type { FlowDeps } from '../steps/execution.ts';
-import { runFlow, undoFlow } from '../steps/execute.ts';
+import type { ExecutionRecord, StepRecord } from '../steps/execution-record.ts';
+import type { ExecutionDeps } from '../steps/execution.ts';
+import { execute, undoExecution } from '../steps/execute.ts';
 import type { RunPlan } from './run-plan.ts';
 
 /** How many subnets a run tries if they turn out to be in use. */
@@ -20,8 +20,8 @@ export class PlannedSteps {
 
   constructor(
     private readonly plan: RunPlan,
-    private readonly record: FlowRecord,
-    private readonly deps: FlowDeps,
+    private readonly record: ExecutionRecord,
+    private readonly deps: ExecutionDeps,
     private readonly hooks: { readonly changed: () => void; readonly onStep: (step: StepRecord) => void },
   ) {
     this.#found = plan.found;
@@ -64,7 +64,7 @@ export class PlannedSteps {
         // Two backends can choose the same subnet at the same time. Then the engine refuses the second network.
         const taken = thrown instanceof LabError && thrown.code === 'engine/subnet-taken' ? thrown : null;
         if (taken === null || attempts === mostSubnets) throw thrown;
-        await undoFlow(this.record, this.deps, () => undefined);
+        await undoExecution(this.record, this.deps, () => undefined);
         const steps = await this.plan.replan(taken);
         if (steps === null) throw thrown;
         this.record.replan(steps);
@@ -75,7 +75,7 @@ export class PlannedSteps {
   #runOpen(signal: AbortSignal): Promise<void> {
     const found = this.#found;
     this.#found = undefined;
-    return runFlow(this.record, this.deps, {
+    return execute(this.record, this.deps, {
       signal,
       changed: this.hooks.changed,
       onStep: (record) => {

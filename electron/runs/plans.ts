@@ -1,8 +1,8 @@
 import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import { flowTitle } from '../../shared/text/action-title.ts';
-import { memberFlows } from '../../shared/model/member-actions.ts';
-import type { FollowUp, LabRequest, NextFlow } from '../../shared/model/request.ts';
+import { actionTitle } from '../../shared/text/action-title.ts';
+import { memberActions } from '../../shared/model/member-actions.ts';
+import type { FollowUp, LabRequest, NextAction } from '../../shared/model/request.ts';
 import { finishRestoreTitle } from '../../shared/model/snapshot.ts';
 import { planDrill } from '../drills/plan-drill.ts';
 import { refuseLacking } from '../engines/lacks.ts';
@@ -10,7 +10,7 @@ import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { destroySteps } from './destroy-steps.ts';
 import { finishSteps, recreateMissing } from './recovery/finish.ts';
-import { nodeAddedBy, type FlowInput } from '../requests/read-next.ts';
+import { nodeAddedBy, type ActionInput } from '../requests/read-next.ts';
 import { FollowUps } from './follow-ups.ts';
 import {
   firstToRun,
@@ -19,15 +19,15 @@ import {
   readFollowUps,
   type FollowUpList,
 } from './recovery/follow-up-states.ts';
-import { readFlow } from './read-flow.ts';
+import { readAction } from './read-action.ts';
 import { imageForNewNode, imagesOf, imageStep } from './node-images.ts';
-import { isPossible } from './possible-flow.ts';
+import { isPossible } from './possible-action.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
 import { clearInterrupted } from '../snapshots/kept.ts';
 import { planRestore } from '../snapshots/restore.ts';
-import type { FlowRequest } from '../recipes/recipe.ts';
+import type { ActionRequest } from '../recipes/recipe.ts';
 import { recipeOf } from '../recipes/recipe-of.ts';
 import { requestOf } from '../labs/request-of.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
@@ -128,12 +128,12 @@ export class Plans {
   }
 
   /** The steps of one action after the deploy. */
-  async #followUpSteps(request: LabRequest, flow: NextFlow, index: number): Promise<readonly Step[]> {
+  async #followUpSteps(request: LabRequest, flow: NextAction, index: number): Promise<readonly Step[]> {
     const { name: lab } = request;
-    if (flow.do === memberFlows.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
-    if (flow.do === memberFlows.remove.id && flow.on !== undefined)
+    if (flow.do === memberActions.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
+    if (flow.do === memberActions.remove.id && flow.on !== undefined)
       return this.#removeSteps(lab, flow.on, flow.with['force'] === true);
-    return (await this.#flowPlan(lab, { flow: flow.do, node: flow.on, settings: flow.with })).steps;
+    return (await this.#actionPlan(lab, { flow: flow.do, node: flow.on, settings: flow.with })).steps;
   }
 
   async #addSteps(lab: string, node: string): Promise<readonly Step[]> {
@@ -179,12 +179,12 @@ export class Plans {
   }
 
   /** An action of the recipe. @throws LabError 'input/*' before anything runs */
-  async flow(lab: string, asked: FlowInput): Promise<RunPlan> {
-    const { title, steps } = await this.#flowPlan(lab, asked);
+  async flow(lab: string, asked: ActionInput): Promise<RunPlan> {
+    const { title, steps } = await this.#actionPlan(lab, asked);
     const replan = async () => {
       // If an upgrade failed after it had removed a container, the node is missing.
       await recreateMissing(this.deps, lab);
-      return (await this.#flowPlan(lab, asked, { again: true })).steps;
+      return (await this.#actionPlan(lab, asked, { again: true })).steps;
     };
     const nodesMade = await preserveStates(this.deps.engine, lab);
     // Terminals stay open, because the nodes stay.
@@ -205,38 +205,41 @@ export class Plans {
     return { ...common, title: planned.title, steps: planned.steps, replan };
   }
 
-  async #flowPlan(
+  async #actionPlan(
     lab: string,
-    asked: FlowInput,
+    asked: ActionInput,
     more: { readonly again?: true } = {},
   ): Promise<{ readonly title: string; readonly steps: readonly Step[] }> {
-    const { title, flow, node, settings } = await this.readFlow(lab, asked);
-    return { title, steps: flow.plan({ ...(await this.#flowRequest(lab)), ...more, node, settings }) };
+    const { title, flow, node, settings } = await this.readAction(lab, asked);
+    return { title, steps: flow.plan({ ...(await this.#actionRequest(lab)), ...more, node, settings }) };
   }
 
-  /** Everything that the plans of flows depend on, apart from the user's input. */
-  async #flowRequest(lab: string): Promise<LabWithRecipe & Omit<FlowRequest, 'node' | 'settings'>> {
+  /** Everything that the plans of actions depend on, apart from the user's input. */
+  async #actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const present = await readLab(this.deps, lab);
     const { next, upgraded } = await imagesOf(this.deps, present.recipe, present.found);
     return { ...present, ...(next === null ? {} : { nextImage: next.tag, upgraded }) };
   }
 
-  /** Ids of the flows that can be started now on a node, or without a node for the whole lab. */
-  async possibleFlows(lab: string, node: string | null): Promise<readonly string[]> {
-    const present = await this.#flowRequest(lab);
+  /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
+  async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
+    const present = await this.#actionRequest(lab);
     const on = node === null ? 'lab' : 'node';
     const flows = present.recipe.flows.filter(({ info }) => info.on === on);
     return flows.filter((flow) => isPossible(flow, { ...present, node })).map(({ info }) => info.id);
   }
 
   /** Checks an action before the nodes are asked, which can take long if one does not respond. @throws LabError 'input/*' */
-  async readFlow(lab: string, asked: FlowInput): Promise<ReturnType<typeof readFlow> & { readonly title: string }> {
+  async readAction(
+    lab: string,
+    asked: ActionInput,
+  ): Promise<ReturnType<typeof readAction> & { readonly title: string }> {
     const there = await this.deps.labs.find(lab);
     const request = requestOf(lab, there);
-    const read = readFlow(recipeOf(this.deps.recipes, request.recipe), there, asked);
+    const read = readAction(recipeOf(this.deps.recipes, request.recipe), there, asked);
     const { flow, node, settings } = read;
     flow.check?.({ request, settings });
-    return { ...read, title: flowTitle(flow.info, node) };
+    return { ...read, title: actionTitle(flow.info, node) };
   }
 
   /** Removes everything with the lab's label. */

@@ -12,7 +12,7 @@ import { clearInterrupted, findSnapshot, forgetRestore, listSnapshots, nameOfNew
 import { planRestore } from '../snapshots/restore.ts';
 import { planTake } from '../snapshots/take.ts';
 import type { RunsDeps } from './deps.ts';
-import type { FlowInput } from '../requests/read-next.ts';
+import type { ActionInput } from '../requests/read-next.ts';
 import { engineFor } from './engine-for.ts';
 import { takenNames } from './engine-names.ts';
 import { freeNode } from './free-node.ts';
@@ -98,14 +98,14 @@ export class Runs {
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
-  async flow(lab: string, asked: FlowInput): Promise<{ readonly runId: string }> {
-    const { title } = await (await this.#plansOf(lab)).readFlow(lab, asked);
+  async flow(lab: string, asked: ActionInput): Promise<{ readonly runId: string }> {
+    const { title } = await (await this.#plansOf(lab)).readAction(lab, asked);
     return { runId: await this.#change('flow', lab, title, (plans) => plans.flow(lab, asked)) };
   }
 
-  /** Ids of the flows that can be started now on a node, or without a node for the whole lab. */
-  async possibleFlows(lab: string, node: string | null): Promise<readonly string[]> {
-    return (await this.#plansOf(lab)).possibleFlows(lab, node);
+  /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
+  async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
+    return (await this.#plansOf(lab)).possibleActions(lab, node);
   }
 
   /** Breaks a node, and measures how long writes stop. @throws LabError 'input/*' before anything is broken */

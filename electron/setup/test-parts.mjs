@@ -45,7 +45,7 @@ export const parts = [
   { name: 'pacemaker', files: 'engine/recipe-ovn-pacemaker-* engine/recipe-ovn-balancer', images: 'pacemaker haproxy' },
   {
     name: 'lxd',
-    files: 'engine/recipe-lxd-* engine/recipe-incus-* engine/lxd-* engine/incus-flows engine/observe-lxd*',
+    files: 'engine/recipe-lxd-* engine/recipe-incus-* engine/lxd-* engine/incus-actions engine/observe-lxd*',
     images: 'lxd incus lxd-next incus-next',
   },
   {

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { StepRecord } from './execution-record.ts';
-import type { Flow } from './execution.ts';
+import type { Execution } from './execution.ts';
 import { lateAbort } from './late-abort.ts';
 
 /** Milliseconds that a cancelled run waits for the engine's response. */
@@ -10,11 +10,11 @@ const grace = 15_000;
 export async function createAndRecord<T>(
   record: StepRecord,
   name: string,
-  flow: Flow,
+  execution: Execution,
   create: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   if (!record.made.includes(name)) record.made.push(name);
-  const late = lateAbort(flow.signal, grace);
+  const late = lateAbort(execution.signal, grace);
   try {
     return await create(late.signal);
   } catch (error) {

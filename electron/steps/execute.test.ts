@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../lib/deferred.ts';
-import { FlowRecord } from './execution-record.ts';
-import { runFlow } from './execute.ts';
+import { ExecutionRecord } from './execution-record.ts';
+import { execute } from './execute.ts';
 import type { Step } from './step.ts';
 
 const step = (id: string, beside?: true): Step => ({
@@ -26,9 +26,9 @@ async function engineWithNode(traits = {}): Promise<FakeEngine> {
 const { signal } = new AbortController();
 
 async function run(engine: FakeEngine, ...steps: readonly Step[]): Promise<void> {
-  const record = new FlowRecord(steps, 'docker', 'a');
+  const record = new ExecutionRecord(steps, 'docker', 'a');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
-  await runFlow(record, deps, { signal, changed: () => undefined });
+  await execute(record, deps, { signal, changed: () => undefined });
 }
 
 it('runs a step in parallel with the previous one, and the next step after both', async () => {

@@ -2,8 +2,8 @@ import { setMaxListeners } from 'node:events';
 import type { Found } from '../engines/engine.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import { deferred } from '../lib/deferred.ts';
-import { begin, end, type FlowRecord, type StepRecord } from './execution-record.ts';
-import { allOf, type Flow, type FlowDeps } from './execution.ts';
+import { begin, end, type ExecutionRecord, type StepRecord } from './execution-record.ts';
+import { allOf, type Execution, type ExecutionDeps } from './execution.ts';
 import { runStep } from './run-step.ts';
 import type { Step } from './step.ts';
 import { succeeds, undoStep } from './undo-step.ts';
@@ -14,9 +14,9 @@ import { succeeds, undoStep } from './undo-step.ts';
  * labels and not created again.
  * @throws LabError of the failed step, or 'cancelled'
  */
-export async function runFlow(
-  record: FlowRecord,
-  deps: FlowDeps,
+export async function execute(
+  record: ExecutionRecord,
+  deps: ExecutionDeps,
   options: {
     readonly signal: AbortSignal;
     readonly changed: () => void;
@@ -25,22 +25,22 @@ export async function runFlow(
     readonly found?: Found;
   },
 ): Promise<void> {
-  const cancellable = await openFlow(record, deps, options);
-  let flow = cancellable;
+  const cancellable = await openAction(record, deps, options);
+  let execution = cancellable;
   const open = record.steps.filter(({ state }) => state !== 'done' && state !== 'skipped');
   for (let next = open.shift(); next !== undefined; next = open.shift()) {
-    if (next.step.kind === 'wait') flow = cancellable;
-    else if (next.step.kind === 'commands' && next.step.noWayBack?.mustFinish === true && !flow.signal.aborted)
-      flow = { ...cancellable, signal: new AbortController().signal };
+    if (next.step.kind === 'wait') execution = cancellable;
+    else if (next.step.kind === 'commands' && next.step.noWayBack?.mustFinish === true && !execution.signal.aborted)
+      execution = { ...cancellable, signal: new AbortController().signal };
     const [after] = open;
     if (next.step.kind === 'nodes' && after?.step.kind === 'commands' && after.step.asNodesStart === true) {
       open.shift();
-      await runAsNodesStart(next, after, flow, options.onStep);
+      await runAsNodesStart(next, after, execution, options.onStep);
       continue;
     }
     const others = open.findIndex(({ step }) => !(step.kind === 'commands' && step.beside === true));
     const together = [next, ...open.splice(0, others === -1 ? open.length : others)];
-    await allOf(together.map((step) => runOne(step, flow, options.onStep)));
+    await allOf(together.map((step) => runOne(step, execution, options.onStep)));
   }
 }
 
@@ -48,21 +48,21 @@ export async function runFlow(
 async function runAsNodesStart(
   nodes: StepRecord,
   commands: StepRecord,
-  flow: Flow,
+  execution: Execution,
   onStep: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
   const names = nodes.step.kind === 'nodes' ? nodes.step.nodes.map(({ node }) => node) : [];
-  for (const name of names) flow.starting.set(name, deferred());
-  const starts = [...flow.starting.values()];
-  const starting = runOne(nodes, flow, onStep).finally(() => starts.forEach((start) => start.resolve(false)));
+  for (const name of names) execution.starting.set(name, deferred());
+  const starts = [...execution.starting.values()];
+  const starting = runOne(nodes, execution, onStep).finally(() => starts.forEach((start) => start.resolve(false)));
   const running = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
-    () => runOne(commands, flow, onStep),
+    () => runOne(commands, execution, onStep),
     () => undefined,
   );
   try {
     await allOf([starting, running]);
   } finally {
-    flow.starting.clear();
+    execution.starting.clear();
   }
 }
 
@@ -70,24 +70,28 @@ function throwUnlessStarted(isStarted: boolean): void {
   if (!isStarted) throw new LabError('node/not-running', 'The node was not started.');
 }
 
-async function runOne(step: StepRecord, flow: Flow, onStep: ((step: StepRecord) => void) | undefined): Promise<void> {
+async function runOne(
+  step: StepRecord,
+  execution: Execution,
+  onStep: ((step: StepRecord) => void) | undefined,
+): Promise<void> {
   begin(step);
   step.error = null;
   step.isUndone = false;
-  flow.changed();
+  execution.changed();
   try {
-    if (flow.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    await runStep(step, flow);
+    if (execution.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    await runStep(step, execution);
     end(step);
     if (step.commands.length > 0 && step.commands.every(({ state }) => state === 'skipped')) step.state = 'skipped';
   } catch (thrown) {
-    const error = asCancelled(thrown, flow.signal);
+    const error = asCancelled(thrown, execution.signal);
     end(step, error);
     step.error = toWireError(error);
     throw error;
   } finally {
     onStep?.(step);
-    flow.changed();
+    execution.changed();
   }
 }
 
@@ -96,22 +100,22 @@ async function runOne(step: StepRecord, flow: Flow, onStep: ((step: StepRecord) 
  * @param which `at once`: only the steps with `undoAtOnce`
  * @returns the steps that could not be undone, with the reason
  */
-export async function undoFlow(
-  record: FlowRecord,
-  deps: FlowDeps,
+export async function undoExecution(
+  record: ExecutionRecord,
+  deps: ExecutionDeps,
   changed: () => void,
   which: 'all' | 'at once' = 'all',
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
   const begun = record.steps.filter(({ state, made }) => state !== 'todo' || made.length > 0);
   const isDue = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : which === 'all');
   if (which === 'at once' && !begun.some(isDue)) return [];
-  const flow = await openFlow(record, deps, { signal: new AbortController().signal, changed });
+  const execution = await openAction(record, deps, { signal: new AbortController().signal, changed });
   const failures: { step: string; why: string }[] = [];
   for (const step of begun.toReversed()) {
     const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
     if (noWayBack !== undefined && step.state === 'done') break;
     try {
-      if (isDue(step) && (await undoStep(step, flow))) {
+      if (isDue(step) && (await undoStep(step, execution))) {
         step.isUndone = true;
         // A failed step stays marked as failed, so that users can see what went wrong.
         if (step.state !== 'failed') step.state = 'undone';
@@ -120,18 +124,18 @@ export async function undoFlow(
       failures.push({ step: step.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
     changed();
-    if (noWayBack !== undefined && !(await succeeds(noWayBack.hadNoEffect, flow))) break;
+    if (noWayBack !== undefined && !(await succeeds(noWayBack.hadNoEffect, execution))) break;
   }
   return failures;
 }
 
 const undoesAtOnce = (step: Step) => step.kind === 'commands' && step.undoAtOnce === true;
 
-async function openFlow(
-  record: FlowRecord,
-  deps: FlowDeps,
+async function openAction(
+  record: ExecutionRecord,
+  deps: ExecutionDeps,
   options: { readonly signal: AbortSignal; readonly changed: () => void; readonly found?: Found },
-): Promise<Flow> {
+): Promise<Execution> {
   const found = options.found ?? (await deps.engine.list(record.lab));
   if (found.missing.length > 0) {
     throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {

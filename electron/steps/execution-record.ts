@@ -9,7 +9,7 @@ import type { Step } from './step.ts';
 /** Characters kept of a command's output, from its end. */
 const outputLimit = 16 * 1024;
 
-/** The state of one command, with its secrets. It leaves the backend only through {@link FlowRecord.views}, or when the user reveals it. */
+/** The state of one command, with its secrets. It leaves the backend only through {@link ExecutionRecord.views}, or when the user reveals it. */
 export interface CommandRecord {
   on: string;
   line: string;
@@ -38,7 +38,7 @@ export interface StepRecord {
 }
 
 /** The steps of one run, finished and planned. */
-export class FlowRecord {
+export class ExecutionRecord {
   readonly secrets = new Secrets();
   /** Captured output, by the name of the capture. */
   readonly captured = new Map<string, string>();

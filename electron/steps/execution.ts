@@ -2,10 +2,10 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Deferred } from '../lib/deferred.ts';
 import type { Engine } from '../engines/engine.ts';
-import type { FlowRecord } from './execution-record.ts';
+import type { ExecutionRecord } from './execution-record.ts';
 
-/** The parts of the backend that a flow uses. */
-export interface FlowDeps {
+/** The parts of the backend that an execution uses. */
+export interface ExecutionDeps {
   readonly engine: Engine;
   readonly images: {
     ensure(name: string, onLine: (line: string) => void, signal: AbortSignal, engine: Engine): Promise<string>;
@@ -19,14 +19,14 @@ export interface FlowDeps {
   };
 }
 
-/** A running flow. */
-export interface Flow extends FlowDeps {
+/** A running execution. */
+export interface Execution extends ExecutionDeps {
   readonly lab: string;
-  readonly record: FlowRecord;
+  readonly record: ExecutionRecord;
   readonly signal: AbortSignal;
   /** Called after each change of the record. */
   readonly changed: () => void;
-  /** Engine ids by short node name, including nodes created by this flow. */
+  /** Engine ids by short node name, including nodes created by this execution. */
   readonly ids: Map<string, string>;
   /** Full names of the existing networks. */
   readonly networks: Set<string>;
@@ -46,8 +46,8 @@ export async function allOf(promises: readonly Promise<void>[]): Promise<void> {
 }
 
 /** The engine's id of a node. @throws LabError 'node/not-running' if there is no such container */
-export function idOf(flow: Flow, node: string): string {
-  const id = flow.ids.get(node);
+export function idOf(execution: Execution, node: string): string {
+  const id = execution.ids.get(node);
   if (id === undefined) throw new LabError('node/not-running', `${node} does not exist.`);
   return id;
 }

@@ -1,7 +1,7 @@
 import type { NodeSpec } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import type { StepRecord } from './execution-record.ts';
-import { allOf, idOf, type Flow } from './execution.ts';
+import { allOf, idOf, type Execution } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';
@@ -10,42 +10,42 @@ import { skipCommand, track } from './track.ts';
  * Creates all missing containers at the same time, then starts the ones that are not running. `first` starts before the others; idle
  * nodes are never started.
  */
-export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, flow: Flow): Promise<void> {
+export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execution: Execution): Promise<void> {
   const { nodes } = step;
   const count = nodes.length;
-  record.note = flow.engine.traits.note ?? record.note;
-  const missing = await missingNetworks(nodes, flow);
+  record.note = execution.engine.traits.note ?? record.note;
+  const missing = await missingNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
     const command = record.commands[index];
-    const id = flow.ids.get(spec.node);
+    const id = execution.ids.get(spec.node);
     const networks = missing.get(spec.node) ?? [];
     if (id !== undefined && networks.length === 0) return skipCommand(command);
     if (id !== undefined)
-      return track(command, flow, async () => {
-        for (const { name, address } of networks) await flow.engine.connect(id, name, address);
+      return track(command, execution, async () => {
+        for (const { name, address } of networks) await execution.engine.connect(id, name, address);
       });
-    return track(command, flow, async () => {
-      const create = (signal: AbortSignal) => flow.engine.createNode(spec, signal);
-      flow.ids.set(spec.node, await createAndRecord(record, spec.name, flow, create));
+    return track(command, execution, async () => {
+      const create = (signal: AbortSignal) => execution.engine.createNode(spec, signal);
+      execution.ids.set(spec.node, await createAndRecord(record, spec.name, execution, create));
     });
   });
   await allOf(creations);
-  flow.signal.throwIfAborted();
+  execution.signal.throwIfAborted();
   const starts = nodes.map(({ node, labels }, index) => ({
     node,
     start: async () => {
       const isIdle = labels[label.idle] !== undefined;
       const command = record.commands[count + index];
-      if (flow.running.has(node) || isIdle) await skipCommand(command);
-      else await track(command, flow, () => flow.engine.start(idOf(flow, node)));
+      if (execution.running.has(node) || isIdle) await skipCommand(command);
+      else await track(command, execution, () => execution.engine.start(idOf(execution, node)));
       if (isIdle) return;
-      flow.running.add(node);
-      flow.starting.get(node)?.resolve(true);
+      execution.running.add(node);
+      execution.starting.get(node)?.resolve(true);
     },
   }));
   const isFirst = ({ node }: { readonly node: string }) => node === step.first;
   await allOf(starts.filter(isFirst).map(({ start }) => start()));
-  flow.signal.throwIfAborted();
+  execution.signal.throwIfAborted();
   await allOf(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
 }
 
@@ -55,10 +55,10 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, flow:
  */
 async function missingNetworks(
   specs: readonly NodeSpec[],
-  flow: Flow,
+  execution: Execution,
 ): Promise<ReadonlyMap<string, NodeSpec['networks']>> {
-  if (specs.every(({ node }) => !flow.ids.has(node) || flow.running.has(node))) return new Map();
-  const { nodes } = await flow.engine.list(flow.lab);
+  if (specs.every(({ node }) => !execution.ids.has(node) || execution.running.has(node))) return new Map();
+  const { nodes } = await execution.engine.list(execution.lab);
   return new Map(
     nodes
       .filter(({ state }) => state === 'created')

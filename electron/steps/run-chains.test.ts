@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import type { ExecResult } from '../engines/engine.ts';
-import { FlowRecord } from './execution-record.ts';
-import { runFlow } from './execute.ts';
+import { ExecutionRecord } from './execution-record.ts';
+import { execute } from './execute.ts';
 import type { NodeCommand, Step } from './step.ts';
 
 const token = `eyJzZXJ2ZXJfbmFtZSI6${'ImU4ZTgxMGZhNmVkYTFk'.repeat(3)}`;
@@ -37,12 +37,12 @@ const commands = (...chain: readonly Omit<NodeCommand, 'node'>[]): Extract<Step,
   chains: [chain.map((command) => ({ node: 'node-1', ...command }))],
 });
 
-async function run(...steps: readonly Step[]): Promise<FlowRecord> {
-  const record = new FlowRecord(steps, 'docker', 'a');
+async function run(...steps: readonly Step[]): Promise<ExecutionRecord> {
+  const record = new ExecutionRecord(steps, 'docker', 'a');
   const none = { ensure: async () => '' };
   const deps = { engine, images: none, labs: { waitFor: async () => undefined } };
   const changed = () => void notes.push(record.views()[0]?.note ?? '');
-  await runFlow(record, deps, { signal: new AbortController().signal, changed }).catch(() => undefined);
+  await execute(record, deps, { signal: new AbortController().signal, changed }).catch(() => undefined);
   return record;
 }
 
@@ -76,7 +76,7 @@ describe('the input of a command', () => {
   });
 
   it('shows a variable until the captured value is known', () => {
-    const [step] = new FlowRecord([commands(add, join)], 'docker', 'a').views();
+    const [step] = new ExecutionRecord([commands(add, join)], 'docker', 'a').views();
     expect(step?.commands[1]?.line).toBe(`lxd init --preseed <<EOF\ncluster:\n  token: \${token_n}\nEOF`);
   });
 });
@@ -270,13 +270,13 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   });
   const nodes = ids.map((node) => ({ ...spec, lab: 'b', node, name: `b-${node}` }));
   const step = { title: '', timeout: 1000, kind: 'nodes', id: 'nodes', nodes } as const;
-  const record = new FlowRecord([{ ...step, first: 'node-1' }], 'docker', 'b');
+  const record = new ExecutionRecord([{ ...step, first: 'node-1' }], 'docker', 'b');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
   const options = { signal: new AbortController().signal, changed: () => undefined };
-  await runFlow(record, deps, options);
+  await execute(record, deps, options);
   expect(states).toEqual([[], ['node-1'], ['node-1']]);
   for (const { id } of (await engine.list('b')).nodes) await engine.removeNode(id, { keepVolumes: false });
   states.length = 0;
-  await runFlow(new FlowRecord([step], 'docker', 'b'), deps, options);
+  await execute(new ExecutionRecord([step], 'docker', 'b'), deps, options);
   expect(states).toEqual([[], [], []]);
 });

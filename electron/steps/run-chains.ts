@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { LabError } from '../../shared/errors.ts';
 import { ChainOutput, chainCommand } from './chain-script.ts';
 import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './execution-record.ts';
-import { allOf, idOf, type Flow } from './execution.ts';
+import { allOf, idOf, type Execution } from './execution.ts';
 import { commandFailure, isRefusal } from './command-failure.ts';
 import { commandLine } from './command-line.ts';
 import { ended } from './here-document.ts';
@@ -17,23 +17,29 @@ interface Link {
 }
 
 /** Runs all chains of a step in parallel. @throws LabError 'command/failed' | 'command/timeout' with the output as detail */
-export async function runChains(step: CommandsStep, record: StepRecord, flow: Flow): Promise<void> {
+export async function runChains(step: CommandsStep, record: StepRecord, execution: Execution): Promise<void> {
   let next = 0;
   const chains = step.chains.map((chain) => {
     const links = chain.flatMap((nodeCommand) => {
       const command = record.commands[next++];
       return command === undefined ? [] : [{ nodeCommand, command }];
     });
-    return runChain(step, record, links, flow);
+    return runChain(step, record, links, execution);
   });
   await allOf(chains);
 }
 
-async function runChain(step: CommandsStep, record: StepRecord, links: readonly Link[], flow: Flow): Promise<void> {
+async function runChain(
+  step: CommandsStep,
+  record: StepRecord,
+  links: readonly Link[],
+  execution: Execution,
+): Promise<void> {
   const node = links[0]?.nodeCommand.node ?? '';
   // 'cancelled', because the step that starts the node reports the actual error.
-  if ((await flow.starting.get(node)?.promise) === false) throw new LabError('cancelled', `${node} is not running.`);
-  await runLinks(step, record, links, flow, true);
+  if ((await execution.starting.get(node)?.promise) === false)
+    throw new LabError('cancelled', `${node} is not running.`);
+  await runLinks(step, record, links, execution, true);
 }
 
 /** @param canRetry whether the step's `again` may be used after a failure */
@@ -41,12 +47,14 @@ async function runLinks(
   step: CommandsStep,
   record: StepRecord,
   links: readonly Link[],
-  flow: Flow,
+  execution: Execution,
   canRetry: boolean,
 ): Promise<void> {
   for (const group of groups(links, step)) {
-    flow.signal.throwIfAborted();
-    await runGroup(step, group, flow).catch((error: unknown) => retry(step, record, group, flow, { error, canRetry }));
+    execution.signal.throwIfAborted();
+    await runGroup(step, group, execution).catch((error: unknown) =>
+      retry(step, record, group, execution, { error, canRetry }),
+    );
   }
 }
 
@@ -58,23 +66,23 @@ async function retry(
   step: CommandsStep,
   record: StepRecord,
   group: readonly Link[],
-  flow: Flow,
+  execution: Execution,
   { error, canRetry }: { readonly error: unknown; readonly canRetry: boolean },
 ): Promise<void> {
   const at = group.findIndex(({ command }) => command.state === 'failed');
   const failed = group[at];
   if (failed === undefined || !(error instanceof LabError)) throw error;
   if (step.busy?.(failed.command.output) === true) {
-    await retryWhileBusy(step, record, failed, flow, error);
-    return runLinks(step, record, group.slice(at + 1), flow, canRetry);
+    await retryWhileBusy(step, record, failed, execution, error);
+    return runLinks(step, record, group.slice(at + 1), execution, canRetry);
   }
   if (!canRetry) throw error;
   const first = step.again?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
   if (first === null) throw error;
-  const more = [...first, failed.nodeCommand].map((nodeCommand) => freshLink(nodeCommand, flow));
+  const more = [...first, failed.nodeCommand].map((nodeCommand) => freshLink(nodeCommand, execution));
   record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...more.map(({ command }) => command));
   record.note = `${error.message} Retried once.`;
-  await runLinks(step, record, [...more, ...group.slice(at + 1)], flow, false);
+  await runLinks(step, record, [...more, ...group.slice(at + 1)], execution, false);
 }
 
 /** Repeats a command that is temporarily refused. The record keeps the first and the last attempt. @throws the last refusal at the step's limit */
@@ -82,21 +90,21 @@ async function retryWhileBusy(
   step: CommandsStep,
   record: StepRecord,
   { nodeCommand, command }: Link,
-  flow: Flow,
+  execution: Execution,
   refusal: LabError,
 ): Promise<void> {
   const limit = Date.now() + step.timeout;
-  const link = freshLink(nodeCommand, flow);
+  const link = freshLink(nodeCommand, execution);
   record.commands.splice(record.commands.indexOf(command) + 1, 0, link.command);
   const note = `${refusal.message} Trying again until it is accepted.`;
   record.note = note;
   for (;;) {
-    flow.changed();
-    await pause(busyDelay, undefined, { signal: flow.signal });
+    execution.changed();
+    await pause(busyDelay, undefined, { signal: execution.signal });
     link.command.output = '';
     link.command.exitCode = null;
     try {
-      await runGroup(step, [link], flow);
+      await runGroup(step, [link], execution);
       if (record.note === note) record.note = step.note ?? '';
       return;
     } catch (error) {
@@ -105,7 +113,7 @@ async function retryWhileBusy(
   }
 }
 
-function freshLink(nodeCommand: NodeCommand, { record }: Flow): Link {
+function freshLink(nodeCommand: NodeCommand, { record }: Execution): Link {
   const { node: on, capture } = nodeCommand;
   const line = commandLine(nodeCommand, record.captured);
   return { nodeCommand, command: freshCommand({ on, line }, capture?.secret === true) };
@@ -133,8 +141,8 @@ const isPlain = ({ nodeCommand: { capture, refused } }: Link) => capture === und
 
 const reads = ({ nodeCommand }: Link) => nodeCommand.stdin !== undefined;
 
-async function runGroup(step: CommandsStep, group: readonly Link[], flow: Flow): Promise<void> {
-  const { captured, secrets } = flow.record;
+async function runGroup(step: CommandsStep, group: readonly Link[], execution: Execution): Promise<void> {
+  const { captured, secrets } = execution.record;
   const argv = group.map(({ nodeCommand, command }) => {
     command.line = commandLine(nodeCommand, captured);
     return known(nodeCommand.words, captured);
@@ -163,18 +171,22 @@ async function runGroup(step: CommandsStep, group: readonly Link[], flow: Flow):
   const reader = group.findIndex(reads);
   const stdin = group[reader]?.nodeCommand.stdin;
   begin(command);
-  flow.changed();
+  execution.changed();
   try {
-    const result = await flow.engine.exec(idOf(flow, nodeCommand.node), alone ? only : chainCommand(argv, reader), {
-      timeout: step.timeout,
-      signal: flow.signal,
-      ...(stdin === undefined ? {} : { stdin: ended(known(stdin, captured).join('')) }),
-      onOutput: (text) => {
-        if (alone) addOutput(command, text);
-        else output.feed(text);
-        flow.changed();
+    const result = await execution.engine.exec(
+      idOf(execution, nodeCommand.node),
+      alone ? only : chainCommand(argv, reader),
+      {
+        timeout: step.timeout,
+        signal: execution.signal,
+        ...(stdin === undefined ? {} : { stdin: ended(known(stdin, captured).join('')) }),
+        onOutput: (text) => {
+          if (alone) addOutput(command, text);
+          else output.feed(text);
+          execution.changed();
+        },
       },
-    });
+    );
     const { capture } = nodeCommand;
     const printed = capture?.last === true ? lastLine(result.stdout) : result.stdout.trim();
     if (capture?.secret === true && result.exitCode === 0) secrets.add(printed);
@@ -188,10 +200,10 @@ async function runGroup(step: CommandsStep, group: readonly Link[], flow: Flow):
       if (link.command.state !== 'done') end(link.command);
     }
   } catch (error) {
-    end(current.command, flow.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
+    end(current.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
     throw error;
   } finally {
-    flow.changed();
+    execution.changed();
   }
 }
 

@@ -1,6 +1,6 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { prepareImage } from '../images/prepare-image.ts';
-import { allOf, idOf, type Flow } from './execution.ts';
+import { allOf, idOf, type Execution } from './execution.ts';
 import { addOutput, begin, end, type StepRecord } from './execution-record.ts';
 import { makeNetworks } from './make-networks.ts';
 import { makeNodes } from './make-nodes.ts';
@@ -10,67 +10,67 @@ import type { StepOf } from './step.ts';
 import { track } from './track.ts';
 
 /** Runs one step. Nothing is still running when it returns or throws. @throws LabError */
-export async function runStep(record: StepRecord, flow: Flow): Promise<void> {
-  const patience = flow.engine.traits.patience ?? 1;
+export async function runStep(record: StepRecord, execution: Execution): Promise<void> {
+  const patience = execution.engine.traits.patience ?? 1;
   const step = { ...record.step, timeout: record.step.timeout * patience };
   switch (step.kind) {
     case 'image':
-      return ensureImage(step, record, flow);
+      return ensureImage(step, record, execution);
     case 'networks':
-      return makeNetworks(step, record, flow);
+      return makeNetworks(step, record, execution);
     case 'nodes':
-      return makeNodes(step, record, flow);
+      return makeNodes(step, record, execution);
     case 'commands':
-      return runChains(step, record, flow);
+      return runChains(step, record, execution);
     case 'procedure':
-      return runProcedure(step, record, flow);
+      return runProcedure(step, record, execution);
     case 'copy':
-      return copyFiles(step, record, flow);
+      return copyFiles(step, record, execution);
     case 'wait':
-      return waitFor(step, record, flow);
+      return waitFor(step, record, execution);
     case 'power-cut':
-      return cutPower(step, record, flow);
+      return cutPower(step, record, execution);
     case 'work':
-      return doWork(step, record, flow);
+      return doWork(step, record, execution);
     case 'remove-nodes':
     case 'remove-networks':
     case 'remove-volumes':
-      return removeAll(step, record, flow);
+      return removeAll(step, record, execution);
     default:
       return assertNever(step);
   }
 }
 
-async function ensureImage(step: StepOf<'image'>, record: StepRecord, flow: Flow): Promise<void> {
-  await track(record.commands[0], flow, async (command) => {
+async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution: Execution): Promise<void> {
+  await track(record.commands[0], execution, async (command) => {
     await prepareImage(
-      flow,
+      execution,
       step,
       (line) => {
         addOutput(command, `${line}\n`);
         record.note = line;
-        flow.changed();
+        execution.changed();
       },
-      flow.signal,
+      execution.signal,
     );
     record.note = step.tag;
   });
 }
 
-async function copyFiles(step: StepOf<'copy'>, record: StepRecord, flow: Flow): Promise<void> {
+async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Execution): Promise<void> {
   const files = await Promise.all(
     step.paths.map(async (path) => {
-      const content = await flow.engine.copyFrom(idOf(flow, step.from), path);
+      const content = await execution.engine.copyFrom(idOf(execution, step.from), path);
       if (content === null) throw new LabError('command/failed', `${step.from} has no file ${path}.`);
       return { path, content, mode: 0o600 };
     }),
   );
-  flow.signal.throwIfAborted();
+  execution.signal.throwIfAborted();
   await allOf(
     step.to.map((to, index) => {
       const own = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
       own.forEach(begin);
-      return flow.engine.copyInto(idOf(flow, to), files).then(
+      return execution.engine.copyInto(idOf(execution, to), files).then(
         () => own.forEach((command) => end(command)),
         (error: unknown) => {
           own.forEach((command) => end(command, error));
@@ -81,37 +81,37 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, flow: Flow): 
   );
 }
 
-async function waitFor(step: StepOf<'wait'>, record: StepRecord, flow: Flow): Promise<void> {
+async function waitFor(step: StepOf<'wait'>, record: StepRecord, execution: Execution): Promise<void> {
   let result = '';
   const unmet: typeof step.unmet = (view) => {
     const words = step.unmet(view);
     if (words === null) result = step.tells?.(view) ?? '';
     return words;
   };
-  await flow.labs.waitFor(flow.lab, unmet, {
+  await execution.labs.waitFor(execution.lab, unmet, {
     timeout: step.timeout,
-    signal: flow.signal,
+    signal: execution.signal,
     onUnmet: (words) => {
       record.note = words;
-      flow.changed();
+      execution.changed();
     },
   });
   record.note = result;
 }
 
-async function cutPower(step: StepOf<'power-cut'>, record: StepRecord, flow: Flow): Promise<void> {
+async function cutPower(step: StepOf<'power-cut'>, record: StepRecord, execution: Execution): Promise<void> {
   await allOf(
     step.nodes.map((node, index) =>
-      track(record.commands[index], flow, async () => {
-        await flow.engine.kill(idOf(flow, node));
-        flow.running.delete(node);
+      track(record.commands[index], execution, async () => {
+        await execution.engine.kill(idOf(execution, node));
+        execution.running.delete(node);
       }),
     ),
   );
 }
 
-async function doWork(step: StepOf<'work'>, record: StepRecord, flow: Flow): Promise<void> {
-  const { signal, changed } = flow;
+async function doWork(step: StepOf<'work'>, record: StepRecord, execution: Execution): Promise<void> {
+  const { signal, changed } = execution;
   const note = (words: string) => {
     record.note = words;
     changed();
@@ -132,19 +132,19 @@ async function doWork(step: StepOf<'work'>, record: StepRecord, flow: Flow): Pro
 async function removeAll(
   step: StepOf<'remove-nodes' | 'remove-networks' | 'remove-volumes'>,
   record: StepRecord,
-  flow: Flow,
+  execution: Execution,
 ): Promise<void> {
-  const { engine } = flow;
+  const { engine } = execution;
   const removals =
     step.kind === 'remove-nodes'
       ? step.nodes.map((node) => async () => {
-          const id = flow.ids.get(node);
+          const id = execution.ids.get(node);
           if (id !== undefined) await engine.removeNode(id, { keepVolumes: step.keepVolumes === true });
-          flow.ids.delete(node);
-          flow.running.delete(node);
+          execution.ids.delete(node);
+          execution.running.delete(node);
         })
       : step.kind === 'remove-networks'
         ? step.networks.map((name) => () => engine.removeNetwork(name))
         : step.volumes.map((name) => () => engine.removeVolume(name));
-  await allOf(removals.map((remove, index) => track(record.commands[index], flow, remove)));
+  await allOf(removals.map((remove, index) => track(record.commands[index], execution, remove)));
 }

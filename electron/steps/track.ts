@@ -1,16 +1,16 @@
 import { LabError } from '../../shared/errors.ts';
 import { addOutput, begin, end, type CommandRecord } from './execution-record.ts';
-import type { Flow } from './execution.ts';
+import type { Execution } from './execution.ts';
 
 /** Runs the work of one command, and records its times, result and output. */
 export async function track(
   command: CommandRecord | undefined,
-  flow: Flow,
+  execution: Execution,
   work: (command: CommandRecord) => Promise<unknown>,
 ): Promise<void> {
   if (command === undefined) throw new LabError('internal', 'A step has fewer commands than it runs.');
   begin(command);
-  flow.changed();
+  execution.changed();
   try {
     await work(command);
     command.exitCode ??= 0;
@@ -21,7 +21,7 @@ export async function track(
     end(command, error);
     throw error;
   } finally {
-    flow.changed();
+    execution.changed();
   }
 }
 

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { NodeSpec } from '../engines/engine.ts';
 import type { StepRecord } from './execution-record.ts';
-import { idOf, type Flow } from './execution.ts';
+import { idOf, type Execution } from './execution.ts';
 import { ended } from './here-document.ts';
 import { known, type NodeCommand } from './step.ts';
 
@@ -14,59 +14,62 @@ const creationTimeout = 60_000;
  * Undoes one step; calling it twice is not an error. Removes only what the step itself created, and only if it has this lab's label.
  * @returns whether there was anything to undo @throws LabError
  */
-export async function undoStep(record: StepRecord, flow: Flow): Promise<boolean> {
+export async function undoStep(record: StepRecord, execution: Execution): Promise<boolean> {
   const { step } = record;
   if (step.kind === 'commands' && step.undo !== undefined)
-    return undoCommands(step.undo, step.nothingToUndo, record, flow);
-  if (step.kind === 'power-cut') return startNodes(step.nodes, flow);
+    return undoCommands(step.undo, step.nothingToUndo, record, execution);
+  if (step.kind === 'power-cut') return startNodes(step.nodes, execution);
   if (step.kind === 'work' && step.undo !== undefined) {
     await step.undo();
     return true;
   }
-  if (step.kind === 'remove-nodes' && step.again !== undefined) return recreateNodes(step.again, flow);
+  if (step.kind === 'remove-nodes' && step.again !== undefined) return recreateNodes(step.again, execution);
   if (record.made.length === 0) return false;
-  const found = await flow.engine.list(flow.lab);
+  const found = await execution.engine.list(execution.lab);
   if (step.kind === 'nodes') {
     // Keep containers that took over existing data: they may have upgraded it, and then the old container could not read it.
     const stays = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
     const ours = found.nodes.filter(({ name }) => record.made.includes(name) && !stays.has(name));
-    await Promise.all(ours.map(({ id }) => flow.engine.removeNode(id)));
+    await Promise.all(ours.map(({ id }) => execution.engine.removeNode(id)));
   }
   if (step.kind === 'networks') {
     const ours = found.networks.filter((network) => record.made.includes(network.name));
-    await Promise.all(ours.map((network) => flow.engine.removeNetwork(network.name)));
+    await Promise.all(ours.map((network) => execution.engine.removeNetwork(network.name)));
   }
   record.made = [];
   return true;
 }
 
 /** Whether this command succeeds. False also without a command, and if its node cannot be asked. */
-export async function succeeds(command: NodeCommand | undefined, flow: Flow): Promise<boolean> {
+export async function succeeds(command: NodeCommand | undefined, execution: Execution): Promise<boolean> {
   if (command === undefined) return false;
   try {
-    const words = known(command.words, flow.record.captured);
-    return (await flow.engine.exec(idOf(flow, command.node), words, { timeout: timeoutIn(flow) })).exitCode === 0;
+    const words = known(command.words, execution.record.captured);
+    return (
+      (await execution.engine.exec(idOf(execution, command.node), words, { timeout: timeoutIn(execution) }))
+        .exitCode === 0
+    );
   } catch (error) {
     if (error instanceof LabError) return false;
     throw error;
   }
 }
 
-const timeoutIn = ({ engine }: Flow) => commandTimeout * (engine.traits.patience ?? 1);
+const timeoutIn = ({ engine }: Execution) => commandTimeout * (engine.traits.patience ?? 1);
 
-async function startNodes(nodes: readonly string[], flow: Flow): Promise<boolean> {
-  const ids = nodes.flatMap((node) => flow.ids.get(node) ?? []);
-  await Promise.all(ids.map((id) => flow.engine.start(id)));
+async function startNodes(nodes: readonly string[], execution: Execution): Promise<boolean> {
+  const ids = nodes.flatMap((node) => execution.ids.get(node) ?? []);
+  await Promise.all(ids.map((id) => execution.engine.start(id)));
   return true;
 }
 
-async function recreateNodes(specs: readonly NodeSpec[], flow: Flow): Promise<boolean> {
-  const { nodes } = await flow.engine.list(flow.lab);
+async function recreateNodes(specs: readonly NodeSpec[], execution: Execution): Promise<boolean> {
+  const { nodes } = await execution.engine.list(execution.lab);
   const gone = specs.filter(({ node }) => !nodes.some((one) => one.node === node));
   for (const spec of gone) {
-    const id = await flow.engine.createNode({ ...spec, takesOver: true }, AbortSignal.timeout(creationTimeout));
-    flow.ids.set(spec.node, id);
-    await flow.engine.start(id);
+    const id = await execution.engine.createNode({ ...spec, takesOver: true }, AbortSignal.timeout(creationTimeout));
+    execution.ids.set(spec.node, id);
+    await execution.engine.start(id);
   }
   return gone.length > 0;
 }
@@ -79,21 +82,23 @@ async function undoCommands(
   commands: readonly NodeCommand[],
   nothingToUndo: ((output: string) => boolean) | undefined,
   record: StepRecord,
-  flow: Flow,
+  execution: Execution,
 ): Promise<boolean> {
   const failures: string[] = [];
   let real: string | undefined;
   for (const command of commands) {
-    const id = flow.ids.get(command.node);
+    const id = execution.ids.get(command.node);
     if (id === undefined) continue;
-    const words = known(command.words, flow.record.captured);
-    const result = await flow.engine.exec(id, words, {
-      timeout: timeoutIn(flow),
-      ...(command.stdin === undefined ? {} : { stdin: ended(known(command.stdin, flow.record.captured).join('')) }),
+    const words = known(command.words, execution.record.captured);
+    const result = await execution.engine.exec(id, words, {
+      timeout: timeoutIn(execution),
+      ...(command.stdin === undefined
+        ? {}
+        : { stdin: ended(known(command.stdin, execution.record.captured).join('')) }),
     });
     if (result.exitCode === 0) continue;
     const reason = result.timedOut
-      ? `did not end within ${timeoutIn(flow) / 1000} s`
+      ? `did not end within ${timeoutIn(execution) / 1000} s`
       : (result.stderr || result.stdout).trim();
     const failure = `${words.join(' ')}: ${reason}`;
     failures.push(failure);

@@ -1,4 +1,4 @@
-import type { Place } from '../../shared/errors.ts';
+import type { TextPosition } from '../../shared/errors.ts';
 import type { Block, CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import { checkCommand } from './check-command.ts';
 import { isSession, isShell, type FenceWords } from './fence-words.ts';
@@ -15,7 +15,7 @@ import { whyNotTypable } from './typable.ts';
 export interface Asked extends FenceWords {
   readonly on: string;
   readonly text: string;
-  readonly at: Place;
+  readonly at: TextPosition;
   /** The line of the file in which the text begins. */
   readonly firstLine: number;
   /** Only the default node makes it a command. If it cannot run, it is shown, and the file can still be used. */

@@ -1,5 +1,5 @@
 import type { Code } from 'mdast';
-import type { Place } from '../../shared/errors.ts';
+import type { TextPosition } from '../../shared/errors.ts';
 import type { Block } from '../../shared/walkthrough/walkthrough.ts';
 import { readCommands, type Asked } from './commands.ts';
 import { isShell, readFenceWords } from './fence-words.ts';
@@ -55,7 +55,7 @@ export function readFence(fence: Code, reading: Reading): readonly Block[] {
 export function readMarkedCommand(
   text: string,
   action: string,
-  at: Place = { line: 1, column: 1 },
+  at: TextPosition = { line: 1, column: 1 },
   reading: Reading,
 ): readonly Block[] {
   return isRun(action) ? readOnDefault({ ...plain, text, at, firstLine: at.line, isGuess: false }, reading) : [];

@@ -5,7 +5,7 @@ import type { ViewFacts } from './view-facts.ts';
 export type Item = Readonly<Record<string, unknown>>;
 
 /** Where the path of a condition has led. */
-export interface Place {
+export interface Reached {
   /** The path without the names of items, e.g. `databases.replicas.leads`. */
   readonly field: string;
   /** The items on the way, e.g. a database and one of its replicas. */
@@ -13,7 +13,7 @@ export interface Place {
 }
 
 /** What a path names. A list counts as its length, an item as `true`, and a field without a value as null. */
-export interface Value extends Place {
+export interface Value extends Reached {
   readonly value: unknown;
   /** For a list: its items before and after the filters of the path. */
   readonly list?: { readonly all: readonly Item[]; readonly kept: readonly Item[]; readonly where: Segment['where'] };
@@ -22,7 +22,7 @@ export interface Value extends Place {
 }
 
 /** An item that a list does not have. */
-export interface Missing extends Place {
+export interface Missing extends Reached {
   readonly kind: 'missing';
   readonly name: string;
   /** The items that the list has, and the filters that the wanted one had to pass. */
@@ -31,7 +31,7 @@ export interface Missing extends Place {
 }
 
 /** What knows the value does not respond, so that only an old one is known. */
-export interface Silent extends Place {
+export interface Silent extends Reached {
   readonly kind: 'silent';
   /** Its first response is still awaited. */
   readonly asking: boolean;
@@ -58,7 +58,7 @@ export const passes = (item: Item, where: Segment['where']): boolean =>
 /** Fields that stay true while their item is silent: its identity, and what the engine knows. */
 const lasting: readonly string[] = ['answers', 'kind', 'state', 'node', 'name'];
 
-function follow(item: Item, [segment, ...path]: readonly Segment[], before: Place): FoundInView {
+function follow(item: Item, [segment, ...path]: readonly Segment[], before: Reached): FoundInView {
   if (segment === undefined) return one({ ...before, value: true, isItem: true });
   const { name, where } = segment;
   if (item['answers'] === false && !lasting.includes(name))
@@ -79,7 +79,7 @@ function followList(
   all: readonly Item[],
   where: Segment['where'],
   [segment, ...path]: readonly Segment[],
-  at: Place,
+  at: Reached,
 ): FoundInView {
   const kept = all.filter((item) => passes(item, where));
   if (segment === undefined) return one({ ...at, value: kept.length, list: { all, kept, where } });

@@ -1,5 +1,5 @@
 import type { Paragraph, PhrasingContent, RootContent } from 'mdast';
-import type { Place } from '../../shared/errors.ts';
+import type { TextPosition } from '../../shared/errors.ts';
 import { plainText, withoutHidden } from './html.ts';
 import { parsePhrases } from './markdown.ts';
 import type { Problems } from './problems.ts';
@@ -10,7 +10,7 @@ export interface Fold {
   readonly type: 'fold';
   readonly summary: PhrasingContent[];
   readonly children: Content[];
-  readonly at: Place | undefined;
+  readonly at: TextPosition | undefined;
 }
 
 /** A block of Markdown, in which HTML is only part of a paragraph. */
@@ -18,7 +18,7 @@ export type Content = Exclude<RootContent, { type: 'html' }> | Fold | { readonly
 
 interface FoldTag {
   readonly type: 'details' | '/details' | 'summary' | '/summary';
-  readonly at: Place | undefined;
+  readonly at: TextPosition | undefined;
 }
 
 /** Markdown has the tags of HTML beside what they contain. This puts the contents of each `<details>` into it. */

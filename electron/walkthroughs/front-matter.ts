@@ -1,6 +1,6 @@
 import type { Yaml } from 'mdast';
 import * as v from 'valibot';
-import type { Place } from '../../shared/errors.ts';
+import type { TextPosition } from '../../shared/errors.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import { nodeLimitsOf, requestInput, type RequestInput } from '../../shared/model/request.ts';
 import type { LabNeeds } from '../../shared/walkthrough/walkthrough.ts';
@@ -47,7 +47,7 @@ export interface FrontMatter {
   readonly find: Readonly<Record<string, string>>;
   readonly learned: readonly string[];
   /** Where a value stands, e.g. that of `find`, `leader`. */
-  placeOf(...path: readonly string[]): Place;
+  placeOf(...path: readonly string[]): TextPosition;
 }
 
 /**

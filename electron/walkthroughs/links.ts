@@ -1,4 +1,4 @@
-import type { Place } from '../../shared/errors.ts';
+import type { TextPosition } from '../../shared/errors.ts';
 import type { Inline, Target } from '../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
 import type { Reading } from './reading.ts';
@@ -16,7 +16,7 @@ export function readImage(url: string, description: string): readonly Inline[] {
 export function readLink(
   url: string,
   content: readonly Inline[],
-  at: Place | undefined,
+  at: TextPosition | undefined,
   reading: Reading,
 ): readonly Inline[] {
   if (isWeb(url)) return [{ type: 'link', url, content: withoutLinks(content) }];

@@ -2,7 +2,7 @@ import { targetWords } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import { nodeLimits, type LabRequest, type RequestInput } from '../../shared/model/request.ts';
 import type { CommandBlock, LabAction } from '../../shared/walkthrough/walkthrough.ts';
-import { readAskedFlow } from '../requests/read-next.ts';
+import { readRequestedAction } from '../requests/read-next.ts';
 import { readRequest } from '../requests/request.ts';
 import { isAside, nodeNames, refuseUnknownNode } from './node-names.ts';
 import type { Add } from './problems.ts';
@@ -31,7 +31,7 @@ export function readOwn(
     const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
     if (added !== undefined && !removed.delete(added)) nodes.push(added);
   } else if (action.verb === 'flow') {
-    if (recipe !== null) refuseUnknownFlow(action, reading, recipe, add);
+    if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
   } else if (action.verb === 'drill') {
     const { target } = action.asked;
     if (!Object.hasOwn(targetWords, target) && target !== 'gateway' && !isAside(target, reading))
@@ -58,14 +58,14 @@ function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction 
   }
 }
 
-function refuseUnknownFlow(
+function refuseUnknownAction(
   { flow, node, settings }: Extract<LabAction, { verb: 'flow' }>,
   { nodes }: Reading,
   recipe: NonNullable<Reading['recipe']>,
   add: Add,
 ): void {
   try {
-    readAskedFlow(recipe, nodes, { flow, settings, ...(node === null ? {} : { node }) });
+    readRequestedAction(recipe, nodes, { flow, settings, ...(node === null ? {} : { node }) });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     add(error.message, error.fix);

@@ -1,4 +1,4 @@
-import type { Place } from '../../shared/errors.ts';
+import type { TextPosition } from '../../shared/errors.ts';
 import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
 import { firstProblems } from '../files/mistakes.ts';
 
@@ -8,12 +8,12 @@ export class Problems {
   readonly #warnings = new Map<string, Problem>();
 
   /** A mistake: the file cannot be used. @param at nodes of the Markdown parser have it as `position.start` */
-  add(at: Place | undefined, message: string, fix?: string): void {
+  add(at: TextPosition | undefined, message: string, fix?: string): void {
     keep(this.#mistakes, at, message, fix);
   }
 
   /** Something that may not be meant as it is read. The file can still be used. */
-  warn(at: Place | undefined, message: string, fix?: string): void {
+  warn(at: TextPosition | undefined, message: string, fix?: string): void {
     keep(this.#warnings, at, message, fix);
   }
 
@@ -32,7 +32,7 @@ export class Problems {
   }
 }
 
-function keep(found: Map<string, Problem>, at: Place | undefined, message: string, fix?: string): void {
+function keep(found: Map<string, Problem>, at: TextPosition | undefined, message: string, fix?: string): void {
   const { line, column } = at ?? { line: 1, column: 1 };
   found.set(`${line}:${column}:${message}`, { line, column, message, ...(fix === undefined ? {} : { fix }) });
 }

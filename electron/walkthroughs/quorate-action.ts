@@ -55,7 +55,7 @@ function actionOf(verb: string, sub: string, args: string[]): AskedAction | stri
     return more.length > 0 ? tooMany(more) : { verb: 'node', action, node };
   }
   if (verb === 'member') return memberOf(sub, args);
-  if (verb === 'do') return flowOf(args);
+  if (verb === 'do') return recipeActionOf(args);
   const { values, positionals } = parse(args, {
     fault: { type: 'string' },
     target: { type: 'string' },
@@ -109,7 +109,7 @@ function memberOf(sub: string, args: string[]): AskedAction | string {
   return more.length > 0 ? tooMany(more) : { verb: 'remove-member', node, force: values['force'] === true };
 }
 
-function flowOf(args: string[]): AskedAction | string {
+function recipeActionOf(args: string[]): AskedAction | string {
   const { values, positionals } = parse(args, {
     set: { type: 'string', multiple: true },
     yes: { type: 'boolean', short: 'y' },

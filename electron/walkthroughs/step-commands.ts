@@ -14,7 +14,7 @@ export type StepCommandsDeps = ConstructorParameters<typeof LabShell>[1] & {
 };
 
 /** Where the learner is. */
-interface Place {
+interface Progress {
   readonly steps: readonly WalkthroughStep[];
   readonly at: number;
 }
@@ -30,7 +30,7 @@ export class StepCommands {
   constructor(
     private readonly lab: string,
     private readonly deps: StepCommandsDeps,
-    private readonly place: () => Place,
+    private readonly place: () => Progress,
     onChange: () => void,
   ) {
     this.shell = new LabShell(lab, deps, () => void this.shared());

@@ -30,7 +30,7 @@ export function withVariables(text: string, names: readonly string[]): string {
   return replace(text, (name, whole, before) => (names.includes(name) ? asVariable(whole, placeAfter(before)) : whole));
 }
 
-const asVariable = (whole: string, { kind }: Place) => (kind === 'single-quotes' ? `'"${whole}"'` : whole);
+const asVariable = (whole: string, { kind }: Quoting) => (kind === 'single-quotes' ? `'"${whole}"'` : whole);
 
 function replace(text: string, by: (name: string, whole: string, before: string) => string): string {
   return text.replaceAll(variable, (whole, braced: string | undefined, plain: string | undefined, at: number) =>
@@ -39,13 +39,13 @@ function replace(text: string, by: (name: string, whole: string, before: string)
 }
 
 /** `document`: a here-document whose delimiter is quoted. */
-type Place = { readonly kind: 'expanded' | 'single-quotes' } | { readonly kind: 'document'; readonly end: string };
+type Quoting = { readonly kind: 'expanded' | 'single-quotes' } | { readonly kind: 'document'; readonly end: string };
 
 /** Escaped characters, quoted texts, comments, `<<<`, the start of a here-document, and line ends. See bash(1), QUOTING. */
 const part = /\\[^]|'[^']*'?|"(?:\\[^]|[^"\\])*"?|(?<!\S)#.*|<<<|<<-?[ \t]*(['"\\]?)([\w-]+)['"]?|\n/g;
 
 /** Where the shell is at the end of this beginning of a command. */
-function placeAfter(text: string): Place {
+function placeAfter(text: string): Quoting {
   const parts = new RegExp(part);
   let document: { readonly end: string; readonly isQuoted: boolean } | null = null;
   for (let found = parts.exec(text); found !== null; found = parts.exec(text)) {

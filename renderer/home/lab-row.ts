@@ -3,7 +3,7 @@ import { copyWords } from '../../shared/verdict/copy-words.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
-import type { FlowInfo } from '../../shared/model/recipe.ts';
+import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
 import type { RunView } from '../../shared/model/run.ts';
@@ -56,7 +56,7 @@ export interface RowFacts {
   /** The nodes of the current observation, which also say whether they respond. */
   readonly nodes?: Judged['nodes'] | undefined;
   /** Of the recipe. */
-  readonly flows?: readonly FlowInfo[] | undefined;
+  readonly flows?: readonly ActionInfo[] | undefined;
   readonly engineAnswers: boolean;
   /** Whether this row observes its lab now. If not, a missing answer stays missing. */
   readonly isWatched: boolean;
@@ -91,9 +91,9 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
   const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
   const verdict = verdictOf(judged, 0);
   const severity = severityOf(verdict);
-  const flows = facts.flows ?? [];
-  const [remedy] = repairsOf(judged, flows);
-  const help: Help = remedy === undefined ? open : { do: 'remedy', title: remedyTitle(remedy, flows), remedy };
+  const actions = facts.flows ?? [];
+  const [remedy] = repairsOf(judged, actions);
+  const help: Help = remedy === undefined ? open : { do: 'remedy', title: remedyTitle(remedy, actions), remedy };
   const meters = databases.map((database) => meterOf(database, isWatched));
   const down = nodesDown(lab);
   if (running > 0 && severity === 'danger') {

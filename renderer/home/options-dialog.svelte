@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import { flowsToFollow } from '../../shared/model/member-actions.ts';
+  import { actionsToFollow } from '../../shared/model/member-actions.ts';
   import {
     memoryLimits,
     nodeLimitsOf,
@@ -43,7 +43,7 @@
   let deploying = $state(false);
   let nameField = $state<HTMLInputElement | null>(null);
 
-  /** Flows of a lab file that run after the deploy. The form only shows them. */
+  /** Actions of a lab file that run after the deploy. The form only shows them. */
   const followUps = $derived(asked.then ?? []);
   const input = $derived({
     ...inputOf(recipe.kind, form, recipe.parameters),
@@ -168,8 +168,8 @@
           {words.options.afterDeploy}
           <ol>
             {#each followUps as flow, at (at)}
-              {@const title = flowsToFollow(recipe).find(({ id }) => id === flow.do)?.title ?? flow.do}
-              <li>{words.options.nextFlow(title, flow.on, flow.with)}</li>
+              {@const title = actionsToFollow(recipe).find(({ id }) => id === flow.do)?.title ?? flow.do}
+              <li>{words.options.nextAction(title, flow.on, flow.with)}</li>
             {/each}
           </ol>
         </div>

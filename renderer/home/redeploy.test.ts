@@ -19,7 +19,7 @@ const document = (name: string, setting?: string) => ({
   ...(setting === undefined ? {} : { setting }),
 });
 
-test('the form for another lab is filled in with the settings and texts of this one, without its name and follow-up flows', () => {
+test('the form for another lab is filled in with the settings and texts of this one, without its name and follow-up actions', () => {
   const request = {
     name: 'a',
     recipe: 'lxd',

@@ -3,7 +3,7 @@ import type { LabDocuments, RecipeCard } from '../../shared/rpc/rpc.ts';
 
 /**
  * Fills in the form for another lab like this one: the same request without its name, with the files of this lab as texts. Leaves out settings
- * that the recipe no longer has, and the flows that ran after the deploy, which were meant for this lab only.
+ * that the recipe no longer has, and the actions that ran after the deploy, which were meant for this lab only.
  */
 export function requestLike(
   recipe: Pick<RecipeCard, 'parameters'>,

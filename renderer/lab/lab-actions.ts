@@ -4,7 +4,7 @@ import { keyLabel } from '../lib/keys.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import { dockWords } from './dock/words.ts';
-import type { FlowTasks } from './actions/action-tasks.svelte.ts';
+import type { ActionTasks } from './actions/action-tasks.svelte.ts';
 import { layersOf } from './canvas/layers.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { labWords } from './words.ts';
@@ -16,7 +16,7 @@ export function labActions(
   lab: LabState,
   dock: DockState,
   tasks: NodeTasks,
-  flows: FlowTasks,
+  actions: ActionTasks,
   open: { openShell(node: string): void; openLogs(node: string): void },
 ): readonly Action[] {
   const view = lab.live;
@@ -120,5 +120,5 @@ export function labActions(
           },
         ]
       : [];
-  return [...nodes, ...databases, ...flows.actions(), ...grow, ...screen];
+  return [...nodes, ...databases, ...actions.actions(), ...grow, ...screen];
 }

@@ -12,7 +12,7 @@
   import Menu from '../parts/menu.svelte';
   import type { BreakList } from './breaking/break-list.svelte.ts';
   import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
-  import type { FlowTasks } from './actions/action-tasks.svelte.ts';
+  import type { ActionTasks } from './actions/action-tasks.svelte.ts';
   import { words as pageWords } from '../lib/words.ts';
   import type { RecordingState } from '../walkthrough/recording.svelte.ts';
   import type { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
@@ -21,7 +21,7 @@
 
   interface Props {
     tasks: NodeTasks;
-    flows: FlowTasks;
+    flows: ActionTasks;
     breaks: BreakList;
     walkthrough: WalkthroughState;
     recording: RecordingState;

@@ -7,7 +7,7 @@ import { DockState } from './dock/dock-state.svelte.ts';
 import { TerminalOptions } from './dock/terminal-options.svelte.ts';
 import { DrillTasks } from './drill/drill-tasks.svelte.ts';
 import { FirstState } from './first/first-state.svelte.ts';
-import { FlowTasks } from './actions/action-tasks.svelte.ts';
+import { ActionTasks } from './actions/action-tasks.svelte.ts';
 import { LabKeys } from './keys.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { Made } from './made.svelte.ts';
@@ -23,7 +23,7 @@ export class LabParts {
   readonly labTasks: LabTasks;
   readonly made: Made;
   readonly network: NetworkState;
-  readonly flows: FlowTasks;
+  readonly flows: ActionTasks;
   readonly repairs: RepairTasks;
   readonly drills: DrillTasks;
   readonly tasks: NodeTasks;
@@ -48,13 +48,13 @@ export class LabParts {
     this.made = new Made(lab);
     this.network = new NetworkState(lab, this.dock);
     this.repairs = new RepairTasks(shell, lab, this);
-    this.flows = new FlowTasks(shell, lab, this.repairs);
+    this.flows = new ActionTasks(shell, lab, this.repairs);
     this.drills = new DrillTasks(shell, lab);
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),
       openFlows: (node) => this.menus.openFlows(node),
-      hasFlows: (node) => this.flows.has('node', node),
+      hasActions: (node) => this.flows.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),
     });
     this.breaks = new BreakList(lab, this.tasks, this.drills);

@@ -18,7 +18,7 @@ export type CanvasView = 'cluster' | 'network';
 /** In CSS pixels. Null for the default size. */
 interface Sizes {
   readonly side: number | null;
-  /** Width of what is shown at the left, e.g. the steps of a flow. */
+  /** Width of what is shown at the left, e.g. the steps of an action. */
   readonly steps: number | null;
   readonly dock: number | null;
   readonly dockShown: boolean;

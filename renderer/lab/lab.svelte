@@ -4,7 +4,7 @@
   import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
-  import FlowRun from '../run/flow-run.svelte';
+  import ActionRun from '../run/action-run.svelte';
   import { snapshotItems } from '../snapshots/items.ts';
   import Highlight from '../walkthrough/highlight.svelte';
   import Pane from '../walkthrough/pane.svelte';
@@ -15,7 +15,7 @@
   import DrillPanel from './drill/drill-panel.svelte';
   import Ended from './ended.svelte';
   import FirstSteps from './first/first-steps.svelte';
-  import FlowDialog from './actions/action-dialog.svelte';
+  import ActionDialog from './actions/action-dialog.svelte';
   import { labActions } from './lab-actions.ts';
   import LabBar from './lab-bar.svelte';
   import { labItems } from './lab-items.ts';
@@ -119,7 +119,7 @@
 <svelte:window onkeydown={(event) => keys.onkeydown(event)} />
 
 {#snippet steps()}
-  {#if flow !== null}<FlowRun
+  {#if flow !== null}<ActionRun
       runId={flow}
       {lab}
       onShell={parts.openShell}
@@ -180,7 +180,7 @@
     onBreakNode={menus.breakNode}
   />
   {#if flows.asked !== null}
-    {#key flows.asked}<FlowDialog asked={flows.asked} tasks={flows} />{/key}
+    {#key flows.asked}<ActionDialog asked={flows.asked} tasks={flows} />{/key}
   {/if}
   {#if drills.compares}<CompareDialog {drills} />{/if}
   <PointMenu

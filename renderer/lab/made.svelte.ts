@@ -54,9 +54,9 @@ export class Made {
       if (nodes === null || !free || !hasNext) return;
       let current = true;
       this.lab.client.call('lab.followUps', { lab: this.lab.name }).then(
-        (flows) => {
+        (actions) => {
           if (!current) return;
-          this.#followUps = flows;
+          this.#followUps = actions;
           this.#error = null;
         },
         (thrown: unknown) => current && (this.#error = toWireError(thrown)),

@@ -1,7 +1,7 @@
 import type { MenuEntry, MenuHead } from '../parts/kinds.ts';
 import type { BreakList } from './breaking/break-list.svelte.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
-import type { FlowTasks } from './actions/action-tasks.svelte.ts';
+import type { ActionTasks } from './actions/action-tasks.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { labWords } from './words.ts';
 
@@ -21,7 +21,7 @@ interface OpenMenu {
 /** What the menus consist of. */
 interface Parts {
   readonly tasks: NodeTasks;
-  readonly flows: FlowTasks;
+  readonly flows: ActionTasks;
   readonly breaks: BreakList;
 }
 

@@ -3,7 +3,7 @@ import { breakWords } from './words/breaking.ts';
 import { drillWords } from './words/drill.ts';
 import { entityWords } from './words/entities.ts';
 import { firstWords } from './words/first.ts';
-import { flowWords } from './words/flows.ts';
+import { actionWords } from './words/actions.ts';
 import { madeWords } from './words/made.ts';
 import { measuredWords } from './words/measured.ts';
 import { screenWords } from './words/screen.ts';
@@ -20,7 +20,7 @@ export const labWords = {
   ...sideWords,
   ...breakWords,
   ...firstWords,
-  ...flowWords,
+  ...actionWords,
   ...drillWords,
   ...entityWords,
   ...madeWords,

@@ -18,7 +18,7 @@ export class LabTasks {
     this.shell.router.go({ page: 'lab', lab });
   }
 
-  /** Finishes an interrupted deploy. @param from the follow-up flow to continue with, counted from 1. Default: the first that is not done */
+  /** Finishes an interrupted deploy. @param from the follow-up action to continue with, counted from 1. Default: the first that is not done */
   async finish(lab: string, from?: number): Promise<void> {
     const asked = { lab, ...(from === undefined ? {} : { from }) };
     const started = await this.shell.attempt(this.shell.client.call('lab.finish', asked));

@@ -1,6 +1,6 @@
-import { flowTitle } from '../../shared/text/action-title.ts';
+import { actionTitle } from '../../shared/text/action-title.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
-import type { FlowInfo } from '../../shared/model/recipe.ts';
+import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { listed } from '../../shared/text/sentences.ts';
 
@@ -8,13 +8,13 @@ import { listed } from '../../shared/text/sentences.ts';
 export const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
   remedy.caution !== undefined || remedy.do === 'restart' || remedy.do === 'kill';
 
-/** The title of a remedy's button, e.g. `Start node-1`, `Promote node-2…`. @param flows of the lab's recipe */
-export function remedyTitle(remedy: Remedy, flows: readonly FlowInfo[]): string {
+/** The title of a remedy's button, e.g. `Start node-1`, `Promote node-2…`. @param actions of the lab's recipe */
+export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): string {
   switch (remedy.do) {
     case 'flow': {
-      const flow = flows.find(({ id }) => id === remedy.flow) ?? { title: remedy.flow };
+      const action = actions.find(({ id }) => id === remedy.flow) ?? { title: remedy.flow };
       const forced = String(remedy.settings?.['force']) === 'true';
-      return `${flowTitle(flow, remedy.node ?? null)}${forced ? ' by force' : ''}…`;
+      return `${actionTitle(action, remedy.node ?? null)}${forced ? ' by force' : ''}…`;
     }
     case 'type':
       return `Type ${remedy.command}`;

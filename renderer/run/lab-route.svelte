@@ -25,7 +25,7 @@
   // Plain values, so that a new list with the same run changes nothing.
   const runId = $derived(shell.runOf(lab)?.id ?? null);
   const kind = $derived(shell.runOf(lab)?.kind ?? null);
-  /** Runs that keep the lab on the screen. The steps of a flow and of a restore are shown beside it. */
+  /** Runs that keep the lab on the screen. The steps of an action and of a restore are shown beside it. */
   const staysOnLab = $derived(kind === 'flow' || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
   const hasSteps = $derived(kind === 'flow' || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));

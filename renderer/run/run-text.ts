@@ -94,7 +94,7 @@ export function footerText(run: RunView): string {
     return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
   if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
   const hasCreated = made.containers + made.networks > 0;
-  if (kind === 'flow' && !hasCreated) return wentBack(run) ? title : words.run.flowChanges;
+  if (kind === 'flow' && !hasCreated) return wentBack(run) ? title : words.run.actionChanges;
   if (!isOpen) return title;
   if (!hasCreated) return words.run.createdNothing;
   const objects = createdObjects(run);

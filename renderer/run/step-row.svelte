@@ -27,11 +27,11 @@
   const text = $derived(stepText(step));
   /** If the run continues, the step is being repeated, e.g. with another subnet, and its failure does not matter. */
   const stopped = $derived(step.state === 'failed' && run.state !== 'running');
-  /** The output of a flow is its result. */
+  /** The output of an action is its result. */
   const hasResult = $derived(
     run.kind === 'flow' && step.state === 'done' && step.commands.some((command) => command.output.trim() !== ''),
   );
-  /** What the user chose. Until then, the running step, the failed step, and the result of a flow are open. */
+  /** What the user chose. Until then, the running step, the failed step, and the result of an action are open. */
   let chosen = $state<boolean | null>(null);
   const open = $derived(chosen ?? (step.state === 'running' || stopped || hasResult));
   const foldable = $derived(step.commands.length > 0);

@@ -1,5 +1,5 @@
 import { assertNever } from '../../shared/errors.ts';
-import { flowTitle } from '../../shared/text/action-title.ts';
+import { actionTitle as recipeActionTitle } from '../../shared/text/action-title.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
@@ -23,7 +23,7 @@ export function actionTitle(action: LabAction, names: ActionNames): string {
       return text.remove(action.node, action.force);
     case 'flow': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
-      return text.flow(flowTitle({ title: names.flow(action.flow) ?? action.flow }, action.node), settings);
+      return text.flow(recipeActionTitle({ title: names.flow(action.flow) ?? action.flow }, action.node), settings);
     }
     case 'drill':
       return text.drill(action.asked);

@@ -1,10 +1,10 @@
-import type { FlowInfo, RecipeInfo } from './recipe.ts';
+import type { ActionInfo, RecipeInfo } from './recipe.ts';
 
 /**
- * The flows that add and remove nodes in the `then:` list of a lab file. The command line has `member add` and
+ * The actions that add and remove nodes in the `then:` list of a lab file. The command line has `member add` and
  * `member remove` for this, and the app has buttons.
  */
-export const memberFlows = {
+export const memberActions = {
   add: {
     id: 'add-member',
     title: 'Add a node',
@@ -30,8 +30,11 @@ export const memberFlows = {
     ],
     loses: 'The node and its data are deleted.',
   },
-} as const satisfies Readonly<Record<string, FlowInfo>>;
+} as const satisfies Readonly<Record<string, ActionInfo>>;
 
-/** The flows that a lab file can run after a deploy: those that add and remove nodes, and the flows of the recipe. */
-export const flowsToFollow = ({ canResize, flows }: Pick<RecipeInfo, 'canResize' | 'flows'>): readonly FlowInfo[] =>
-  canResize ? [memberFlows.add, memberFlows.remove, ...flows] : flows;
+/** The actions that a lab file can run after a deploy: those that add and remove nodes, and the actions of the recipe. */
+export const actionsToFollow = ({
+  canResize,
+  flows,
+}: Pick<RecipeInfo, 'canResize' | 'flows'>): readonly ActionInfo[] =>
+  canResize ? [memberActions.add, memberActions.remove, ...flows] : flows;

@@ -36,7 +36,7 @@ export interface RecipeInfo {
   /** Its labs have a logical network, which can be drawn and traced (`network/network.ts`). */
   readonly hasNetwork?: true;
   /** Actions for running labs, in the order of the menu. */
-  readonly flows: readonly FlowInfo[];
+  readonly flows: readonly ActionInfo[];
   /**
    * Title and description of the files that labs are deployed with, e.g. `Preseeds`. Missing if there are none.
    * `none`: why a lab may have none. `where`: the setting that a lab needs to have files.
@@ -78,8 +78,8 @@ export interface Privilege {
   readonly with?: string;
 }
 
-/** The description of a flow, for menus, forms and `quorate do`. */
-export interface FlowInfo {
+/** The description of an action, for menus, forms and `quorate do`. */
+export interface ActionInfo {
   /** Unique in its recipe, e.g. `max-voters`. */
   readonly id: string;
   /** What it does, for its button, e.g. `Set cluster.max_voters`. */
@@ -92,12 +92,12 @@ export interface FlowInfo {
   readonly on: 'lab' | 'node';
   /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
   readonly whichNode?: string;
-  /** Set for the flow that starts a stopped server, and for the one that makes an old primary a standby. */
+  /** Set for the action that starts a stopped server, and for the one that makes an old primary a standby. */
   readonly repairs?: 'server' | 'old primary';
   readonly parameters: readonly Parameter[];
   /** The data that will be lost, for the question before it runs. Missing if none will. */
   readonly loses?: string;
-  /** The setting that a lab needs for this flow. Other labs refuse it (`RecipeFlow.check`). */
+  /** The setting that a lab needs for this action. Other labs refuse it (`RecipeAction.check`). */
   readonly where?: Where;
 }
 

@@ -72,8 +72,8 @@ export interface LabRequest {
   readonly on?: string;
   /** On an Incus cluster: its nodes are virtual machines instead of containers. */
   readonly vm?: true;
-  /** Flows to run once the lab is healthy. The nodes store which of them have run (`lab.followUps`). */
-  readonly then?: readonly NextFlow[];
+  /** Actions to run once the lab is healthy. The nodes store which of them have run (`lab.followUps`). */
+  readonly then?: readonly NextAction[];
 }
 
 /** Whether a place has both containers and virtual machines, so that `vm` chooses. */
@@ -82,8 +82,8 @@ export const offersBothKinds = (on: string | undefined): boolean => on?.startsWi
 /** Whether each node has a kernel of its own. */
 export const hasMachines = ({ on, vm }: Pick<LabRequest, 'on' | 'vm'>): boolean => on === 'vm' || vm === true;
 
-/** A flow (`FlowInfo.id`) with its node and all its settings. */
-export interface NextFlow {
+/** An action (`ActionInfo.id`) with its node and all its settings. */
+export interface NextAction {
   readonly do: string;
   readonly on?: string;
   readonly with: Readonly<Record<string, Setting>>;
@@ -93,14 +93,14 @@ export interface NextFlow {
 export const followUpStates = ['todo', 'begun', 'done', 'left', 'unknown'] as const;
 export type FollowUpState = (typeof followUpStates)[number];
 
-/** A flow that runs after a deploy, and its state. */
-export interface FollowUp extends NextFlow {
-  /** The flow's title, e.g. `Set cluster.max_voters`. */
+/** An action that runs after a deploy, and its state. */
+export interface FollowUp extends NextAction {
+  /** The action's title, e.g. `Set cluster.max_voters`. */
   readonly title: string;
   readonly state: FollowUpState;
 }
 
-/** Maximum number of flows after a deploy. */
+/** Maximum number of actions after a deploy. */
 export const nextLimit = 50;
 
 /**

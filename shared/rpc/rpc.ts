@@ -65,10 +65,10 @@ export const callSchemas = {
   'lab.script': v.union([labName, v.strictObject({ recipe: v.string() })]),
   /** The files that the lab was deployed with, e.g. preseeds. */
   'lab.documents': labName,
-  /** The flows after the deploy, with their states. Can be empty. */
+  /** The actions after the deploy, with their states. Can be empty. */
   'lab.followUps': labName,
   /**
-   * Completes the lab, then runs the flows after the deploy: from the first one that has not run, or from
+   * Completes the lab, then runs the actions after the deploy: from the first one that has not run, or from
    * number `from` (1 is the first).
    */
   'lab.finish': v.strictObject({
@@ -100,15 +100,15 @@ export const callSchemas = {
   'network.trace': v.strictObject({ lab: v.string(), ...traceInput }),
   'member.add': labName,
   'member.remove': v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) }),
-  /** Runs a flow of the recipe (`RecipeInfo.flows`). */
+  /** Runs an action of the recipe (`RecipeInfo.flows`). */
   'lab.flow': v.strictObject({
     lab: v.string(),
     flow: v.string(),
     node: v.optional(v.string()),
     settings: v.optional(settingsInput),
   }),
-  /** Which flows can be started now on a node, or without a node for the whole lab, e.g. none that restores a node that is not evacuated. */
-  'lab.possibleFlows': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
+  /** Which actions can be started now on a node, or without a node for the whole lab, e.g. none that restores a node that is not evacuated. */
+  'lab.possibleActions': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
   /** Breaks a node while a canary writes. The run's `drill` has the result. */
   'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
   /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
@@ -222,7 +222,7 @@ interface Outputs {
   'member.remove': { readonly runId: string };
   'lab.flow': { readonly runId: string };
   /** Ids, as in `RecipeInfo.flows`. */
-  'lab.possibleFlows': readonly string[];
+  'lab.possibleActions': readonly string[];
   'lab.drill': { readonly runId: string };
   'drill.restore': { readonly runId: string };
   'snapshot.list': readonly Snapshot[];

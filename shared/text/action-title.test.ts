@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest';
-import { flowTitle, menuTitle } from './action-title.ts';
+import { actionTitle, menuTitle } from './action-title.ts';
 
-test('names the node in the title of a flow', () => {
+test('names the node in the title of an action', () => {
   const evacuate = { title: 'Evacuate NODE' };
-  expect([flowTitle(evacuate, 'node-2'), flowTitle(evacuate, null)]).toEqual(['Evacuate node-2', 'Evacuate a node']);
+  expect([actionTitle(evacuate, 'node-2'), actionTitle(evacuate, null)]).toEqual([
+    'Evacuate node-2',
+    'Evacuate a node',
+  ]);
   const list = { title: 'List the instances' };
-  expect([flowTitle(list, 'node-2'), flowTitle(list, null)]).toEqual([
+  expect([actionTitle(list, 'node-2'), actionTitle(list, null)]).toEqual([
     'List the instances on node-2',
     'List the instances',
   ]);

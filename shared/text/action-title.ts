@@ -1,13 +1,13 @@
-import type { FlowInfo } from '../model/recipe.ts';
+import type { ActionInfo } from '../model/recipe.ts';
 
 const placeholder = /\bNODE\b/g;
 
-/** The title of a flow in the menu of a node. `NODE` stands for the node: `Evacuate NODE` becomes `Evacuate node-2`. */
-export const menuTitle = ({ title }: Pick<FlowInfo, 'title'>, node: string | null): string =>
+/** The title of an action in the menu of a node. `NODE` stands for the node: `Evacuate NODE` becomes `Evacuate node-2`. */
+export const menuTitle = ({ title }: Pick<ActionInfo, 'title'>, node: string | null): string =>
   title.replaceAll(placeholder, node ?? 'a node');
 
 /** The same where nothing else names the node, e.g. `List the instances on node-2`. */
-export function flowTitle(flow: Pick<FlowInfo, 'title'>, node: string | null, separator = ' on '): string {
-  const title = menuTitle(flow, node);
-  return node === null || title !== flow.title ? title : `${title}${separator}${node}`;
+export function actionTitle(action: Pick<ActionInfo, 'title'>, node: string | null, separator = ' on '): string {
+  const title = menuTitle(action, node);
+  return node === null || title !== action.title ? title : `${title}${separator}${node}`;
 }

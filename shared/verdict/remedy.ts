@@ -27,7 +27,7 @@ export type Remedy =
   | { readonly do: 'snapshots'; readonly remove?: string };
 
 /** An action of the recipe with its default settings. */
-export const flowRemedy = (flow: string, node?: string): Remedy => ({
+export const actionRemedy = (flow: string, node?: string): Remedy => ({
   do: 'flow',
   flow,
   ...(node === undefined ? {} : { node }),

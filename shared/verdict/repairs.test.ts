@@ -22,8 +22,8 @@ const changed = (database: DatabaseView, ...facts: readonly Partial<Replica>[]):
 });
 
 /** The commands, with a question mark if the user is warned first. */
-const offered = (judged: Judged, flows: Parameters<typeof repairsOf>[1] = []) =>
-  repairsOf(judged, flows).map(
+const offered = (judged: Judged, actions: Parameters<typeof repairsOf>[1] = []) =>
+  repairsOf(judged, actions).map(
     (remedy) => `${commandOf('a', remedy).replaceAll('quorate ', '')}${'caution' in remedy ? '?' : ''}`,
   );
 
@@ -92,11 +92,11 @@ test('with a manager, starts the old server as a backup, but does not join the s
 
 test('starts a stopped server with the action of the recipe, or else restarts its node', () => {
   const all = ['running', 'running', 'running'] as const;
-  const flows = [
+  const actions = [
     { id: 'start-server', repairs: 'server' },
     { id: 'rejoin', repairs: 'old primary' },
   ] as const;
   const silent = lab(all, dqlite(['up', 'up', 'silent']));
-  expect([offered(silent, flows), offered(silent)]).toEqual([['do a start-server node-3'], ['restart a node-3']]);
-  expect(offered(lab(all, activeBackup(['stopped', 'active', 'backup'], 2)), flows)).toEqual(['do a rejoin node-1']);
+  expect([offered(silent, actions), offered(silent)]).toEqual([['do a start-server node-3'], ['restart a node-3']]);
+  expect(offered(lab(all, activeBackup(['stopped', 'active', 'backup'], 2)), actions)).toEqual(['do a rejoin node-1']);
 });

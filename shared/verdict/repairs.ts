@@ -1,17 +1,17 @@
 import { copyWords } from './copy-words.ts';
 import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
 import { quorumOf } from './quorum.ts';
-import type { FlowInfo } from '../model/recipe.ts';
+import type { ActionInfo } from '../model/recipe.ts';
 import { commandOf, type Remedy } from './remedy.ts';
 import { listed } from '../text/sentences.ts';
 import { verdictOf, type Judged } from './verdict.ts';
 
-type Flows = readonly Pick<FlowInfo, 'id' | 'repairs'>[];
+type Flows = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
 
 /**
  * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question (docs/data-safety.md): a node that would
  * come back as a second primary has a caution, and actions compare the copies first.
- * @param flows of the recipe
+ * @param actions of the recipe
  */
 export function repairsOf(lab: Judged, flows: Flows): readonly Remedy[] {
   if (lab.state === 'forming') return [];
@@ -84,7 +84,7 @@ function successorsOf(own: Replica, database: DatabaseView): readonly string[] {
 
 /** Starts servers that are down on running members. Without an active copy, the warning about that knows which one to start. */
 function serverRepairs({ nodes, databases }: Judged, flows: Flows): readonly Remedy[] {
-  const flowFor = (what: FlowInfo['repairs']) => flows.find(({ repairs }) => repairs === what)?.id;
+  const actionFor = (what: ActionInfo['repairs']) => flows.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
   return databases
     .filter((one) => one.promotedBy === undefined && (hasVotes(one.protocol) || quorumOf(one).leader !== null))
@@ -93,7 +93,7 @@ function serverRepairs({ nodes, databases }: Judged, flows: Flows): readonly Rem
         const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(protocol));
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
-        const flow = (leads === true ? flowFor('old primary') : undefined) ?? flowFor('server');
+        const flow = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');
         return [flow === undefined ? { do: 'restart', nodes: [node] } : { do: 'flow', flow, node }];
       }),
     );

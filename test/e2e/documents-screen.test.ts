@@ -15,7 +15,7 @@ const inputsOf = (door: Door, call: string) => door.calls.filter(({ name }) => n
 /** Opens an LXD lab with the preseeds of its recipe, and with actions that were planned after its deploy. */
 async function open(page: Page, nodes = 3, next: readonly FollowUp[] = []): Promise<Door> {
   const plain = lxdView({ nodes });
-  const then = next.map(({ do: flow, with: settings }) => ({ do: flow, with: settings }));
+  const then = next.map(({ do: action, with: settings }) => ({ do: action, with: settings }));
   const view = next.length === 0 ? plain : { ...plain, request: { ...plain.request, then } };
   await page.goto('about:blank');
   return openView(page, view, {
@@ -130,7 +130,7 @@ test('the remaining actions can be skipped, and are then no longer shown', async
   const door = await open(page, 3, followUps);
   await side(page).getByRole('button', { name: 'Skip all' }).click();
   await expect.poll(() => inputsOf(door, 'lab.finish')).toEqual([{ lab: 'lxd-1', from: 4 }]);
-  const done = followUps.map((flow) => ({ ...flow, state: 'done' as const }));
+  const done = followUps.map((action) => ({ ...action, state: 'done' as const }));
   const other = await open(page, 3, done);
   await expect.poll(() => inputsOf(other, 'lab.followUps')).toHaveLength(1);
   await expect(side(page).getByRole('region', { name: 'Preseeds' })).toBeVisible();
@@ -138,7 +138,7 @@ test('the remaining actions can be skipped, and are then no longer shown', async
 });
 
 test('one button finishes an incomplete lab, unless the user has to choose where to continue', async ({ page }) => {
-  const todo = followUps.map((flow) => ({ ...flow, state: 'todo' as const }));
+  const todo = followUps.map((action) => ({ ...action, state: 'todo' as const }));
   const finish = side(page).getByRole('button', { name: 'Finish deploy' });
   for (const [next, count] of [
     [todo, 1],
@@ -146,7 +146,7 @@ test('one button finishes an incomplete lab, unless the user has to choose where
   ] as const) {
     const door = await open(page, 3, next);
     const view = lxdView({ nodes: 3 });
-    const then = next.map(({ do: flow, with: settings }) => ({ do: flow, with: settings }));
+    const then = next.map(({ do: action, with: settings }) => ({ do: action, with: settings }));
     door.push({ ...view, state: 'incomplete', request: { ...view.request, then } });
     await expect(side(page).getByRole('region', { name: 'After the deploy' })).toBeVisible();
     await expect(side(page)).toContainText('incomplete');

@@ -46,7 +46,7 @@ test('a lab file fills in the form without creating anything, and an error in th
   expect(await objectsOf(name)).toEqual([]);
 });
 
-test('the flows of a lab file are shown before the deploy, and run once the lab is healthy', async ({ page }) => {
+test('the actions of a lab file are shown before the deploy, and run once the lab is healthy', async ({ page }) => {
   const name = freshName('then');
   await app.open(page);
   const file = (then: string) => {

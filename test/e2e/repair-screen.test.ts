@@ -9,7 +9,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
 import type { Door } from './lab/door.ts';
-import { poolRun } from './lab/flow-run.ts';
+import { poolRun } from './lab/action-run.ts';
 import { postgresView } from './lab/postgres-view.ts';
 import { healthy, nodeOn, openScreen, openView, typed } from './lab/screen.ts';
 import { labView, recipe } from './lab/views.ts';
@@ -37,7 +37,7 @@ function viewOf(all: readonly ServerFacts[]): LabView {
 const open = (page: Page, all: readonly ServerFacts[]) =>
   openView(page, viewOf(all), {
     'recipe.list': () => [{ ...recipe, flows: postgres.info.flows }],
-    'lab.possibleFlows': () => [],
+    'lab.possibleActions': () => [],
     'lab.flow': () => ({ runId: 'run-1' }),
   });
 

@@ -3,7 +3,7 @@ import { test } from './layout/test.ts';
 import type { CommandView, WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
-import { poolRun } from './lab/flow-run.ts';
+import { poolRun } from './lab/action-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { openScreen, openView, typed } from './lab/screen.ts';
 import { walkthroughAt } from './lab/walkthrough.ts';

@@ -186,8 +186,8 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
 
   it('lists the actions of its recipe', async () => {
     const { stdout } = await quorate('do', lab);
-    const [flow] = recipes.get(recipe)?.info.flows ?? [];
-    expect(stdout).toContain(flow === undefined ? `The recipe of ${lab} has no actions.\n` : flow.id);
+    const [action] = recipes.get(recipe)?.info.flows ?? [];
+    expect(stdout).toContain(action === undefined ? `The recipe of ${lab} has no actions.\n` : action.id);
   });
 
   it('comes back from a snapshot that was kept when it was destroyed', async () => {

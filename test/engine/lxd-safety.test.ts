@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { failureOf } from './failure-of.ts';
-import { LxdFlowLab } from './lxd-flow-lab.ts';
+import { LxdActionLab } from './lxd-action-lab.ts';
 
 /** No action erases the volumes of a member without `force`. */
-const lab = new LxdFlowLab(lxdDialect);
+const lab = new LxdActionLab(lxdDialect);
 const { name } = lab;
 const hasVolume = () => lab.ask('node-3', 'ls', '/var/lib/lxd/storage-pools/kept/custom');
 

@@ -19,9 +19,9 @@ const has = (node: string, row: string) => lab.until(node, `count(*) > 0 FROM no
 /** Runs the action that the warning with this message advises. */
 async function followAdvice(message: RegExp): Promise<void> {
   const { fix = '' } = await lab.warning('replica/not-in-sync', message);
-  const [, flow = '', node, how] =
+  const [, action = '', node, how] =
     /`quorate do \S+ (\S+) (node-\d)(?: --set how=(\w+))?`/.exec(fix) ?? expect.fail(fix);
-  await lab.flow(flow, node, how === undefined ? {} : { how });
+  await lab.flow(action, node, how === undefined ? {} : { how });
 }
 
 it('counts a cascading standby as healthy, unless its source is not', async () => {

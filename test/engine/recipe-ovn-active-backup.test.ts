@@ -39,8 +39,8 @@ it('replicates writes and runs northd; backups refuse writes', async () => {
   await lab.on('node-1', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'written');
   await lab.waitFor((view) => missingRoles(view, 'sb', ['node-1', 'node-2', 'node-3']));
   expect(await lab.switches('node-3')).toEqual(['ls0', 'written']);
-  const flows = await lab.on('node-2', 'ovn-sbctl', '--no-leader-only', 'lflow-list', 'written');
-  expect(flows).toContain('Datapath: "written"');
+  const actions = await lab.on('node-2', 'ovn-sbctl', '--no-leader-only', 'lflow-list', 'written');
+  expect(actions).toContain('Datapath: "written"');
   expect((await lab.open.exec('node-2', 'ovn-nbctl', 'ls-add', 'refused')).stderr).toContain('not allowed');
   expect((await lab.inspect()).logical.switches.map(({ name }) => name)).toEqual(['ls0', 'written']);
 });
@@ -107,8 +107,8 @@ it('can be switched over while it is healthy, together with northd', async () =>
 });
 
 it('refuses to remove the only active copy, or to let a server follow itself', async () => {
-  const refused = (flowId: string, node: string, source: string) =>
-    expect(lab.open.runs.flow(name, { flow: flowId, node, settings: { source } })).rejects.toMatchObject({
+  const refused = (actionId: string, node: string, source: string) =>
+    expect(lab.open.runs.flow(name, { flow: actionId, node, settings: { source } })).rejects.toMatchObject({
       code: expect.stringMatching(/^input/) as string,
     });
   await refused('demote', 'node-3', 'node-1');

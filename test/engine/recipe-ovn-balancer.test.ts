@@ -103,7 +103,7 @@ it('shows that a check that only connects sends clients to backups', async () =>
   expect(codes(await look())).toContain('balancer/several-servers');
   const asked = output(await open.done(open.runs.flow(lab, { flow: 'transact-check' })));
   expect([asked.match(/written/g)?.length, asked.includes('refused')]).toEqual([6, false]);
-  // The flow does not wait for the backups, which are reconnecting. The next test needs them.
+  // The action does not wait for the backups, which are reconnecting. The next test needs them.
   await waitFor((view) => missingHealth(view, two));
 });
 

@@ -157,5 +157,5 @@ function moreOfThree(shared: RecipeLab): void {
   });
 }
 
-// The commands of the flows are tested with the recipe. Their effects, and adding and removing nodes, in `recipe-ovn-pacemaker-two`.
+// The commands of the actions are tested with the recipe. Their effects, and adding and removing nodes, in `recipe-ovn-pacemaker-two`.
 recipeSuite(pacemakerSuite, [failures, finishes, moreOfThree]);

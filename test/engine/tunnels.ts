@@ -10,7 +10,7 @@ export type Exec = (
 
 /**
  * Milliseconds for one port to reach another. An `ovn-controller` that found nobody at the Southbound's address tries again after 8 s, for 8 s
- * (OVN 23.03): where that address had to move first, its node has no flows for as long.
+ * (OVN 23.03): where that address had to move first, its node has no actions for as long.
  */
 const limit = 60_000;
 

@@ -1,7 +1,7 @@
 import type { NodeCommand, Word } from '../../steps/step.ts';
 import { on } from '../../recipes/commands.ts';
 import type { Dialect } from './dialect.ts';
-import { clusterAddress, type LxdPlace } from './nodes.ts';
+import { clusterAddress, type LxdNode } from './nodes.ts';
 
 /** The port of REST API and cluster traffic. */
 export const apiPort = 8443;
@@ -83,7 +83,7 @@ export const removePendingRow = (dialect: Dialect, peer: string, node: string): 
  * - a server of the database, because a join is refused if there is one with the same address.
  * @param peer the leader, if it is known. Other members refuse the last command, which is ignored
  */
-export const cleanUpJoin = (dialect: Dialect, peer: string, place: LxdPlace): readonly NodeCommand[] => [
+export const cleanUpJoin = (dialect: Dialect, peer: string, place: LxdNode): readonly NodeCommand[] => [
   on(peer, 'sh', '-c', `${dialect.client} cluster remove ${place.node} --force --yes || true`),
   removePendingRow(dialect, peer, place.node),
   removeServer(dialect, peer, `${clusterAddress(place)}:${apiPort}`),

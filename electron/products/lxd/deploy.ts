@@ -12,7 +12,7 @@ import { explainer } from './explain.ts';
 import { fillBootstrap, certificate, fillJoin, password } from './fill-preseed.ts';
 import { healthStep, onlineStep } from './health.ts';
 import { byNode, serving } from './members.ts';
-import { apiAddress, lxdNode, type LxdPlace } from './nodes.ts';
+import { apiAddress, lxdNode, type LxdNode } from './nodes.ts';
 import { uses } from './preseed.ts';
 import { defaultThreshold, readSettings, type LxdSettings } from './settings.ts';
 import { refuseWithStored } from './stored.ts';
@@ -56,13 +56,13 @@ export function deploySteps(dialect: Dialect, lab: Lab): readonly Step[] {
 }
 
 /** Waits for the missing members that were not reset, because they may only just have been started. */
-function readySteps(dialect: Dialect, missing: readonly LxdPlace[], wereReset: readonly LxdPlace[]): readonly Step[] {
+function readySteps(dialect: Dialect, missing: readonly LxdNode[], wereReset: readonly LxdNode[]): readonly Step[] {
   const places = missing.filter((place) => !wereReset.includes(place));
   return places.length === 0 ? [] : [readyStep(dialect, places)];
 }
 
 /** Waits until the daemons serve requests. */
-export function readyStep(dialect: Dialect, places: readonly LxdPlace[]): StepOf<'commands'> {
+export function readyStep(dialect: Dialect, places: readonly LxdNode[]): StepOf<'commands'> {
   const names = places.length === 1 ? `:${places[0]?.node}` : '';
   return commandsStep(
     `ready${names}`,
@@ -73,7 +73,7 @@ export function readyStep(dialect: Dialect, places: readonly LxdPlace[]): StepOf
 }
 
 /** Bootstraps the cluster on the first node while the other daemons start. */
-function bootstrapStep(dialect: Dialect, first: LxdPlace, places: readonly LxdPlace[], settings: LxdSettings): Step {
+function bootstrapStep(dialect: Dialect, first: LxdNode, places: readonly LxdNode[], settings: LxdSettings): Step {
   const ready = readyStep(dialect, places);
   const { bootstrap, offlineThreshold } = settings;
   const form: readonly NodeCommand[] = [
@@ -98,7 +98,7 @@ function bootstrapStep(dialect: Dialect, first: LxdPlace, places: readonly LxdPl
 /** What joins need besides tokens. The cluster stores only a hash of the password, so finishing a lab sets a new one. */
 function secretSteps(
   dialect: Dialect,
-  first: LxdPlace,
+  first: LxdNode,
   { join }: LxdSettings,
   { isMember, joins }: { readonly isMember: boolean; readonly joins: boolean },
 ): readonly Step[] {
@@ -119,8 +119,8 @@ function secretSteps(
 /** Creates a token if the preseed uses one, then joins the node. LXD has no time limit for joins; here one that hangs is repeated once. */
 export function joinSteps(
   dialect: Dialect,
-  first: LxdPlace,
-  place: LxdPlace,
+  first: LxdNode,
+  place: LxdNode,
   { join }: LxdSettings,
   undo?: readonly NodeCommand[],
 ): readonly Step[] {
@@ -153,7 +153,7 @@ export function joinSteps(
  * that no node is lost if this is interrupted.
  * @param peer a member, if there is a cluster
  */
-export function resetStep(dialect: Dialect, places: readonly LxdPlace[], peer: string | null): Step {
+export function resetStep(dialect: Dialect, places: readonly LxdNode[], peer: string | null): Step {
   const names = places.map(({ node }) => node);
   return commandsStep(
     names.length === 1 ? `empty:${names[0]}` : 'empty',

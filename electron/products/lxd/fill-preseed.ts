@@ -1,6 +1,6 @@
 import type { Word } from '../../steps/step.ts';
 import { tokenOf } from './commands.ts';
-import { apiAddress, clusterAddress, type LxdPlace } from './nodes.ts';
+import { apiAddress, clusterAddress, type LxdNode } from './nodes.ts';
 import { fill, joinTemplate, uses, type Placeholder } from './preseed.ts';
 import type { LxdSettings } from './settings.ts';
 
@@ -10,12 +10,12 @@ export const certificate = { captured: 'certificate' } as const satisfies Word;
 const token = (node: string) => ({ captured: tokenOf(node) });
 
 /** The preseed of the first node, which creates the cluster. */
-export function fillBootstrap({ bootstrap }: Pick<LxdSettings, 'bootstrap'>, first: LxdPlace): readonly Word[] {
+export function fillBootstrap({ bootstrap }: Pick<LxdSettings, 'bootstrap'>, first: LxdNode): readonly Word[] {
   return fill(bootstrap, { ...known(first), PASSWORD: password });
 }
 
 /** The preseed of another node. @param peer the member that it contacts; null if unknown, which keeps the placeholder */
-export function fillJoin(join: string, place: LxdPlace, peer: LxdPlace | null): readonly Word[] {
+export function fillJoin(join: string, place: LxdNode, peer: LxdNode | null): readonly Word[] {
   return fill(join, {
     ...known(place),
     ...(peer === null ? {} : { BOOTSTRAP_ADDRESS: clusterAddress(peer) }),
@@ -45,7 +45,7 @@ export function withPlaceholders(words: readonly Word[], node: string): string {
     .join('');
 }
 
-const known = (place: LxdPlace): Partial<Record<Placeholder, Word>> => ({
+const known = (place: LxdNode): Partial<Record<Placeholder, Word>> => ({
   NODE: place.node,
   ADDRESS: clusterAddress(place),
   ...(apiAddress(place) === null ? {} : { API_ADDRESS: apiAddress(place) ?? '' }),

@@ -1,23 +1,23 @@
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Need } from '../../engines/engine.ts';
-import type { NodeKind, NodePlace } from '../../recipes/lab-objects.ts';
+import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
 import type { NetworkRole } from '../../recipes/recipe.ts';
 
 /** No route to the outside, because the daemon would download lists of instance types and images. */
 const management = { role: 'mgmt', title: 'Management', internal: true } as const;
 const api = { role: 'api', title: 'API', internal: true } as const;
 
-export type LxdPlace = NodePlace;
+export type LxdNode = NodeAddresses;
 
 export function lxdNetworks({ settings }: Pick<LabRequest, 'settings'>): readonly NetworkRole[] {
   return settings['separate'] === true ? [management, api] : [management];
 }
 
 /** Address for cluster traffic. */
-export const clusterAddress = ({ address }: LxdPlace) => address['mgmt'] ?? '';
+export const clusterAddress = ({ address }: LxdNode) => address['mgmt'] ?? '';
 
 /** Address for clients; null if there is no separate one. */
-export const apiAddress = ({ address }: LxdPlace) => address['api'] ?? null;
+export const apiAddress = ({ address }: LxdNode) => address['api'] ?? null;
 
 /** Needed for the cluster, bridges and pools. Each was tested, see `resources/images/lxd/README.md`. */
 const needs: readonly Need[] = ['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'];

@@ -4,7 +4,7 @@ import { defineRecipe, type Recipe } from '../../recipes/recipe.ts';
 import { deploySteps } from './deploy.ts';
 import type { Dialect } from './dialect.ts';
 import { documentsOf } from './documents.ts';
-import { lxdFlows } from './actions/index.ts';
+import { lxdActions } from './actions/index.ts';
 import { infoOf } from './info.ts';
 import { lxdNetworks } from './nodes.ts';
 import { addSteps, removeSteps } from './resize.ts';
@@ -24,7 +24,7 @@ export function recipeOf(dialect: Dialect): Recipe {
     deploy: (lab) => deploySteps(dialect, lab),
     addMember: (lab) => addSteps(dialect, lab),
     removeMember: (lab) => removeSteps(dialect, lab),
-    flows: lxdFlows(dialect),
+    flows: lxdActions(dialect),
     documents: (lab) => documentsOf(dialect, lab),
     observe: (context) => observeLxd(context, dialect.kind === 'lxd' ? lxdSources : incusSources),
     respondsUnformed: true,

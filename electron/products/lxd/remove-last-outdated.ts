@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step } from '../../steps/step.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import { clusterAddress, type LxdPlace } from './nodes.ts';
+import { clusterAddress, type LxdNode } from './nodes.ts';
 import { apiPort, removeServer, waitReady } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 import { explainer } from './explain.ts';
@@ -26,7 +26,7 @@ export function waitingMembers(view: LabView, besides: string): readonly string[
 export function removeLastOutdated(
   dialect: Dialect,
   view: LabView,
-  { place, waiting, force }: { readonly place: LxdPlace; readonly waiting: readonly string[]; readonly force: boolean },
+  { place, waiting, force }: { readonly place: LxdNode; readonly waiting: readonly string[]; readonly force: boolean },
 ): readonly Step[] {
   const { node } = place;
   const [peer = node] = waiting;

@@ -2,7 +2,7 @@ import type { NodeCommand, StepOf } from '../../steps/step.ts';
 import { on } from '../../recipes/commands.ts';
 import { addMember, cleanUpJoin, resetNode, setConfig } from './commands.ts';
 import type { Dialect } from './dialect.ts';
-import { apiAddress, type LxdPlace } from './nodes.ts';
+import { apiAddress, type LxdNode } from './nodes.ts';
 import { uses } from './preseed.ts';
 
 type Retry = NonNullable<StepOf<'commands'>['again']>;
@@ -25,7 +25,7 @@ const lostToken = 'No matching cluster join operation found';
 
 /** After a bootstrap that hung, resets the node, which has no data yet. */
 export const retryBootstrap =
-  (dialect: Dialect, { node }: LxdPlace): Retry =>
+  (dialect: Dialect, { node }: LxdNode): Retry =>
   (command, _output, timedOut) =>
     timedOut && isPreseed(command) ? resetNode(dialect, node) : null;
 
@@ -34,7 +34,7 @@ export const retryBootstrap =
  * token, because each works only once.
  */
 export const retryJoin =
-  (dialect: Dialect, peer: LxdPlace, place: LxdPlace, join: string): Retry =>
+  (dialect: Dialect, peer: LxdNode, place: LxdNode, join: string): Retry =>
   (command, output, timedOut) => {
     const canRetry = timedOut || output.includes(interrupted) || output.includes(lostToken);
     if (!isPreseed(command) || !canRetry) return null;

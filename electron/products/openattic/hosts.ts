@@ -1,5 +1,5 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeKind, NodePlace } from '../../recipes/lab-objects.ts';
+import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
 import { networks } from '../postgres/commands.ts';
 
 /** How many hosts know each other's names from the beginning. */
@@ -19,7 +19,7 @@ export const nodeKind = (image: string): NodeKind => ({
   names: (place) => ({ hostname: hostNameOf(place.node), hosts: otherHosts(place) }),
 });
 
-function otherHosts({ number, address }: NodePlace): Readonly<Record<string, string>> {
+function otherHosts({ number, address }: NodeAddresses): Readonly<Record<string, string>> {
   const subnet = (address['mgmt'] ?? '').replace(/\d+$/, '');
   const others = Array.from({ length: knownHosts }, (_, index) => index + 1).filter((other) => other !== number);
   return Object.fromEntries(others.map((other) => [hostNameOf(`node-${other}`), `${subnet}${10 + other}`]));

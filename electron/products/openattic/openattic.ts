@@ -4,14 +4,14 @@ import { untilEnded } from '../../recipes/commands.ts';
 import { canaryOf } from '../postgres/canary.ts';
 import { networks } from '../postgres/commands.ts';
 import { forms } from '../postgres/deploy.ts';
-import { rejoinFlow } from '../postgres/actions/rejoin.ts';
-import { replayFlow, startServerFlow } from '../postgres/actions/servers.ts';
+import { rejoinAction } from '../postgres/actions/rejoin.ts';
+import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
 import { defineRecipe, needing } from '../../recipes/recipe.ts';
 import { client, useDatabaseOn } from './commands.ts';
 import { deploySteps } from './deploy.ts';
-import { createMirrorFlow, deleteMirrorFlow } from './actions/mirrors.ts';
-import { createPoolFlow, createVolumeFlow, deleteFlow } from './actions/objects.ts';
-import { addStandbyFlow, pointFlow, promoteAndPointFlow } from './actions/replication.ts';
+import { createMirrorAction, deleteMirrorAction } from './actions/mirrors.ts';
+import { createPoolAction, createVolumeAction, deleteAction } from './actions/objects.ts';
+import { addStandbyAction, pointAction, promoteAndPointAction } from './actions/replication.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import type { LogFile } from '../../logs/log-file.ts';
 import { serverLog } from '../postgres/logs.ts';
@@ -63,13 +63,19 @@ export const openattic = defineRecipe({
   removeMember: removeSteps,
   waitUntilIdle: untilEnded('oaconfig', 90),
   flows: [
-    ...needing('postgres', [createPoolFlow, createVolumeFlow, deleteFlow, createMirrorFlow, deleteMirrorFlow]),
-    addStandbyFlow,
-    promoteAndPointFlow,
-    rejoinFlow,
-    pointFlow,
-    replayFlow,
-    startServerFlow,
+    ...needing('postgres', [
+      createPoolAction,
+      createVolumeAction,
+      deleteAction,
+      createMirrorAction,
+      deleteMirrorAction,
+    ]),
+    addStandbyAction,
+    promoteAndPointAction,
+    rejoinAction,
+    pointAction,
+    replayAction,
+    startServerAction,
   ],
   canary: canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
   observe: (context) => observeOpenattic(context, database),

@@ -56,9 +56,9 @@ it('removes a host from the shared list, but never the one with the only databas
 });
 
 it('refuses names that are no names before anything runs', () => {
-  const flow = openattic.flows.find(({ info }) => info.id === 'create-volume') ?? expect.fail('no flow');
+  const action = openattic.flows.find(({ info }) => info.id === 'create-volume') ?? expect.fail('no flow');
   const both = lab(['node-1', 'node-2'], primary('node-1', []), empty('node-2'));
-  const plan = (name: string) => () => flow.plan({ ...both, node: 'node-1', settings: { name, megs: 1, pool: 'p' } });
+  const plan = (name: string) => () => action.plan({ ...both, node: 'node-1', settings: { name, megs: 1, pool: 'p' } });
   expect(plan('--help')).toThrow('is not a valid name');
   expect(plan('data')()).toHaveLength(1);
 });

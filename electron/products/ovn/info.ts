@@ -1,7 +1,7 @@
 import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import type { OvnSources } from './observe/observe-ovn.ts';
-import type { NodeKind, NodePlace } from '../../recipes/lab-objects.ts';
+import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
 import type { Lab, Subnets } from '../../recipes/recipe.ts';
 
 /** What OVN is for. */
@@ -59,7 +59,7 @@ export const ovnNetworks = [
 type OvnNetwork = (typeof ovnNetworks)[number]['role'];
 export type OvnLab = Lab<OvnNetwork>;
 export type OvnSubnets = Subnets<OvnNetwork>;
-export type OvnPlace = NodePlace<OvnNetwork>;
+export type OvnPlace = NodeAddresses<OvnNetwork>;
 
 /** A node with OVN, with the fewest privileges that work. */
 export function ovnNode(image: string, environment: Readonly<Record<string, string>> = {}): NodeKind {

@@ -1,11 +1,11 @@
 import type { NodeCommand, Word } from '../../steps/step.ts';
 import { on } from '../../recipes/commands.ts';
-import type { NodePlace } from '../../recipes/lab-objects.ts';
+import type { NodeAddresses } from '../../recipes/lab-objects.ts';
 import { serverLog } from './logs.ts';
 
 /** Clients and replication use the same network. */
 export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
-export type Place = NodePlace<'mgmt'>;
+export type Server = NodeAddresses<'mgmt'>;
 
 /** Debian's folders of the cluster `17/main`. */
 export const programs = '/usr/lib/postgresql/17/bin';

@@ -23,9 +23,9 @@ function lab(...all: readonly ServerFacts[]) {
 }
 
 function plan(id: string, present: ReturnType<typeof lab>, on: string | null, settings: Record<string, Setting> = {}) {
-  const flow = postgres.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
-  const defaults = Object.fromEntries(flow.info.parameters.map((one) => [one.key, one.default]));
-  return typed(flow.plan({ ...present, node: on, settings: { ...defaults, ...settings } }))
+  const action = postgres.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
+  const defaults = Object.fromEntries(action.info.parameters.map((one) => [one.key, one.default]));
+  return typed(action.plan({ ...present, node: on, settings: { ...defaults, ...settings } }))
     .map((line) => line.replace('runuser -u postgres -- ', '').replace('/usr/lib/postgresql/17/bin/', ''))
     .map((line) => line.split(' ').slice(0, 3).join(' '));
 }

@@ -6,7 +6,7 @@ import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { placeOf } from '../../recipes/lab-objects.ts';
 import type { Lab, LabNow, Subnets } from '../../recipes/recipe.ts';
-import type { Place } from './commands.ts';
+import type { Server } from './commands.ts';
 
 /** The database of a lab with PostgreSQL. @throws LabError 'source/silent' if the lab was not observed */
 export function databaseOf({ view }: Pick<LabNow, 'view'>): DatabaseView {
@@ -46,7 +46,7 @@ export function primaryOf(database: DatabaseView): string {
   });
 }
 
-export const placeAt = ({ subnets }: Pick<Lab, 'subnets'>, node: string): Place =>
+export const placeAt = ({ subnets }: Pick<Lab, 'subnets'>, node: string): Server =>
   placeOf<'mgmt'>(node, subnets as Subnets<'mgmt'>);
 
 /** The address at which other nodes reach the server of a node. */

@@ -4,7 +4,7 @@ import type { HistoryEntry, HistoryRow } from '../../../shared/model/history.ts'
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
 import type { CallInput, NodeAction } from '../../../shared/rpc/rpc.ts';
-import { actOnLab, actOnNode, type ActionDeps } from '../../engines/node-actions.ts';
+import { actOnLab, actOnNode, type NodeActionDeps } from '../../engines/node-actions.ts';
 import type { JoinedEngine } from '../../engines/engine.ts';
 import { setLink } from '../../engines/set-link.ts';
 import type { History } from './history.ts';
@@ -12,7 +12,7 @@ import type { History } from './history.ts';
 /** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
 export class KeptActions {
   constructor(
-    private readonly deps: { readonly engine: JoinedEngine; readonly labs: ActionDeps['labs'] },
+    private readonly deps: { readonly engine: JoinedEngine; readonly labs: NodeActionDeps['labs'] },
     private readonly history: Pick<History, 'keep'>,
   ) {}
 
@@ -35,7 +35,7 @@ export class KeptActions {
     this.history.keep(lab, { ...entry, state: 'done', endedAt: Date.now() });
   }
 
-  async #act(lab: string, title: string, work: (deps: ActionDeps) => Promise<void>): Promise<void> {
+  async #act(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {
     const { engine, labs } = this.deps;
     const found = await labs.find(lab);
     const { traits } = await engine.of(lab);
@@ -58,7 +58,7 @@ export class KeptActions {
       });
       end('done');
     };
-    const noting: ActionDeps['engine'] = {
+    const noting: NodeActionDeps['engine'] = {
       start: (id) => call('start', id, engine.start(id)),
       stop: (id, seconds) => call('stop', id, engine.stop(id, seconds)),
       kill: (id) => call('kill', id, engine.kill(id)),

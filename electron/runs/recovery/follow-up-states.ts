@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
-import { flowsToFollow } from '../../../shared/model/member-actions.ts';
+import { actionsToFollow } from '../../../shared/model/member-actions.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
 import { followUpStates, type FollowUp, type FollowUpState, type LabRequest } from '../../../shared/model/request.ts';
 import type { Engine, Found } from '../../engines/engine.ts';
@@ -48,7 +48,7 @@ export async function readFollowUps(
   const recipe = recipes.get(request.recipe);
   const stored = await readStates(engine, found);
   const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
-  const known = recipe === undefined ? [] : flowsToFollow(recipe.info);
+  const known = recipe === undefined ? [] : actionsToFollow(recipe.info);
   const states = flows.map((flow, index) => ({
     ...flow,
     title: known.find(({ id }) => id === flow.do)?.title ?? flow.do,

@@ -7,7 +7,7 @@ import type { ExecResult } from '../../engines/engine.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../recipes/lab-objects.ts';
 import { microovn } from '../../products/ovn/microovn/microovn.ts';
 import { ovnPacemaker } from '../../products/ovn/pacemaker/ovn-pacemaker.ts';
-import { defineRecipe, type RecipeFlow } from '../../recipes/recipe.ts';
+import { defineRecipe, type RecipeAction } from '../../recipes/recipe.ts';
 import { Runs } from '../runs.ts';
 
 const kind: NodeKind = {
@@ -26,7 +26,7 @@ const plan = () => {
   log.push('plan');
   return [];
 };
-const flow: RecipeFlow = {
+const action: RecipeAction = {
   info: { id: 'flow', title: 'Flow', help: '', group: '', on: 'lab', parameters: [] },
   plan,
 };
@@ -52,7 +52,7 @@ const recipe = defineRecipe({
   addMember: plan,
   removeMember: plan,
   waitUntilIdle: (node) => ({ node, words: ['until-idle', node] }),
-  flows: [flow],
+  flows: [action],
   observe: () => {
     throw new Error('Not used.');
   },

@@ -1,11 +1,11 @@
 import { hasVotes } from '../../../shared/model/database.ts';
-import { namesOf, type Item, type Place } from '../find-in-view.ts';
+import { namesOf, type Item, type Reached } from '../find-in-view.ts';
 import type { ViewFacts } from '../view-facts.ts';
 
 export type Database = ViewFacts['databases'][number];
 
 /** The database that a place belongs to. Only for fields below `databases`. */
-export const databaseAt = ({ owners }: Place): Database => owners[0] as unknown as Database;
+export const databaseAt = ({ owners }: Reached): Database => owners[0] as unknown as Database;
 
 /** `OVN NB`, `PostgreSQL`, or `the database` for one whose short name only makes sense on a card. */
 export function databaseName({ title, short }: Database): string {
@@ -46,7 +46,7 @@ export const nouns: Readonly<Record<string, readonly [one: string, many: string]
 export const nounOf = (list: string) => nouns[list] ?? (['item', 'items'] as const);
 
 /** The item that has a field, as the subject of a sentence, e.g. `the logical port vm1`. */
-export function subjectOf(place: Place): string {
+export function subjectOf(place: Reached): string {
   const { field, owners } = place;
   const [first, second] = owners;
   const [part, list] = field.split('.');

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
-  import { flowTitle, menuTitle } from '../../../shared/text/action-title.ts';
+  import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
   import { fieldAmong, filledIn, inTitles, titlesOf } from '../../lib/parameters.ts';
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
@@ -11,11 +11,11 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { valuesOf } from './choices.ts';
-  import type { AskedFlow, FlowTasks } from './action-tasks.svelte.ts';
+  import type { RequestedAction, ActionTasks } from './action-tasks.svelte.ts';
 
   interface Props {
-    asked: AskedFlow;
-    tasks: FlowTasks;
+    asked: RequestedAction;
+    tasks: ActionTasks;
   }
   let { asked, tasks }: Props = $props();
 
@@ -68,7 +68,7 @@
 
 <Dialog
   open
-  title={flowTitle(flow, asked.node === null ? null : node, ' · ')}
+  title={actionTitle(flow, asked.node === null ? null : node, ' · ')}
   lead={flow.help}
   width={flow.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : 520}
   onClose={() => tasks.close()}

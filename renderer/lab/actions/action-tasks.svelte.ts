@@ -1,20 +1,20 @@
-import { flowTitle, menuTitle } from '../../../shared/text/action-title.ts';
-import type { FlowInfo } from '../../../shared/model/recipe.ts';
+import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuEntry, MenuHead, MenuItem } from '../../parts/kinds.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { flowsWith, groupsOf } from './choices.ts';
-import { PossibleFlows } from './possible-actions.svelte.ts';
+import { actionsWith, groupsOf } from './choices.ts';
+import { PossibleActions } from './possible-actions.svelte.ts';
 import type { RepairTasks } from './repair-tasks.svelte.ts';
 
 const words = labWords.flows;
 
-/** A flow whose dialog is open. `node` is preselected in it; null for a flow of the whole lab, or if the user has to choose. */
-export interface AskedFlow {
-  readonly flow: FlowInfo;
+/** An action whose dialog is open. `node` is preselected in it; null for an action of the whole lab, or if the user has to choose. */
+export interface RequestedAction {
+  readonly flow: ActionInfo;
   readonly node: string | null;
   /** Values to begin with instead of the defaults. */
   readonly settings: Readonly<Record<string, Setting>>;
@@ -22,21 +22,21 @@ export interface AskedFlow {
   readonly refusal: string;
 }
 
-/** The recipe's flows, for the menus in the top bar and of nodes, and for the palette. */
-export class FlowTasks {
-  #asked = $state.raw<AskedFlow | null>(null);
-  readonly #possible: PossibleFlows;
+/** The recipe's actions, for the menus in the top bar and of nodes, and for the palette. */
+export class ActionTasks {
+  #asked = $state.raw<RequestedAction | null>(null);
+  readonly #possible: PossibleActions;
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
     private readonly repairs: RepairTasks,
   ) {
-    this.#possible = new PossibleFlows(lab);
+    this.#possible = new PossibleActions(lab);
   }
 
-  /** The flow whose dialog is open. */
-  get asked(): AskedFlow | null {
+  /** The action whose dialog is open. */
+  get asked(): RequestedAction | null {
     return this.#asked;
   }
 
@@ -50,17 +50,17 @@ export class FlowTasks {
     return this.#flows.length > 0 || this.repairs.all.length > 0;
   }
 
-  get #flows(): readonly FlowInfo[] {
-    return flowsWith(this.lab.recipe?.flows ?? [], this.lab.live?.request.settings ?? {});
+  get #flows(): readonly ActionInfo[] {
+    return actionsWith(this.lab.recipe?.flows ?? [], this.lab.live?.request.settings ?? {});
   }
 
-  /** Flows need a member of the cluster. A load balancer is none. */
+  /** Actions need a member of the cluster. A load balancer is none. */
   #isMember(node: string): boolean {
     return this.lab.live?.nodes.find(({ name }) => name === node)?.aside === undefined;
   }
 
-  /** Opens the dialog of a flow. It changes the present, so the present is shown. */
-  ask(flow: FlowInfo, node: string | null, settings: AskedFlow['settings'] = {}, refusal = ''): void {
+  /** Opens the dialog of an action. It changes the present, so the present is shown. */
+  ask(flow: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
     this.lab.past.live();
     this.#asked = { flow, node: flow.on === 'node' ? node : null, settings, refusal };
   }
@@ -69,8 +69,8 @@ export class FlowTasks {
     this.#asked = null;
   }
 
-  /** Starts a flow. Its steps are shown next to the canvas. @throws LabError as `lab.flow` does, shown by the dialog at the field */
-  async start(flow: FlowInfo, node: string | null, settings: Readonly<Record<string, Setting>>): Promise<void> {
+  /** Starts an action. Its steps are shown next to the canvas. @throws LabError as `lab.flow` does, shown by the dialog at the field */
+  async start(flow: ActionInfo, node: string | null, settings: Readonly<Record<string, Setting>>): Promise<void> {
     const { name, client } = this.lab;
     const { runId } = await client.call('lab.flow', {
       lab: name,
@@ -91,7 +91,7 @@ export class FlowTasks {
     return { title, lines: this.items(node).length === 0 ? [words.noneNow] : [] };
   }
 
-  /** What repairs the lab, then what can be done now with a node, or with the whole lab. The palette has all flows. */
+  /** What repairs the lab, then what can be done now with a node, or with the whole lab. The palette has all actions. */
   items(node: string | null): readonly MenuEntry[] {
     const on = this.#target(node);
     const repairs = this.repairs.all.map(({ id, title, run }): MenuItem => ({ id, title, run: () => void run() }));
@@ -104,7 +104,7 @@ export class FlowTasks {
     return node === null || !this.#isMember(node) || !this.has('node') ? null : node;
   }
 
-  #offered(node: string | null): readonly FlowInfo[] {
+  #offered(node: string | null): readonly ActionInfo[] {
     if (this.lab.live?.runId !== null) return [];
     const on = node === null ? 'lab' : 'node';
     const isRepair = (id: string) =>
@@ -115,7 +115,7 @@ export class FlowTasks {
   }
 
   #lines(node: string | null): readonly MenuEntry[] {
-    const line = (flow: FlowInfo): MenuItem => ({
+    const line = (flow: ActionInfo): MenuItem => ({
       id: `flow ${flow.id}`,
       title: words.asks(menuTitle(flow, node)),
       run: () => this.ask(flow, node),
@@ -125,20 +125,20 @@ export class FlowTasks {
     );
   }
 
-  /** Below the flows of a node, those of the whole lab in one line. */
+  /** Below the actions of a node, those of the whole lab in one line. */
   #labLine(): readonly MenuEntry[] {
     const items = this.#lines(null);
     return items.length === 0 ? [] : [{ id: 'lab', title: words.wholeLab, separator: true, items }];
   }
 
-  /** For the palette: the flows of the lab, then those of each node, also those that are not possible now. */
+  /** For the palette: the actions of the lab, then those of each node, also those that are not possible now. */
   actions(): readonly Action[] {
     const view = this.lab.live;
     if (view === null) return [];
     const unavailable = view.runId === null ? {} : { unavailable: words.busy };
-    const action = (flow: FlowInfo, node: string | null): Action => ({
+    const action = (flow: ActionInfo, node: string | null): Action => ({
       id: `flow:${flow.id}:${node ?? ''}`,
-      title: node === null ? words.palette(flow.title, view.name) : words.asks(flowTitle(flow, node)),
+      title: node === null ? words.palette(flow.title, view.name) : words.asks(actionTitle(flow, node)),
       group: node ?? flow.group,
       // The programs that it runs, e.g. `pg_rewind`.
       also: (flow.help.match(/`[^`]+`/g) ?? []).join(' '),
@@ -146,7 +146,7 @@ export class FlowTasks {
       run: () => this.ask(flow, node),
     });
     const members = view.nodes.filter(({ aside }) => aside === undefined);
-    const of = (on: FlowInfo['on']) => this.#flows.filter((flow) => flow.on === on);
+    const of = (on: ActionInfo['on']) => this.#flows.filter((flow) => flow.on === on);
     return [
       ...of('lab').map((flow) => action(flow, null)),
       ...members.flatMap(({ name }) => of('node').map((flow) => action(flow, name))),

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { FlowInfo } from '../../../shared/model/recipe.ts';
-import { flowsWith, groupsOf, isFor } from './choices.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import { actionsWith, groupsOf, isFor } from './choices.ts';
 
-const flow = (id: string, group: string): FlowInfo => ({
+const action = (id: string, group: string): ActionInfo => ({
   id,
   title: id,
   help: '',
@@ -10,10 +10,10 @@ const flow = (id: string, group: string): FlowInfo => ({
   on: 'lab',
   parameters: [],
 });
-const flows = [flow('a', 'Members'), flow('b', 'Instances'), flow('c', 'Members')];
+const actions = [action('a', 'Members'), action('b', 'Instances'), action('c', 'Members')];
 
-it('lists the flows of a group together, in the order of the recipe', () => {
-  expect(groupsOf(flows).map(({ title, flows: own }) => [title, ...own.map(({ id }) => id)])).toEqual([
+it('lists the actions of a group together, in the order of the recipe', () => {
+  expect(groupsOf(actions).map(({ title, flows: own }) => [title, ...own.map(({ id }) => id)])).toEqual([
     ['Members', 'a', 'c'],
     ['Instances', 'b'],
   ]);
@@ -21,7 +21,7 @@ it('lists the flows of a group together, in the order of the recipe', () => {
 
 it('folds the largest groups until a menu has at most 8 lines', () => {
   const many = (sizes: Readonly<Record<string, number>>) =>
-    groupsOf(Object.entries(sizes).flatMap(([group, size]) => Array.from({ length: size }, () => flow('x', group))));
+    groupsOf(Object.entries(sizes).flatMap(([group, size]) => Array.from({ length: size }, () => action('x', group))));
   const folded = (sizes: Readonly<Record<string, number>>) =>
     many(sizes).flatMap((group) => (group.folded ? [group.title] : []));
   expect(folded({ Roles: 4, Members: 4 })).toEqual([]);
@@ -32,9 +32,9 @@ it('folds the largest groups until a menu has at most 8 lines', () => {
   ]);
 });
 
-it('leaves out flows for labs with another setting', () => {
-  const all = [...flows, { ...flow('d', 'Members'), where: { setting: 'address', is: 'haproxy' } }];
-  expect(flowsWith(all, { address: 'vip' })).toEqual(flows);
-  expect(flowsWith(all, { address: 'haproxy' })).toEqual(all);
+it('leaves out actions for labs with another setting', () => {
+  const all = [...actions, { ...action('d', 'Members'), where: { setting: 'address', is: 'haproxy' } }];
+  expect(actionsWith(all, { address: 'vip' })).toEqual(actions);
+  expect(actionsWith(all, { address: 'haproxy' })).toEqual(all);
   expect(isFor({}, {})).toBe(true);
 });

@@ -1,16 +1,16 @@
-import type { FlowInfo, Where } from '../../../shared/model/recipe.ts';
+import type { ActionInfo, Where } from '../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
 
 /** Whether something applies to a lab with these settings. */
 export const isFor = ({ where }: { readonly where?: Where }, settings: Readonly<Record<string, Setting>>): boolean =>
   where === undefined || settings[where.setting] === where.is;
 
-/** The flows of a lab with these settings. */
-export function flowsWith(
-  flows: readonly FlowInfo[],
+/** The actions of a lab with these settings. */
+export function actionsWith(
+  actions: readonly ActionInfo[],
   settings: Readonly<Record<string, Setting>>,
-): readonly FlowInfo[] {
-  return flows.filter((flow) => isFor(flow, settings));
+): readonly ActionInfo[] {
+  return actions.filter((action) => isFor(action, settings));
 }
 
 /** The values of a form: the defaults, apart from those of a remedy. These are text if they are from its command. */
@@ -25,10 +25,10 @@ export function valuesOf(
   return Object.fromEntries(parameters.map((one) => [one.key, valueOf(one)]));
 }
 
-/** Flows of one group. A folded group is one line of a menu, which opens a menu of its own. */
-export interface FlowGroup {
+/** Actions of one group. A folded group is one line of a menu, which opens a menu of its own. */
+export interface ActionGroup {
   readonly title: string;
-  readonly flows: readonly FlowInfo[];
+  readonly flows: readonly ActionInfo[];
   readonly folded: boolean;
 }
 
@@ -36,14 +36,14 @@ export interface FlowGroup {
 const mostLines = 8;
 
 /**
- * Flows by group, in the order in which the recipe first names each group. If there are more than {@link mostLines}, the largest groups are
+ * Actions by group, in the order in which the recipe first names each group. If there are more than {@link mostLines}, the largest groups are
  * folded, of equal ones the last.
  */
-export function groupsOf(flows: readonly FlowInfo[]): readonly FlowGroup[] {
-  const titles = [...new Set(flows.map(({ group }) => group))];
-  const groups = titles.map((title) => ({ title, flows: flows.filter(({ group }) => group === title) }));
+export function groupsOf(actions: readonly ActionInfo[]): readonly ActionGroup[] {
+  const titles = [...new Set(actions.map(({ group }) => group))];
+  const groups = titles.map((title) => ({ title, flows: actions.filter(({ group }) => group === title) }));
   const folded = new Set<string>();
-  let lines = flows.length;
+  let lines = actions.length;
   for (const { title, flows: own } of groups.toReversed().toSorted((a, b) => b.flows.length - a.flows.length)) {
     if (lines <= mostLines || own.length === 1) break;
     folded.add(title);

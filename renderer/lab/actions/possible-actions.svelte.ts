@@ -3,8 +3,8 @@ import type { LabState } from '../lab-state.svelte.ts';
 /** Milliseconds. Events of one change come shortly after each other. */
 const pause = 200;
 
-/** Which flows can be started now. The backend knows this from their plans. */
-export class PossibleFlows {
+/** Which actions can be started now. The backend knows this from their plans. */
+export class PossibleActions {
   /** Ids by node. Those for the whole lab have an empty name. */
   #known = $state.raw<Readonly<Record<string, readonly string[]>>>({});
   // Values of their own, because there is a new view several times a second.
@@ -13,9 +13,9 @@ export class PossibleFlows {
 
   constructor(private readonly lab: LabState) {}
 
-  /** True while this is not known: if such a flow is started, the backend refuses it and says why. */
-  has(flow: string, node: string | null): boolean {
-    return this.#known[node ?? '']?.includes(flow) ?? true;
+  /** True while this is not known: if such an action is started, the backend refuses it and says why. */
+  has(action: string, node: string | null): boolean {
+    return this.#known[node ?? '']?.includes(action) ?? true;
   }
 
   /** Asks for the whole lab and the selected node, and again after each change. For an effect. */
@@ -40,7 +40,7 @@ export class PossibleFlows {
     const { client, name } = this.lab;
     const input = { lab: name, ...(node === null ? {} : { node }) };
     // Without an answer this is not known any more, see `has`.
-    const ids = await client.call('lab.possibleFlows', input).catch(() => null);
+    const ids = await client.call('lab.possibleActions', input).catch(() => null);
     if (signal.aborted) return;
     const others = Object.entries(this.#known).filter(([key]) => key !== (node ?? ''));
     this.#known = Object.fromEntries(ids === null ? others : [...others, [node ?? '', ids]]);

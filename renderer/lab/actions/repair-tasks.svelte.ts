@@ -9,7 +9,7 @@ import type { Shell } from '../../lib/shell.svelte.ts';
 import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import type { FlowTasks } from './action-tasks.svelte.ts';
+import type { ActionTasks } from './action-tasks.svelte.ts';
 
 /** A remedy as a button or a line of a menu. */
 export interface Repair {
@@ -21,7 +21,7 @@ export interface Repair {
 
 interface Parts {
   readonly tasks: NodeTasks;
-  readonly flows: FlowTasks;
+  readonly flows: ActionTasks;
   typeInto(node: string, command: string): void;
 }
 

@@ -16,7 +16,7 @@ const step = (note: string, more: Partial<StepView> = {}): StepView => ({
 const steps = [step('2 leads'), step('node-3 took it', { hasResult: true }), step('a remark')];
 const run = (more: Partial<RunView>) => ({ kind: 'flow', state: 'done', steps, ...more }) as RunView;
 
-it('the headline of a finished flow is its last result, not its last remark', () => {
+it('the headline of a finished action is its last result, not its last remark', () => {
   expect(resultOf(run({}))).toBe('node-3 took it');
   expect(resultOf(run({ state: 'running' }))).toBeNull();
   expect(resultOf(run({ kind: 'deploy' }))).toBeNull();

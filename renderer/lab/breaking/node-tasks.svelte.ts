@@ -37,9 +37,9 @@ const words = labWords.break;
 interface NodeDoors {
   openShell(node: string): void;
   openLogs(node: string): void;
-  /** The menu of the recipe's flows on a node. */
+  /** The menu of the recipe's actions on a node. */
   openFlows(node: string): void;
-  hasFlows(node: string): boolean;
+  hasActions(node: string): boolean;
   openBreak(node: string): void;
 }
 
@@ -121,8 +121,8 @@ export class NodeTasks {
     return icons[action];
   }
 
-  #flowItem({ name: node }: NodeView): readonly MenuItem[] {
-    if (!this.doors.hasFlows(node)) return [];
+  #recipeItem({ name: node }: NodeView): readonly MenuItem[] {
+    if (!this.doors.hasActions(node)) return [];
     return [{ id: 'do', title: labWords.flows.item, icon: ListChecks, run: () => this.doors.openFlows(node) }];
   }
 
@@ -168,7 +168,7 @@ export class NodeTasks {
     return [
       { id: 'shell', title: words.shell, icon: SquareTerminal, keys: 'Enter', run: () => this.doors.openShell(node) },
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.doors.openLogs(node) },
-      ...this.#flowItem(seen),
+      ...this.#recipeItem(seen),
       ...changes.map((item, index) => ({ ...item, separator: index === 0 })),
       ...this.#removeItem(seen),
     ];

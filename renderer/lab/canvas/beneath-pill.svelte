@@ -1,14 +1,14 @@
 <script lang="ts">
   import Mark from '../../parts/mark.svelte';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import type { Place } from './layout.ts';
+  import type { Point } from './layout.ts';
 
   interface Props {
     name: string;
     /** Shown next to the name. May be empty. */
     state: string;
     /** Its middle, in world units. */
-    place: Place;
+    place: Point;
     /** Maximum width in world units. */
     room: number;
     /** In a monospace font, e.g. for a port. */

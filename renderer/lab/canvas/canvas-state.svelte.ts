@@ -3,7 +3,7 @@ import type { LabState } from '../lab-state.svelte.ts';
 import { keepStored, placesSchema, readStored } from '../stored.ts';
 import { boxAt, formAt, formBox, sideMargin, type Form, type Size } from './form.ts';
 import { hasLogical, layersOf } from './layers.ts';
-import { arcsBelow, layoutNodes, withChosen, type Layout, type Place } from './layout.ts';
+import { arcsBelow, layoutNodes, withChosen, type Layout, type Point } from './layout.ts';
 import { entitiesHeight } from './entities.ts';
 import { byHost } from './hosts.ts';
 import { logicalHeight } from './logical.ts';
@@ -13,9 +13,9 @@ const barsUnderTiles = 3;
 
 /** Layout of the canvas, and the form of its nodes at the current zoom. Panning does not change it. */
 export class CanvasState {
-  #chosen = $state.raw<Readonly<Record<string, Place>>>({});
+  #chosen = $state.raw<Readonly<Record<string, Point>>>({});
   /** The positions before each move since the page was opened, for undo. The newest is the last. */
-  readonly #before: Readonly<Record<string, Place>>[] = [];
+  readonly #before: Readonly<Record<string, Point>>[] = [];
   /** Size of the canvas in CSS pixels, without the controls at its lower edge. */
   screen = $state.raw<Size>({ width: 0, height: 0 });
   zoom = $state(1);
@@ -26,7 +26,7 @@ export class CanvasState {
   /** The maximum number of bars below the nodes. It depends on the room that the nodes leave. */
   readonly mostBars: number;
   readonly layout: Layout;
-  readonly places: ReadonlyMap<string, Place>;
+  readonly places: ReadonlyMap<string, Point>;
   /** The upper edge and the middle of the area below the nodes, in world units. */
   readonly floor: number;
   readonly center: number;
@@ -83,7 +83,7 @@ export class CanvasState {
   }
 
   /** Stores the positions of nodes that the user moved. */
-  choose(moved: readonly (readonly [string, Place])[]): void {
+  choose(moved: readonly (readonly [string, Point])[]): void {
     this.#before.push(this.#chosen);
     this.#keep({ ...this.#chosen, ...Object.fromEntries(moved) });
   }
@@ -95,7 +95,7 @@ export class CanvasState {
     return before !== undefined;
   }
 
-  #keep(chosen: Readonly<Record<string, Place>>): void {
+  #keep(chosen: Readonly<Record<string, Point>>): void {
     this.#chosen = chosen;
     keepStored(this.storage, this.lab.name, 'places', chosen);
   }

@@ -4,7 +4,7 @@ import { count } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
 import { hasFailed } from './failed.ts';
 import { formBox } from './form.ts';
-import { arcsBelow, type Layout, type Place } from './layout.ts';
+import { arcsBelow, type Layout, type Point } from './layout.ts';
 
 const words = labWords.entities;
 
@@ -16,7 +16,7 @@ export interface EntityPill {
   readonly pending: boolean;
   readonly failed: boolean;
   readonly node: string;
-  readonly place: Place;
+  readonly place: Point;
   /** Maximum width in world units. */
   readonly room: number;
   /** The line from the card to the pill. */
@@ -112,7 +112,7 @@ export function entitiesHeight(entities: readonly EntityView[], most: number, no
 /** The layer below the nodes. Pills follow their nodes; bars are below all of them. */
 export function entityDrawing(
   layout: Layout,
-  places: ReadonlyMap<string, Place>,
+  places: ReadonlyMap<string, Point>,
   entities: readonly EntityView[],
   most: number,
 ): EntityDrawing {
@@ -149,14 +149,14 @@ export function entityDrawing(
   };
 }
 
-function linesTo(bars: readonly EntityBar[], places: ReadonlyMap<string, Place>): EntityDrawing['lines'] {
+function linesTo(bars: readonly EntityBar[], places: ReadonlyMap<string, Point>): EntityDrawing['lines'] {
   return [...places].flatMap(([node, at]) => {
     const last = bars.findLast((bar) => bar.dots.some((dot) => dot.node === node));
     return last === undefined ? [] : [{ node, path: `M${String(at.x)} ${String(at.y)}V${String(last.y)}` }];
   });
 }
 
-function pillsOf(node: string, at: Place, half: number, own: readonly EntityView[], layout: Layout): EntityPill[] {
+function pillsOf(node: string, at: Point, half: number, own: readonly EntityView[], layout: Layout): EntityPill[] {
   const here = own.filter(({ on }) => on[0]?.node === node);
   const fits = layout.base === 'card' ? 2 : 1;
   const y = at.y + half + 26;

@@ -1,14 +1,14 @@
 import type { Node } from '@xyflow/svelte';
 import type { Card } from './card.ts';
 import type { Size } from './form.ts';
-import type { Place } from './layout.ts';
+import type { Point } from './layout.ts';
 
 /** A node of the lab for xyflow. */
 export type CardNode = Node<{ card: Card }>;
 
 export interface Shown {
   readonly cards: ReadonlyMap<string, Card>;
-  readonly places: ReadonlyMap<string, Place>;
+  readonly places: ReadonlyMap<string, Point>;
   readonly selected: readonly string[];
   /** Size of a node in world units. */
   readonly box: Size;

@@ -1,7 +1,7 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { Card } from './card.ts';
 import type { Size } from './form.ts';
-import type { Place } from './layout.ts';
+import type { Point } from './layout.ts';
 
 /** The names of the nodes, those of the same host next to each other. Without hosts, the order does not change. */
 export function byHost(cards: ReadonlyMap<string, Card>): readonly string[] {
@@ -10,7 +10,7 @@ export function byHost(cards: ReadonlyMap<string, Card>): readonly string[] {
 }
 
 /** The frame around neighbours on the same host, in world units. */
-export interface HostFrame extends Place, Size {
+export interface HostFrame extends Point, Size {
   /** Unique on the canvas. */
   readonly id: string;
   readonly host: string;
@@ -28,11 +28,11 @@ const gap = { side: 7, top: 18 };
  */
 export function hostFrames(
   cards: ReadonlyMap<string, Card>,
-  places: ReadonlyMap<string, Place>,
+  places: ReadonlyMap<string, Point>,
   box: Size,
   pitch: Size,
 ): readonly HostFrame[] {
-  const runs: { readonly host: string; readonly names: string[]; last: Place }[] = [];
+  const runs: { readonly host: string; readonly names: string[]; last: Point }[] = [];
   for (const name of byHost(cards)) {
     const host = cards.get(name)?.host ?? '';
     const at = places.get(name);

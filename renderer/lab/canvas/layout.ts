@@ -1,7 +1,7 @@
 import { formAt, formBox, formPitch, formsForCount, sideMargin, type Form, type Size } from './form.ts';
 
 /** A point on the canvas in world units. For a node, it is the centre. */
-export interface Place {
+export interface Point {
   readonly x: number;
   readonly y: number;
 }
@@ -28,7 +28,7 @@ export interface Layout {
   readonly columns: number;
   /** The y coordinate of each row's centre, from top to bottom. */
   readonly rows: readonly number[];
-  readonly places: ReadonlyMap<string, Place>;
+  readonly places: ReadonlyMap<string, Point>;
   /** The area that contains everything. */
   readonly bounds: { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 }
@@ -114,7 +114,7 @@ function bestColumns(count: number, base: Form, screen: Size, rooms: Rooms): { c
 function place(names: readonly string[], base: Form, columns: number, rooms: Rooms): Layout {
   const pitch = formPitch[base];
   const size = extent(names.length, base, columns, rooms);
-  const places = new Map<string, Place>();
+  const places = new Map<string, Point>();
   names.forEach((name, index) => {
     places.set(name, { x: (index % columns) * pitch.width, y: Math.floor(index / columns) * pitch.height });
   });
@@ -136,7 +136,7 @@ function place(names: readonly string[], base: Form, columns: number, rooms: Roo
 export const gridStep = 16;
 
 /** The positions of a layout, with those that the user chose instead. Positions of removed nodes are ignored. */
-export function withChosen(layout: Layout, chosen: Readonly<Record<string, Place>>): ReadonlyMap<string, Place> {
+export function withChosen(layout: Layout, chosen: Readonly<Record<string, Point>>): ReadonlyMap<string, Point> {
   return new Map([...layout.places].map(([name, at]) => [name, chosen[name] ?? at]));
 }
 

@@ -1,7 +1,7 @@
 import type { LogicalPortView, LogicalView } from '../../../shared/model/lab.ts';
 import { count } from '../../lib/format.ts';
 import { networkWords } from '../network/words.ts';
-import type { Layout, Place } from './layout.ts';
+import type { Layout, Point } from './layout.ts';
 
 /** One workload port below its node, or several. */
 export interface PortPill {
@@ -9,7 +9,7 @@ export interface PortPill {
   readonly name: string;
   /** The address, or what is wrong. */
   readonly detail: string;
-  readonly place: Place;
+  readonly place: Point;
   /** It has no connection. */
   readonly isOff: boolean;
   /** The line from its node. */
@@ -32,7 +32,7 @@ export const summaryAt = (floor: number): number => floor + drop.summary;
 /** The nodes that the ports are drawn under. */
 export interface Ground {
   readonly layout: Layout;
-  readonly places: ReadonlyMap<string, Place>;
+  readonly places: ReadonlyMap<string, Point>;
   readonly floor: number;
   runs(node: string): boolean;
 }

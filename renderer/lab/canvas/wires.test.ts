@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { formBox } from './form.ts';
-import { arcsBelow, layoutNodes, type Place } from './layout.ts';
+import { arcsBelow, layoutNodes, type Point } from './layout.ts';
 import { busOf, tunnelWires } from './wires.ts';
 
 const wide = { width: 1096, height: 430 };
@@ -21,7 +21,7 @@ describe('busOf', () => {
   it('draws a line per row with a trunk, and follows a node dragged beyond its end', () => {
     const six = layoutNodes(['a', 'b', 'c', 'd', 'e', 'f'], wide);
     expect(busOf(six, six.places).path.match(/H/g)).toHaveLength(six.rows.length);
-    const moved = new Map<string, Place>([...three.places, ['node-3', { x: 2000, y: 320 }]]);
+    const moved = new Map<string, Point>([...three.places, ['node-3', { x: 2000, y: 320 }]]);
     const bus = busOf(three, moved);
     expect(Math.max(...numbers(bus.path))).toBe(2160);
     expect(bus.drops[2]?.path).toBe(`M2000 ${String(bus.start.y)}V320`);
@@ -62,7 +62,7 @@ describe('tunnelWires', () => {
   });
 
   it('takes its ends from the nodes', () => {
-    const moved = new Map<string, Place>([...three.places, ['node-2', { x: 372, y: 160 }]]);
+    const moved = new Map<string, Point>([...three.places, ['node-2', { x: 372, y: 160 }]]);
     const [wire] = tunnelWires(three, moved, [{ ...up, from: 'node-1', to: 'node-2' }]);
     expect(wire?.path).toBe('M0 0L372 160');
   });

@@ -1,13 +1,13 @@
 import type { NetworkView, TunnelView } from '../../../shared/model/lab.ts';
 import { formBox, sideMargin } from './form.ts';
-import { arcDepth, busRise, type Layout, type Place } from './layout.ts';
+import { arcDepth, busRise, type Layout, type Point } from './layout.ts';
 
 /** Lines go from centre to centre. The cards are drawn on top and hide their ends. */
 const n = (value: number): string => String(Math.round(value * 10) / 10);
 
 export interface Drop {
   readonly node: string;
-  readonly ring: Place;
+  readonly ring: Point;
   readonly path: string;
 }
 
@@ -15,9 +15,9 @@ export interface Bus {
   /** A line above each row. Several rows are connected by a trunk at the left. */
   readonly path: string;
   /** Left end of the first line, for the label above it. */
-  readonly start: Place;
+  readonly start: Point;
   /** Position of a label between two networks, to the right of the first node's line. */
-  readonly between: Place;
+  readonly between: Point;
   /** One per node. None for tiles and cells. */
   readonly drops: readonly Drop[];
 }
@@ -39,7 +39,7 @@ export function busNetworks(networks: readonly NetworkView[]): readonly NetworkV
  * @param index 0 for the lowest network, 1 for the one above it
  * @param of number of networks
  */
-export function busOf(layout: Layout, places: ReadonlyMap<string, Place>, index = 0, of = 1): Bus {
+export function busOf(layout: Layout, places: ReadonlyMap<string, Point>, index = 0, of = 1): Bus {
   const detailed = layout.base === 'card' || layout.base === 'small';
   const heights = (detailed ? layout.rows : layout.rows.slice(0, 1)).map(
     (y, row) => y - busRise(layout.base, index, row),
@@ -71,7 +71,7 @@ export interface TunnelWire {
   readonly state: TunnelView['state'];
   readonly path: string;
   /** The middle of a straight line, or a point next to an arc. */
-  readonly label: Place;
+  readonly label: Point;
 }
 
 /** Identifies a tunnel. The order of its ends does not matter. */
@@ -87,7 +87,7 @@ export const maxTunnels = 6;
  */
 export function tunnelWires(
   layout: Layout,
-  places: ReadonlyMap<string, Place>,
+  places: ReadonlyMap<string, Point>,
   tunnels: readonly TunnelView[],
 ): readonly TunnelWire[] {
   const wires = tunnels.flatMap((tunnel): TunnelWire[] => {
@@ -103,7 +103,7 @@ export function tunnelWires(
   return wires.sort((x, y) => rank[x.state] - rank[y.state]);
 }
 
-function route(layout: Layout, from: Place, to: Place): { path: string; label: Place } {
+function route(layout: Layout, from: Point, to: Point): { path: string; label: Point } {
   const span = (to.x - from.x) / layout.pitch.width;
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
   const isDense = layout.base === 'tile' || layout.base === 'cell';

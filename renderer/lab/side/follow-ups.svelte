@@ -9,7 +9,7 @@
 
   interface Props {
     made: Made;
-    /** Continues with a flow, counted from 1. One more than their number skips all that are not done. Null while a run changes the lab. */
+    /** Continues with an action, counted from 1. One more than their number skips all that are not done. Null while a run changes the lab. */
     onContinue: ((from: number) => void) | null;
   }
   let { made, onContinue }: Props = $props();
@@ -21,7 +21,8 @@
     left: 'stopped',
     unknown: 'warn',
   };
-  const titleOf = ({ title, on, with: settings }: FollowUp): string => pageWords.options.nextFlow(title, on, settings);
+  const titleOf = ({ title, on, with: settings }: FollowUp): string =>
+    pageWords.options.nextAction(title, on, settings);
   const isOpen = ({ state }: FollowUp): boolean => state !== 'done' && state !== 'left';
 </script>
 

@@ -9,7 +9,7 @@
   import Menu from '../../parts/menu.svelte';
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
-  import type { FlowTasks } from '../actions/action-tasks.svelte.ts';
+  import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import PanelHead from './panel-head.svelte';
@@ -17,7 +17,7 @@
   interface Props {
     node: NodeView;
     tasks: NodeTasks;
-    flows: FlowTasks;
+    flows: ActionTasks;
     breaks: BreakList;
     onOpenShell: (node: string) => void;
   }

@@ -2,7 +2,7 @@
   import type { NodeView, Warning } from '../../../shared/model/lab.ts';
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
-  import type { FlowTasks } from '../actions/action-tasks.svelte.ts';
+  import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import type { Made } from '../made.svelte.ts';
   import { labWords } from '../words.ts';
@@ -21,7 +21,7 @@
   interface Props {
     node: NodeView;
     tasks: NodeTasks;
-    flows: FlowTasks;
+    flows: ActionTasks;
     breaks: BreakList;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;

@@ -3,7 +3,7 @@
   import { forecast } from '../breaking/expect.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { tunnelKey } from '../canvas/wires.ts';
-  import type { FlowTasks } from '../actions/action-tasks.svelte.ts';
+  import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import type { Made } from '../made.svelte.ts';
   import ObjectPanel from '../network/side/object-panel.svelte';
@@ -17,7 +17,7 @@
 
   interface Props {
     tasks: NodeTasks;
-    flows: FlowTasks;
+    flows: ActionTasks;
     breaks: BreakList;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;

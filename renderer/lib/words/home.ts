@@ -113,7 +113,7 @@ export const homeWords = {
     showMistake: (fields: number) => (fields === 1 ? 'Show the mistake' : `Show the first of ${fields} mistakes`),
     mib: 'MiB',
     afterDeploy: 'After the deploy:',
-    nextFlow: (title: string, node: string | undefined, settings: Readonly<Record<string, unknown>>) =>
+    nextAction: (title: string, node: string | undefined, settings: Readonly<Record<string, unknown>>) =>
       [
         `${title}${node === undefined ? '' : ` on ${node}`}`,
         ...Object.entries(settings).map(([key, value]) => `${key} ${String(value)}`),

@@ -114,7 +114,7 @@ export const runWords = {
       `${count(containers, 'container')} and ${count(networks, 'network')}`,
     createdSoFar: (objects: string) => `Created so far: ${objects}. Cancel removes all of it.`,
     createdNothing: 'Nothing created so far.',
-    flowChanges: 'Changes that the commands made in the cluster are kept.',
+    actionChanges: 'Changes that the commands made in the cluster are kept.',
     undoRemoves: (objects: string) => `Undo removes what this run created: ${objects}.`,
     announceStep: (at: number, all: number, title: string) => `Step ${at} of ${all}: ${title}`,
     announceFailure: (title: string, message: string) => `${inQuotes(title)} failed. ${message}`,

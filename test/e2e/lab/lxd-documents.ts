@@ -28,7 +28,7 @@ export function documentsFor({ request, nodes }: LabView): LabDocuments {
   };
 }
 
-/** Three flows of a lab file. The backend ended during the second. */
+/** Three actions of a lab file. The backend ended during the second. */
 export const followUps: readonly FollowUp[] = [
   { do: 'max-voters', with: { value: 5 }, title: 'Set cluster.max_voters', state: 'done' },
   { do: 'pool', with: { name: 'data', early: true }, title: 'Create a storage pool', state: 'begun' },

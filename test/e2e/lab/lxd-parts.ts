@@ -1,10 +1,10 @@
 import type { EntitiesView, EntityView, MemberView } from '../../../shared/model/lab.ts';
-import type { FlowInfo } from '../../../shared/model/recipe.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
 
 /** Objects of an LXD lab, to show its screen without containers. Only for tests. */
 
-const flow = (group: string, id: string, title: string, help: string, more: Partial<FlowInfo> = {}): FlowInfo => ({
+const flow = (group: string, id: string, title: string, help: string, more: Partial<ActionInfo> = {}): ActionInfo => ({
   id,
   title,
   help,
@@ -14,7 +14,7 @@ const flow = (group: string, id: string, title: string, help: string, more: Part
   ...more,
 });
 
-const flows: readonly FlowInfo[] = [
+const flows: readonly ActionInfo[] = [
   flow('Settings', 'max-voters', 'Set cluster.max_voters', 'How many members vote. LXD takes odd numbers from 3 on.', {
     parameters: [
       { key: 'value', title: 'Value', help: '', type: 'integer', default: 5, min: -99, max: 99, unit: 'members' },

@@ -5,10 +5,10 @@ import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { labView } from './views.ts';
 
 /** Where the address is: the number of a node, or null for none. */
-type Place = number | null;
+type NodeNumber = number | null;
 
 /** A Pacemaker lab of three nodes, in the form that the backend sends. Only for tests. */
-export function pacemakerView(address: Place): LabView {
+export function pacemakerView(address: NodeNumber): LabView {
   const base = labView({ nodes: 3 });
   const promoted = address ?? 1;
   const nodes = [1, 2, 3];

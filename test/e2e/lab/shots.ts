@@ -3,7 +3,7 @@ import { chromium, type Page } from '@playwright/test';
 import { mkdirSync } from 'node:fs';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { Door } from './door.ts';
-import { poolRun } from './flow-run.ts';
+import { poolRun } from './action-run.ts';
 import { documentsFor, followUps } from './lxd-documents.ts';
 import { lxdView, type LxdShape } from './lxd-views.ts';
 import { addressEvents, pacemakerView } from './pacemaker-view.ts';
@@ -23,7 +23,7 @@ const states: Readonly<
       readonly database?: string;
       readonly shells?: number;
       readonly kill?: boolean;
-      /** The open Actions menu, the dialog of a flow (by its title), or its run. */
+      /** The open Actions menu, the dialog of an action (by its title), or its run. */
       readonly flow?: string;
       /** The dialog of preseeds with one of them. With `form`: the form of another lab that is filled in with them. */
       readonly documents?: string;
@@ -108,9 +108,9 @@ function viewOf({ lxd, address, ...shape }: (typeof states)[string]): LabView {
   return lxd === undefined ? labView(shape) : lxdView(lxd);
 }
 
-/** Opens the Actions menu of the lab or of the selected node, the dialog of a flow, or its run. */
-async function showFlow(page: Page, door: Door, flow: string): Promise<void> {
-  if (flow === 'node')
+/** Opens the Actions menu of the lab or of the selected node, the dialog of an action, or its run. */
+async function showAction(page: Page, door: Door, action: string): Promise<void> {
+  if (action === 'node')
     return page
       .getByRole('complementary')
       .getByRole('button', { name: /^Actions/ })
@@ -119,9 +119,9 @@ async function showFlow(page: Page, door: Door, flow: string): Promise<void> {
     .getByRole('banner')
     .getByRole('button', { name: /^Actions/ })
     .click();
-  if (flow === 'menu') return;
-  const isRun = flow === 'run';
-  await page.getByRole('menuitem', { name: isRun ? 'Create a storage pool…' : flow }).click();
+  if (action === 'menu') return;
+  const isRun = action === 'run';
+  await page.getByRole('menuitem', { name: isRun ? 'Create a storage pool…' : action }).click();
   if (!isRun) return;
   door.run(poolRun('done'));
   door.answers['lab.flow'] = () => ({ runId: 'run-7' });
@@ -154,7 +154,7 @@ for (const [name, shape] of Object.entries(states)) {
       page.on('console', (message) => message.type() === 'error' && console.log(name, message.text()));
       page.on('pageerror', (error) => console.log(name, error.message));
       const made = viewOf(shape);
-      const asked = followUps.map(({ do: flow, with: settings }) => ({ do: flow, with: settings }));
+      const asked = followUps.map(({ do: action, with: settings }) => ({ do: action, with: settings }));
       const view = shape.follow === true ? { ...made, request: { ...made.request, then: asked } } : made;
       const door = new Door(view, record(view, shape.kill === true ? (view.nodes[0]?.name ?? null) : null));
       door.answers['lab.documents'] = () => documentsFor(view);
@@ -174,7 +174,7 @@ for (const [name, shape] of Object.entries(states)) {
         await page.locator(`[data-node="${shape.select}"]`).click({ position: { x: 4, y: 4 } });
       if (shape.database !== undefined) await page.getByRole('button', { name: shape.database }).first().click();
       if (shape.together === true) await page.getByRole('button', { name: 'Type in all terminals' }).click();
-      if (shape.flow !== undefined) await showFlow(page, door, shape.flow);
+      if (shape.flow !== undefined) await showAction(page, door, shape.flow);
       if (shape.documents !== undefined) await showDocuments(page, shape.documents);
       await page.mouse.move(5, height - 5);
       await page.waitForFunction(() =>

@@ -6,9 +6,9 @@ import type { Setting } from '../../../shared/model/request.ts';
 import type { FoundNode } from '../../../electron/engines/engine.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step, StepOf } from '../../../electron/steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../electron/recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../electron/recipes/recipe.ts';
 import { lxdDialect, type Dialect } from '../../../electron/products/lxd/dialect.ts';
-import { lxdFlows } from '../../../electron/products/lxd/actions/index.ts';
+import { lxdActions } from '../../../electron/products/lxd/actions/index.ts';
 
 /** How a node of the lab is: what it is in the database, or that it is dead. */
 export type NodeRole = 'leader' | 'voter' | 'standby' | 'spare' | 'dead';
@@ -63,7 +63,7 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
   } as unknown as LabView;
 }
 
-/** What differs from a healthy lab of three on which a flow is started with its defaults. */
+/** What differs from a healthy lab of three on which an action is started with its defaults. */
 export interface Given {
   readonly roles?: readonly NodeRole[];
   readonly node?: string;
@@ -77,25 +77,25 @@ export interface Given {
 /** A healthy lab. */
 export const three: readonly NodeRole[] = ['leader', 'voter', 'voter'];
 
-/** @throws when there is no such flow */
-export function flowOf(id: string, dialect: Dialect = lxdDialect): RecipeFlow {
-  const flow = lxdFlows(dialect).find(({ info }) => info.id === id);
-  if (flow === undefined) throw new Error(`No flow ${id}`);
-  return flow;
+/** @throws when there is no such action */
+export function actionOf(id: string, dialect: Dialect = lxdDialect): RecipeAction {
+  const action = lxdActions(dialect).find(({ info }) => info.id === id);
+  if (action === undefined) throw new Error(`No flow ${id}`);
+  return action;
 }
 
-/** The plan of a flow, checked first as a lab file is. @throws LabError as the flow does */
+/** The plan of an action, checked first as a lab file is. @throws LabError as the action does */
 export function plan(id: string, given: Given = {}): readonly Step[] {
-  const flow = flowOf(id, given.dialect);
+  const action = actionOf(id, given.dialect);
   const roles = given.roles ?? three;
   const nodes = roles.map((role, i) => {
     const state = role === 'dead' ? 'stopped' : 'running';
     const labels = { 'io.quorate.volumes': `["a-node-${i + 1}-data"]` };
     return { node: `node-${i + 1}`, name: `a-node-${i + 1}`, id: `${i}`, state, labels } as unknown as FoundNode;
   });
-  const settings = Object.fromEntries(flow.info.parameters.map(({ key, default: value }) => [key, value]));
+  const settings = Object.fromEntries(action.info.parameters.map(({ key, default: value }) => [key, value]));
   const { kind } = given.dialect ?? lxdDialect;
-  const lab: FlowRequest = {
+  const lab: ActionRequest = {
     request: { name: 'a', recipe: kind, nodes: 3, memoryMiB: 256, settings: { instances: given.instances === true } },
     subnets: { mgmt: '172.28.31' },
     image: `quorate/${kind}:1`,
@@ -106,8 +106,8 @@ export function plan(id: string, given: Given = {}): readonly Step[] {
     node: given.node ?? null,
     settings: { ...settings, ...given.set },
   };
-  flow.check?.(lab);
-  return flow.plan(lab);
+  action.check?.(lab);
+  return action.plan(lab);
 }
 
 /** Lines a user would type, with where. */

@@ -1,8 +1,8 @@
 import type { WatchedNode } from '../../../electron/observe/node-sources.ts';
-import type { Place, ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
+import type { AddressBook, ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
 import type { ServerReport } from '../../../electron/products/postgres/observe/report.ts';
 
-export const place: Place = {
+export const place: AddressBook = {
   nodeAt: (host) => (/^172\.28\.0\.1\d$/.test(host) ? `node-${host.slice(-1)}` : null),
   addressOf: (node) => `172.28.0.1${node.slice(-1)}`,
 };

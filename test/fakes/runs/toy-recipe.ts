@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FlowInfo } from '../../../shared/model/recipe.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { NodeCommand, Step } from '../../../electron/steps/step.ts';
 import { commandsStep, on, procedureStep } from '../../../electron/recipes/commands.ts';
 import {
@@ -9,9 +9,9 @@ import {
   placeOf,
   type NodeKind,
 } from '../../../electron/recipes/lab-objects.ts';
-import { defineRecipe, type FlowRequest, type RecipeFlow } from '../../../electron/recipes/recipe.ts';
+import { defineRecipe, type ActionRequest, type RecipeAction } from '../../../electron/recipes/recipe.ts';
 
-const info = (id: string, on: FlowInfo['on'], keys: readonly string[] = []): FlowInfo => ({
+const info = (id: string, on: ActionInfo['on'], keys: readonly string[] = []): ActionInfo => ({
   id,
   on,
   title: id,
@@ -28,9 +28,9 @@ const commands = (id: string, words: readonly string[], undo: readonly NodeComma
   ...(undo.length === 0 ? {} : { undo, nothingToUndo: (output) => output.includes('not found') }),
 });
 
-const setFlow: RecipeFlow = {
+const setAction: RecipeAction = {
   info: info('set', 'lab', ['value']),
-  check: ({ settings }: Pick<FlowRequest, 'settings'>) => {
+  check: ({ settings }: Pick<ActionRequest, 'settings'>) => {
     if (settings['value'] !== 'never') return;
     throw new LabError('input/invalid', 'Never.', { field: 'settings.value', fix: 'x' });
   },
@@ -39,7 +39,7 @@ const setFlow: RecipeFlow = {
     commands('show', ['show']),
   ],
 };
-const cutFlow: RecipeFlow = {
+const cutAction: RecipeAction = {
   info: info('cut', 'node'),
   plan: ({ node }) => [
     { kind: 'power-cut', id: 'cut', title: 'Cut', timeout: 1000, nodes: [node ?? ''] },
@@ -56,7 +56,7 @@ const cutFlow: RecipeFlow = {
   ],
 };
 const say = (word: string) => on('node-1', word);
-const switchFlow: RecipeFlow = {
+const switchAction: RecipeAction = {
   info: info('switch', 'lab'),
   plan: () => [
     commandsStep('stop', 'Stop', [[say('stop')]], {
@@ -110,7 +110,7 @@ export const toyRecipe = defineRecipe({
     commands('leave', ['leave', node, ...(force ? ['--force'] : [])]),
     { kind: 'remove-nodes', id: 'remove', title: 'Remove', timeout: 1000, nodes: [node] },
   ],
-  flows: [setFlow, cutFlow, switchFlow],
+  flows: [setAction, cutAction, switchAction],
   observe: () => {
     throw new Error('Not used.');
   },

@@ -58,8 +58,8 @@ export class ToyRuns {
 
   /** The actions after the deploy with their states, e.g. `cut node-2 done`. */
   async followUps(): Promise<readonly string[]> {
-    const flows = await this.runs.followUps('a');
-    return flows.map((one) => [one.do, ...(one.on === undefined ? [] : [one.on]), one.state].join(' '));
+    const actions = await this.runs.followUps('a');
+    return actions.map((one) => [one.do, ...(one.on === undefined ? [] : [one.on]), one.state].join(' '));
   }
 
   /**

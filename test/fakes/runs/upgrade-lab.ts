@@ -1,7 +1,7 @@
 import { FakeEngine } from '../engines/fake-engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { FlowInfo } from '../../../shared/model/recipe.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { commandsStep, on } from '../../../electron/recipes/commands.ts';
 import {
@@ -12,10 +12,10 @@ import {
   placeOf,
   type NodeKind,
 } from '../../../electron/recipes/lab-objects.ts';
-import { defineRecipe, type RecipeFlow } from '../../../electron/recipes/recipe.ts';
+import { defineRecipe, type RecipeAction } from '../../../electron/recipes/recipe.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
 
-const info: FlowInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '', on: 'node', parameters: [] };
+const info: ActionInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '', on: 'node', parameters: [] };
 const file = '/data/kept';
 
 /** A node with its data in a volume. */
@@ -27,7 +27,7 @@ export const kindOf = (image: string): NodeKind => ({
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 });
 
-const upgrade: RecipeFlow = {
+const upgrade: RecipeAction = {
   info,
   plan: ({ request, subnets, image, nextImage = '', upgraded = [], again, node }) => {
     const place = placeOf(node ?? '', subnets);
@@ -50,7 +50,7 @@ const upgrade: RecipeFlow = {
     ];
   },
 };
-const note: RecipeFlow = {
+const note: RecipeAction = {
   info: { ...info, id: 'note', title: 'Note', on: 'lab' },
   plan: () => [commandsStep('note', 'Note', [[on('node-1', 'note')]])],
 };

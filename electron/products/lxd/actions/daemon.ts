@@ -1,5 +1,5 @@
 import type { NodeCommand } from '../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -24,17 +24,17 @@ export const startAgain = (dialect: Dialect, node: string): readonly NodeCommand
   on(node, 'sv', '-w', '30', 'up', dialect.service),
 ];
 
-const isServing = (lab: FlowRequest): boolean => serving(lab.view).includes(nodeOf(lab));
+const isServing = (lab: ActionRequest): boolean => serving(lab.view).includes(nodeOf(lab));
 
 /** Without a quorum, a running daemon serves no requests, but its copy of the database still responds. */
-const isListening = (lab: FlowRequest): boolean =>
+const isListening = (lab: ActionRequest): boolean =>
   databaseOf(lab.view)?.replicas.some(({ node, answers }) => node === nodeOf(lab) && answers) === true;
 
-const isRunning = (lab: FlowRequest): boolean =>
+const isRunning = (lab: ActionRequest): boolean =>
   lab.found.nodes.some(({ node, state }) => node === nodeOf(lab) && state === 'running');
 
 /** Stops and starts the daemon of a running node, like `systemctl` elsewhere. */
-export function daemonFlows(dialect: Dialect): readonly RecipeFlow[] {
+export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
   const { title } = dialect;
   return [
     {

@@ -1,5 +1,5 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -10,9 +10,9 @@ const statusOf = (view: LabView | null, node: string): string | null =>
   (view === null ? undefined : byNode(view).members.find(({ name }) => name === node))?.status ?? null;
 
 /** Prepares a member for maintenance, and ends it. `--force` only skips the question. */
-export function evacuateFlows(dialect: Dialect): readonly RecipeFlow[] {
+export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
   const later = dialect.kind === 'lxd' ? ' From LXD 6.9 on, it hands that over, too.' : '';
-  const flow = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeFlow => ({
+  const action = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction => ({
     info: { id: verb, title, help, group: 'Members', on: 'node', parameters: [] },
     hasNothingToDo: (lab) => (statusOf(lab.view, nodeOf(lab)) === 'Evacuated') === (verb === 'evacuate'),
     plan: (lab) => {
@@ -40,11 +40,11 @@ export function evacuateFlows(dialect: Dialect): readonly RecipeFlow[] {
     },
   });
   return [
-    flow(
+    action(
       'evacuate',
       'Evacuate NODE',
       `Moves the instances to other members, so that you can work on the node. The node stays a member and keeps its database role.${later}`,
     ),
-    flow('restore', 'Restore NODE', 'Ends the evacuation and moves the instances back.'),
+    action('restore', 'Restore NODE', 'Ends the evacuation and moves the instances back.'),
   ];
 }

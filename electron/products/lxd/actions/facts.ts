@@ -4,7 +4,7 @@ import type { EntityView, LabView, MemberView } from '../../../../shared/model/l
 import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
-import type { FlowRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/recipe.ts';
 import { admin } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { serving, withBlocked } from '../members.ts';
@@ -37,7 +37,7 @@ export function quorumIn(view: LabView | null): Quorum | null {
 }
 
 /** Running nodes whose daemon responds. If none does, all running nodes. */
-function answeringNodes(lab: FlowRequest): readonly string[] {
+function answeringNodes(lab: ActionRequest): readonly string[] {
   const running = lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const answering = running.filter((node) => serving(lab.view).includes(node));
   return (answering.length > 0 ? answering : running).toSorted();
@@ -48,7 +48,7 @@ function answeringNodes(lab: FlowRequest): readonly string[] {
  * @param besides nodes that are not suitable
  * @throws LabError 'node/not-running' if there is none
  */
-export function peerOf(lab: FlowRequest, ...besides: readonly string[]): string {
+export function peerOf(lab: ActionRequest, ...besides: readonly string[]): string {
   const peer = answeringNodes(lab).find((node) => !besides.includes(node));
   if (peer !== undefined) return peer;
   const others = besides.length === 0 ? '' : ` except ${besides.join(' and ')}`;
@@ -56,10 +56,10 @@ export function peerOf(lab: FlowRequest, ...besides: readonly string[]): string 
 }
 
 /**
- * The quorum, for flows that depend on it. Nothing can be concluded from a voter that has not responded yet.
+ * The quorum, for actions that depend on it. Nothing can be concluded from a voter that has not responded yet.
  * @throws LabError 'input/invalid' while the quorum is unknown
  */
-export function knownQuorum(lab: FlowRequest, { title }: Dialect): Quorum {
+export function knownQuorum(lab: ActionRequest, { title }: Dialect): Quorum {
   const quorum = quorumIn(lab.view);
   if (quorum !== null && quorum.state !== 'unknown' && !quorum.asking) return quorum;
   throw new LabError('input/invalid', `No response yet from the ${title} database.`, {
@@ -69,7 +69,7 @@ export function knownQuorum(lab: FlowRequest, { title }: Dialect): Quorum {
 }
 
 /** @throws LabError 'input/invalid' if there is no leader, or it is unknown */
-export function leaderOf(lab: FlowRequest, dialect: Dialect): string {
+export function leaderOf(lab: ActionRequest, dialect: Dialect): string {
   const { leader } = knownQuorum(lab, dialect);
   if (leader !== null) return leader;
   throw new LabError('input/invalid', `The ${dialect.title} database has no leader now.`, {
@@ -79,13 +79,13 @@ export function leaderOf(lab: FlowRequest, dialect: Dialect): string {
 }
 
 /** Names of the members in the product's list. If it is unknown, the names of the nodes. */
-export function membersOf(lab: FlowRequest): readonly string[] {
+export function membersOf(lab: ActionRequest): readonly string[] {
   const members = lab.view?.members.map(({ name }) => name) ?? [];
   return (members.length > 0 ? members : lab.found.nodes.map(({ node }) => node)).toSorted();
 }
 
 /** Names of the members that do not respond, or that the product calls Offline or Blocked. Empty if the members are unknown. */
-export function absentMembers(lab: FlowRequest): readonly string[] {
+export function absentMembers(lab: ActionRequest): readonly string[] {
   const answering = serving(lab.view);
   const isAway = ({ name, node, status }: MemberView) =>
     status === 'Offline' || status === 'Blocked' || !answering.includes(node ?? name);
@@ -97,7 +97,7 @@ export function absentMembers(lab: FlowRequest): readonly string[] {
  * @param why they are needed, e.g. `A storage pool is created on all members`
  * @throws LabError 'input/invalid' with the names of the members that do not respond
  */
-export function requireMembers(lab: FlowRequest, members: readonly string[], why: string): void {
+export function requireMembers(lab: ActionRequest, members: readonly string[], why: string): void {
   const away = absentMembers(lab).filter((name) => members.includes(name));
   if (away.length === 0) return;
   const names = listed(away);
@@ -107,8 +107,8 @@ export function requireMembers(lab: FlowRequest, members: readonly string[], why
   });
 }
 
-/** The node on which a flow was started. `readFlow` has checked that there is one. */
-export function nodeOf({ node }: FlowRequest): string {
+/** The node on which an action was started. `readAction` has checked that there is one. */
+export function nodeOf({ node }: ActionRequest): string {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   return node;
 }
@@ -117,7 +117,7 @@ export function nodeOf({ node }: FlowRequest): string {
  * A setting that becomes an argument of a command. It must not look like an option, a remote or a path. The product checks the rest.
  * @throws LabError 'input/invalid' with field `settings.KEY`
  */
-export function nameFrom({ settings }: Pick<FlowRequest, 'settings'>, key: string): string {
+export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key: string): string {
   const text = String(settings[key] ?? '').trim();
   if (/^[^-\s/:][^\s/:]*$/.test(text)) return text;
   throw new LabError(
@@ -131,19 +131,19 @@ export function nameFrom({ settings }: Pick<FlowRequest, 'settings'>, key: strin
 }
 
 /** Checks the setting `name`, if it becomes an argument. */
-export const checkName = (lab: Pick<FlowRequest, 'settings'>): void => void nameFrom(lab, 'name');
+export const checkName = (lab: Pick<ActionRequest, 'settings'>): void => void nameFrom(lab, 'name');
 
 /** An instance, pool, network, image or volume; undefined if it does not exist or is unknown. */
-export function entityOf(lab: FlowRequest, kind: string, name: string): EntityView | undefined {
+export function entityOf(lab: ActionRequest, kind: string, name: string): EntityView | undefined {
   return lab.view?.entities?.entities.find((one) => one.kind === kind && one.name === name);
 }
 
 /**
- * Checks that a name is free. Only then may the undo of a flow remove what it created.
+ * Checks that a name is free. Only then may the undo of an action remove what it created.
  * @returns null if it is unknown
  * @throws LabError 'input/taken' with field `settings.name`
  */
-export function isFree(lab: FlowRequest, kind: string, name: string): true | null {
+export function isFree(lab: ActionRequest, kind: string, name: string): true | null {
   const { view } = lab;
   if (view === null || view.entities === null || view.entities.observedAt === null) return null;
   if (entityOf(lab, kind, name) === undefined) return true;

@@ -1,9 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { StepOf } from '../../../steps/step.ts';
 import { incusDialect } from '../dialect.ts';
-import { address, lines, plan, refusal, three, typed, viewOf, waitOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
+import {
+  address,
+  lines,
+  plan,
+  refusal,
+  three,
+  typed,
+  viewOf,
+  waitOf,
+  type NodeRole,
+} from '../../../../test/fakes/products/lxd-action-plans.ts';
 
-describe('a flow that depends on the quorum', () => {
+describe('a action that depends on the quorum', () => {
   it('says that there is no response yet, instead of a reason that nobody knows', () => {
     const view = viewOf(three);
     const databases = view.databases.map((one) => ({

@@ -1,33 +1,33 @@
-import { needing, type RecipeFlow } from '../../../recipes/recipe.ts';
+import { needing, type RecipeAction } from '../../../recipes/recipe.ts';
 import type { Dialect } from '../dialect.ts';
-import { daemonFlows } from './daemon.ts';
-import { networkFlows, poolFlows } from './resources.ts';
-import { evacuateFlows } from './evacuate.ts';
-import { instanceFlows } from './instances.ts';
-import { leaderFlows } from './leader.ts';
-import { leftoverFlows } from './leftover.ts';
-import { recoverFlow } from './recover.ts';
-import { roleFlows } from './roles.ts';
-import { settingFlows } from './settings.ts';
-import { upgradeFlow } from './upgrade.ts';
-import { volumeFlows } from './volumes.ts';
+import { daemonActions } from './daemon.ts';
+import { networkActions, poolActions } from './resources.ts';
+import { evacuateActions } from './evacuate.ts';
+import { instanceActions } from './instances.ts';
+import { leaderActions } from './leader.ts';
+import { leftoverActions } from './leftover.ts';
+import { recoverAction } from './recover.ts';
+import { roleActions } from './roles.ts';
+import { settingActions } from './settings.ts';
+import { upgradeAction } from './upgrade.ts';
+import { volumeActions } from './volumes.ts';
 
 /** The tasks in LXD's documentation on clustering. Menus use this order, so each group must be in one place. */
-export const lxdFlows = (dialect: Dialect): readonly RecipeFlow[] => [
+export const lxdActions = (dialect: Dialect): readonly RecipeAction[] => [
   ...needing('dqlite', [
-    ...settingFlows(dialect),
-    ...roleFlows(dialect),
-    ...evacuateFlows(dialect),
-    ...leaderFlows(dialect),
+    ...settingActions(dialect),
+    ...roleActions(dialect),
+    ...evacuateActions(dialect),
+    ...leaderActions(dialect),
   ]),
-  ...daemonFlows(dialect),
-  recoverFlow(dialect),
-  ...needing('dqlite', leftoverFlows(dialect)),
-  upgradeFlow(dialect),
+  ...daemonActions(dialect),
+  recoverAction(dialect),
+  ...needing('dqlite', leftoverActions(dialect)),
+  upgradeAction(dialect),
   ...needing('dqlite', [
-    ...poolFlows(dialect),
-    ...volumeFlows(dialect),
-    ...networkFlows(dialect),
-    ...instanceFlows(dialect),
+    ...poolActions(dialect),
+    ...volumeActions(dialect),
+    ...networkActions(dialect),
+    ...instanceActions(dialect),
   ]),
 ];

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -24,11 +24,11 @@ const target: Parameter = {
 const group = 'Instances';
 
 /** False while the instances are unknown. */
-const hasNoInstance = ({ view }: FlowRequest): boolean =>
+const hasNoInstance = ({ view }: ActionRequest): boolean =>
   view?.entities?.answers === true && view.entities.entities.every(({ kind }) => kind !== 'instance');
 
 /** Tasks with instances. They work from any member. */
-export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
+export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
   const say = (node: string, ...words: readonly string[]) => client(dialect, node, ...words);
   const list = (peer: string) => commandsStep('list', 'List the instances of all members', [[say(peer, 'list')]]);
   return [
@@ -168,7 +168,7 @@ export function instanceFlows(dialect: Dialect): readonly RecipeFlow[] {
   ];
 }
 
-function make(dialect: Dialect, lab: FlowRequest, verb: 'launch' | 'init'): readonly Step[] {
+function make(dialect: Dialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
   const peer = peerOf(lab);
   const instance = nameFrom(lab, 'name');
   const where =
@@ -195,7 +195,7 @@ function importTiny({ client: program }: Dialect, peer: string): NodeCommand {
 }
 
 /** @throws LabError 'input/invalid' if the nodes of the lab cannot run instances */
-function refuseWithout({ request }: Pick<FlowRequest, 'request'>): void {
+function refuseWithout({ request }: Pick<ActionRequest, 'request'>): void {
   if (request.settings.instances === true) return;
   throw new LabError(
     'input/invalid',

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -14,10 +14,15 @@ const outageTimeout = 150_000;
 const watchedCalls = 40;
 
 /** Three ways to lose the leader. Each shows the effect on a client that calls the API of another member. */
-export function leaderFlows(dialect: Dialect): readonly RecipeFlow[] {
-  const flow = (id: string, title: string, help: string, plan: (leader: string, peer: string) => readonly Step[]) => ({
+export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
+  const action = (
+    id: string,
+    title: string,
+    help: string,
+    plan: (leader: string, peer: string) => readonly Step[],
+  ) => ({
     info: { id, title, help, group: 'Failures', on: 'lab' as const, parameters: [] },
-    plan: (lab: FlowRequest) => {
+    plan: (lab: ActionRequest) => {
       const leader = leaderOf(lab, dialect);
       refuseWithoutMajority(lab, leader);
       const peer = peerOf(lab, leader);
@@ -25,7 +30,7 @@ export function leaderFlows(dialect: Dialect): readonly RecipeFlow[] {
     },
   });
   return [
-    flow(
+    action(
       'stop-leader',
       'Stop the leader gracefully',
       `Sends SIGTERM, so the leader hands over before it ends. Meanwhile, ${watchedCalls} calls to another member show whether clients notice.`,
@@ -37,7 +42,7 @@ export function leaderFlows(dialect: Dialect): readonly RecipeFlow[] {
         },
       ],
     ),
-    flow(
+    action(
       'kill-leader',
       'Kill the leader',
       'Sends SIGKILL, so connections break immediately and the others elect a new leader. Measures how long calls to another member fail.',
@@ -48,7 +53,7 @@ export function leaderFlows(dialect: Dialect): readonly RecipeFlow[] {
         firstAnswer(dialect, peer),
       ],
     ),
-    flow(
+    action(
       'cut-leader',
       'Cut the power of the leader',
       'The node vanishes with its address. The others wait for it, so the outage is much longer than after a kill. Measures how long calls to another member fail.',
@@ -60,7 +65,7 @@ export function leaderFlows(dialect: Dialect): readonly RecipeFlow[] {
   ];
 }
 
-function refuseWithoutMajority(lab: FlowRequest, leader: string): void {
+function refuseWithoutMajority(lab: ActionRequest, leader: string): void {
   if ((quorumIn(lab.view)?.canLose ?? 0) > 0) return;
   throw new LabError('input/invalid', `Without ${leader} there is no majority, so no other member can lead.`, {
     field: 'flow',

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { consentTo, forceParameter, giveUpStored } from '../../../recipes/losses.ts';
 import { client, locked, sql } from '../commands.ts';
@@ -17,7 +17,7 @@ const changing = 'a configuration change is already in progress';
 const raftNodes = 'SELECT * FROM raft_nodes';
 
 /** Creates a Raft server that is not a member of the cluster, and removes such a server. */
-export function leftoverFlows(dialect: Dialect): readonly RecipeFlow[] {
+export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
   return [
     {
       info: {
@@ -54,7 +54,7 @@ export function leftoverFlows(dialect: Dialect): readonly RecipeFlow[] {
   ];
 }
 
-function leaveRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
+function leaveRaftNode(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const node = nodeOf(lab);
   const { leader, canLose } = knownQuorum(lab, dialect);
   if (leader === node || canLose === 0) {
@@ -93,7 +93,7 @@ function leaveRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
   ];
 }
 
-function removeRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
+function removeRaftNode(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const leader = leaderOf(lab, dialect);
   const address = addressFrom(lab, leader);
   return [
@@ -119,7 +119,7 @@ function removeRaftNode(dialect: Dialect, lab: FlowRequest): readonly Step[] {
 }
 
 /** @throws LabError 'input/invalid' if none was given, and there is not exactly one leftover */
-function addressFrom({ settings, view }: FlowRequest, leader: string): string {
+function addressFrom({ settings, view }: ActionRequest, leader: string): string {
   const given = String(settings.address ?? '').trim();
   const field = 'settings.address';
   if (given !== '') {

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { FlowRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/recipe.ts';
 import { membersOf } from './facts.ts';
 
 /** Explains the format of {@link perMember}. */
@@ -11,7 +11,7 @@ export const perMemberHelp = (example: string): string =>
  * has none.
  * @throws LabError 'input/invalid' with field `settings.KEY`
  */
-export function perMember(lab: FlowRequest, key: string): (member: string) => string | null {
+export function perMember(lab: ActionRequest, key: string): (member: string) => string | null {
   const words = String(lab.settings[key] ?? '')
     .split(/\s+/)
     .filter((word) => word !== '');

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { placeOf } from '../../../recipes/lab-objects.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { admin, apiPort, client, removeMember, waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -12,7 +12,7 @@ import { answered, databaseOf, nodeOf, quorumIn, undoneBy } from './facts.ts';
 import { startAgain } from './daemon.ts';
 
 /** The documented way to recover if a majority of the voters is lost for good. */
-export function recoverFlow(dialect: Dialect): RecipeFlow {
+export function recoverAction(dialect: Dialect): RecipeAction {
   return {
     info: {
       id: 'recover-quorum',
@@ -36,7 +36,7 @@ export function recoverFlow(dialect: Dialect): RecipeFlow {
   };
 }
 
-function recover(dialect: Dialect, lab: FlowRequest): readonly Step[] {
+function recover(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const node = nodeOf(lab);
   refuseWhileSafe(lab, node);
   const lost = lostNodes(lab, node);
@@ -93,7 +93,7 @@ function recover(dialect: Dialect, lab: FlowRequest): readonly Step[] {
   ];
 }
 
-function removeNodes(lab: FlowRequest, lost: readonly string[]): readonly Step[] {
+function removeNodes(lab: ActionRequest, lost: readonly string[]): readonly Step[] {
   const nodes = lost.filter((one) => lab.found.nodes.some(({ node }) => node === one));
   if (nodes.length === 0) return [];
   return [
@@ -108,7 +108,7 @@ function removeNodes(lab: FlowRequest, lost: readonly string[]): readonly Step[]
 }
 
 /** Which of these nodes are still members or database servers. Without a container, a server can only be recognized by its address. */
-function counted(view: LabView, lost: readonly string[], { subnets }: FlowRequest): readonly string[] {
+function counted(view: LabView, lost: readonly string[], { subnets }: ActionRequest): readonly string[] {
   const servers = databaseOf(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
   return lost.filter((one) => {
     const addresses = Object.values(placeOf(one, subnets).address).map((host) => `${host}:${apiPort}`);
@@ -118,7 +118,7 @@ function counted(view: LabView, lost: readonly string[], { subnets }: FlowReques
 }
 
 /** Members that do not respond, and nodes that are not running. */
-function lostNodes(lab: FlowRequest, survivor: string): readonly string[] {
+function lostNodes(lab: ActionRequest, survivor: string): readonly string[] {
   const { found, view } = lab;
   const answering = new Set(
     databaseOf(view)
@@ -132,7 +132,7 @@ function lostNodes(lab: FlowRequest, survivor: string): readonly string[] {
 }
 
 /** @throws LabError 'input/invalid' if there is a majority, or this node cannot recover it */
-function refuseWhileSafe(lab: FlowRequest, node: string): void {
+function refuseWhileSafe(lab: ActionRequest, node: string): void {
   const { found, view } = lab;
   const fail = (message: string, fix: string) => {
     throw new LabError('input/invalid', message, { field: 'node', fix });

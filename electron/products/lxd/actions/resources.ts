@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -17,11 +17,11 @@ interface Resource {
   readonly id: string;
   /** Default name. It does not exist in a new lab. */
   readonly name: string;
-  /** Settings of the flow, besides the name. */
+  /** Settings of the action, besides the name. */
   readonly parameters: readonly Parameter[];
   /** Arguments after the name, also in the definitions. @throws LabError 'input/invalid' if the lab cannot have it */
-  readonly type: (lab: Pick<FlowRequest, 'settings' | 'request'>) => readonly string[];
-  /** Settings that each member can have for itself: the keys of the product, by the keys of the flow. They are only allowed in the definitions. */
+  readonly type: (lab: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
+  /** Settings that each member can have for itself: the keys of the product, by the keys of the action. They are only allowed in the definitions. */
   readonly memberConfig: Readonly<Record<string, string>>;
   /** Settings that are not specific to a member. They are only allowed in the final command. */
   readonly config: readonly string[];
@@ -77,7 +77,7 @@ function perMemberText(key: string, help: string, example: string): Parameter {
   return { key, title, help: `${help} ${perMemberHelp(example)}`, type: 'text', default: '', max: 400 };
 }
 
-function poolDriver({ settings, request }: Pick<FlowRequest, 'settings' | 'request'>): readonly string[] {
+function poolDriver({ settings, request }: Pick<ActionRequest, 'settings' | 'request'>): readonly string[] {
   const driver = String(settings['driver'] ?? 'dir');
   if (driver === 'dir' && String(settings['size'] ?? '').trim() !== '')
     throw new LabError('input/invalid', 'A pool with the driver dir has no size of its own.', {
@@ -96,10 +96,10 @@ function poolDriver({ settings, request }: Pick<FlowRequest, 'settings' | 'reque
   return [driver];
 }
 
-export const poolFlows = (dialect: Dialect): readonly RecipeFlow[] => flowsOf(dialect, pool);
-export const networkFlows = (dialect: Dialect): readonly RecipeFlow[] => flowsOf(dialect, network);
+export const poolActions = (dialect: Dialect): readonly RecipeAction[] => actionsOf(dialect, pool);
+export const networkActions = (dialect: Dialect): readonly RecipeAction[] => actionsOf(dialect, network);
 
-function flowsOf(dialect: Dialect, what: Resource): readonly RecipeFlow[] {
+function actionsOf(dialect: Dialect, what: Resource): readonly RecipeAction[] {
   const { noun, group, id } = what;
   const parameters: readonly Parameter[] = [
     { key: 'name', title: 'Name', help: '', type: 'text', default: what.name, max: 63, required: true },
@@ -148,7 +148,7 @@ function flowsOf(dialect: Dialect, what: Resource): readonly RecipeFlow[] {
   ];
 }
 
-function create(dialect: Dialect, what: Resource, lab: FlowRequest, early: boolean): readonly Step[] {
+function create(dialect: Dialect, what: Resource, lab: ActionRequest, early: boolean): readonly Step[] {
   const peer = peerOf(lab);
   const name = nameFrom(lab, 'name');
   const members = membersOf(lab);

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -14,7 +14,7 @@ import { startAgain, stopOrKill } from './daemon.ts';
 const rolesTimeout = 150_000;
 
 /** Sets failure domains, and shows their effect on database roles. */
-export function roleFlows(dialect: Dialect): readonly RecipeFlow[] {
+export function roleActions(dialect: Dialect): readonly RecipeAction[] {
   return [
     {
       info: {
@@ -88,7 +88,7 @@ function editDomain(dialect: Dialect, peer: string, member: string, domain: stri
 }
 
 /** Only characters that have no special meaning in `sed` and YAML. @throws LabError 'input/invalid' */
-function domainFrom({ settings }: Pick<FlowRequest, 'settings'>): string {
+function domainFrom({ settings }: Pick<ActionRequest, 'settings'>): string {
   const domain = String(settings.domain ?? '').trim();
   if (/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(domain)) return domain;
   throw new LabError('input/invalid', `"${domain}" is not a valid failure domain.`, {
@@ -97,7 +97,7 @@ function domainFrom({ settings }: Pick<FlowRequest, 'settings'>): string {
   });
 }
 
-function moveRole(dialect: Dialect, lab: FlowRequest) {
+function moveRole(dialect: Dialect, lab: ActionRequest) {
   const node = nodeOf(lab);
   const peer = peerOf(lab, node);
   const { view } = lab;
@@ -127,7 +127,7 @@ function moveRole(dialect: Dialect, lab: FlowRequest) {
 }
 
 /** Waits until another member has taken over the vote, if there is one without a vote. */
-function settled(lab: FlowRequest, node: string, before: readonly string[], list: NodeCommand): StepOf<'wait'> {
+function settled(lab: ActionRequest, node: string, before: readonly string[], list: NodeCommand): StepOf<'wait'> {
   const { found, view } = lab;
   const others = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
   const free = others.filter((other) => !before.includes(other));

@@ -1,6 +1,6 @@
 import type { Explanation } from '../../../steps/step.ts';
 import { clusterDefaults } from '../observe/cluster-config.ts';
-import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -34,8 +34,8 @@ const clusterSettings = [
   },
 ] as const;
 
-/** One flow for each setting. The product checks the value, so that users see its own error message. */
-export function settingFlows(dialect: Dialect): readonly RecipeFlow[] {
+/** One action for each setting. The product checks the value, so that users see its own error message. */
+export function settingActions(dialect: Dialect): readonly RecipeAction[] {
   return clusterSettings.map(({ id, key, range, help }) => {
     const standard = clusterDefaults[key];
     const allowed = `Allowed: ${range}. Default: ${standard}.`;

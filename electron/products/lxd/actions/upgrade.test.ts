@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { incusDialect, lxdDialect } from '../dialect.ts';
 import { lines, plan, refusal, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
-import { upgradeFlow } from './upgrade.ts';
+import { upgradeAction } from './upgrade.ts';
 
 it('replaces the container by one of the next image and keeps the data', () => {
   const steps = plan('upgrade', { node: 'node-2' });
@@ -21,15 +21,15 @@ it('refuses a node with data in its container, and an upgraded one, except for a
   const found = { nodes: [{ node: 'node-1', labels: {} } as unknown as FoundNode], networks: [], missing: [] };
   const request = { name: 'a', recipe: 'lxd', nodes: 1, memoryMiB: 256, settings: {} };
   const lab = { request, subnets: { mgmt: '10.0.0' }, image: 'i', nextImage: 'n', node: 'node-1', settings: {} };
-  expect(() => upgradeFlow(lxdDialect).plan({ ...lab, found, view: null })).toThrow(
+  expect(() => upgradeAction(lxdDialect).plan({ ...lab, found, view: null })).toThrow(
     'node-1 has its data in its container',
   );
   const kept = { node: 'node-1', labels: { 'io.quorate.volumes': '["a-node-1-data"]' } } as unknown as FoundNode;
   const now = { found: { ...found, nodes: [kept] }, view: null };
-  expect(() => upgradeFlow(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'] })).toThrow(
+  expect(() => upgradeAction(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'] })).toThrow(
     'node-1 already has the next version of LXD.',
   );
-  const again = upgradeFlow(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'], again: true });
+  const again = upgradeAction(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'], again: true });
   expect(again.map(({ id }) => id)).toEqual(['nodes:node-1', 'begun']);
 });
 

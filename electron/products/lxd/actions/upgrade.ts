@@ -3,7 +3,7 @@ import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodeSpec, nodesStep, placeOf } from '../../../recipes/lab-objects.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -16,7 +16,7 @@ import { startAgain, stopDaemon } from './daemon.ts';
 const waits = 'Wait for other cluster nodes to upgrade their versions';
 
 /** Upgrades one member: replaces its container by one with the next version and the same data. */
-export function upgradeFlow(dialect: Dialect): RecipeFlow {
+export function upgradeAction(dialect: Dialect): RecipeAction {
   const { title } = dialect;
   const outdated =
     dialect.kind === 'incus'
@@ -44,7 +44,7 @@ export function upgradeFlow(dialect: Dialect): RecipeFlow {
   };
 }
 
-function upgrade(dialect: Dialect, lab: FlowRequest): readonly Step[] {
+function upgrade(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const node = nodeOf(lab);
   const { request, nextImage, found, view, subnets } = lab;
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
@@ -116,7 +116,7 @@ function upgrade(dialect: Dialect, lab: FlowRequest): readonly Step[] {
  * Refuses an upgrade while members do not respond, because the upgraded ones would wait for them. Members that are upgraded and wait are fine.
  * @throws LabError 'input/invalid' with field `settings.force`
  */
-function refuseWithoutOthers({ found, view, upgraded = [] }: FlowRequest, node: string): void {
+function refuseWithoutOthers({ found, view, upgraded = [] }: ActionRequest, node: string): void {
   if (view === null) return;
   const away = found.nodes
     .map((one) => one.node)
@@ -140,7 +140,7 @@ function answersOrWaits({ admin, log }: Dialect, node: string): NodeCommand {
 }
 
 /** Labs of older versions of Quorate have their data in the container. */
-function refuseWithoutData({ found: { nodes } }: FlowRequest, node: string): void {
+function refuseWithoutData({ found: { nodes } }: ActionRequest, node: string): void {
   const found = nodes.find((one) => one.node === node);
   if (found === undefined || found.labels[label.volumes] !== undefined) return;
   throw new LabError('input/invalid', `${node} has its data in its container, so an upgrade would delete it.`, {

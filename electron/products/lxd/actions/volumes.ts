@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -24,7 +24,7 @@ const parameters: readonly Parameter[] = [
 ];
 
 /** Creates two volumes with the same name on two members, which then need a target. */
-export function volumeFlows(dialect: Dialect): readonly RecipeFlow[] {
+export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
   const say = (peer: string, ...words: readonly string[]) => client(dialect, peer, 'storage', 'volume', ...words);
   return [
     {
@@ -79,7 +79,7 @@ export function volumeFlows(dialect: Dialect): readonly RecipeFlow[] {
   ];
 }
 
-function twoMembers(lab: FlowRequest): readonly string[] {
+function twoMembers(lab: ActionRequest): readonly string[] {
   const away = absentMembers(lab);
   const two = membersOf(lab)
     .filter((name) => !away.includes(name))

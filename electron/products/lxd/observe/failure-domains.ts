@@ -1,7 +1,7 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import type { ClusterMember } from './cluster-members.ts';
 
 /** The failure domain of members that were not assigned to one. They do not necessarily fail together. */
@@ -44,7 +44,7 @@ export function domainWarning({ lab, database, members, nodeAt }: DomainFacts): 
       (domain) => votesIn(domain).length + 1 < held.length && free.some((node) => domains.get(node) === domain),
     );
     const mover = held.find((node) => node !== leader) ?? worst;
-    const move = `To move a vote out of ${worst}: ${quoted(lab, flowRemedy('move-role', mover))}, then ${quoted(lab, flowRemedy('start-daemon', mover))}.`;
+    const move = `To move a vote out of ${worst}: ${quoted(lab, actionRemedy('move-role', mover))}, then ${quoted(lab, actionRemedy('start-daemon', mover))}.`;
     const lacks = all.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';
     if (candidates.length > 0) return `${move} ${lacks}`.trimEnd();
     return lacks === '' ? 'Add members in other failure domains.' : lacks;

@@ -1,6 +1,6 @@
 import type { DatabaseView, Impairment, Replica } from '../../../../shared/model/database.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { advise, flowRemedy } from '../../../../shared/verdict/remedy.ts';
+import { advise, actionRemedy } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import type { LastingOrInitial } from './lasting-or-initial.ts';
@@ -63,7 +63,7 @@ function ofUpgrade({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: bo
   return {
     cause: 'blocked',
     message: upgrade.sentence,
-    ...advise(lab, '', flowRemedy('upgrade', next)),
+    ...advise(lab, '', actionRemedy('upgrade', next)),
     waitsFor: `the upgrade of ${listed(upgrade.behind)}`,
   };
 }
@@ -77,7 +77,7 @@ function ofMember(
     return {
       cause: 'blocked',
       message: `${product} calls ${node} Blocked: ${message.toLowerCase()}`,
-      ...advise(lab, '', flowRemedy('upgrade', node)),
+      ...advise(lab, '', actionRemedy('upgrade', node)),
     };
   if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + late) return null;
   return {

@@ -1,7 +1,7 @@
 import type { DatabaseView, Impairment } from '../../../../shared/model/database.ts';
 import type { Millis, Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
-import { advise, flowRemedy } from '../../../../shared/verdict/remedy.ts';
+import { advise, actionRemedy } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { Lasting } from '../../../observe/lasting.ts';
 import { disagreement, impairments, joinAdvice, remedies } from '../../../observe/quorum-remedies.ts';
@@ -188,7 +188,7 @@ function quorumWarning({ lab, database, sources }: WarningFacts): readonly Warni
   const fix = remedies(database, quorum);
   const survivor = survivorOf(database, quorum);
   const recover =
-    survivor === null ? null : advise(lab, 'If they are lost for good', flowRemedy('recover-quorum', survivor));
+    survivor === null ? null : advise(lab, 'If they are lost for good', actionRemedy('recover-quorum', survivor));
   return [
     {
       code: 'database/no-quorum',

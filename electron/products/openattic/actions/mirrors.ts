@@ -3,7 +3,7 @@ import { hasMachines } from '../../../../shared/model/request.ts';
 import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { hostOf } from '../../postgres/present.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 
 /** As in openATTIC: devices are numbered from 10, and each uses the port 7700 plus its number. */
@@ -17,11 +17,11 @@ const volumeOf = (mirror: string, node: string) => `${mirror}-${node}`;
 const objects = (view: LabView | null, kind: string): readonly EntityView[] =>
   view?.entities?.entities.filter((one) => one.kind === kind) ?? [];
 
-const hasDrbd = ({ view }: FlowRequest, node: string) =>
+const hasDrbd = ({ view }: ActionRequest, node: string) =>
   view?.nodes.some((one) => one.name === node && one.services.includes('drbd')) === true;
 
 /** Mirrors a new volume between two hosts with DRBD. */
-export const createMirrorFlow: RecipeFlow = {
+export const createMirrorAction: RecipeAction = {
   info: {
     id: 'create-mirror',
     title: 'Create a DRBD mirror',
@@ -118,7 +118,7 @@ export const createMirrorFlow: RecipeFlow = {
 };
 
 /** Removes a mirror from its hosts, with both volumes. */
-export const deleteMirrorFlow: RecipeFlow = {
+export const deleteMirrorAction: RecipeAction = {
   info: {
     id: 'delete-mirror',
     title: 'Delete a DRBD mirror',
@@ -155,7 +155,7 @@ const deleteVolume = (mirror: string, node: string) =>
   on(node, 'oaconfig', 'volumes', 'delete', volumeOf(mirror, node));
 
 /** The pool in a setting, and its node. @throws LabError 'input/*' if DRBD cannot run there */
-function sideOf(asked: FlowRequest, key: string): { readonly pool: string; readonly node: string } {
+function sideOf(asked: ActionRequest, key: string): { readonly pool: string; readonly node: string } {
   const pool = nameFrom(asked, key);
   const field = `settings.${key}`;
   const node = objects(asked.view, 'pool').find((one) => one.name === pool)?.on[0]?.node;

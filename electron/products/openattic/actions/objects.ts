@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { nodeOf } from '../../postgres/actions/asked.ts';
-import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { hostNameOf } from '../hosts.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 
 const anywhere = 'The command is given on this node, and carried out by the owner.';
 
-export const createPoolFlow: RecipeFlow = {
+export const createPoolAction: RecipeAction = {
   info: {
     id: 'create-pool',
     title: 'Create a pool',
@@ -38,7 +38,7 @@ export const createPoolFlow: RecipeFlow = {
   },
 };
 
-export const createVolumeFlow: RecipeFlow = {
+export const createVolumeAction: RecipeAction = {
   info: {
     id: 'create-volume',
     title: 'Create a volume',
@@ -58,7 +58,7 @@ export const createVolumeFlow: RecipeFlow = {
   },
 };
 
-export const deleteFlow: RecipeFlow = {
+export const deleteAction: RecipeAction = {
   info: {
     id: 'delete',
     title: 'Delete a pool or volume',

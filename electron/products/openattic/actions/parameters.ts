@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import type { FlowRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/recipe.ts';
 
 /** The setting for the name of an object. */
 export const name = (what: string, example: string): Parameter => ({
@@ -26,7 +26,7 @@ export const megs = (value: number): Parameter => ({
 });
 
 /** A text setting with the characters that names can have. @throws LabError 'input/invalid' */
-export function nameFrom({ settings }: Pick<FlowRequest, 'settings'>, key = 'name'): string {
+export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key = 'name'): string {
   const value = String(settings[key] ?? '').trim();
   if (/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(value)) return value;
   throw new LabError('input/invalid', `"${value.slice(0, 40)}" is not a valid name.`, {
@@ -35,5 +35,5 @@ export function nameFrom({ settings }: Pick<FlowRequest, 'settings'>, key = 'nam
   });
 }
 
-/** Where menus have these flows. */
+/** Where menus have these actions. */
 export const group = 'Storage';

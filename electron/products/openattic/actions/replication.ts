@@ -12,16 +12,16 @@ import {
 } from '../../postgres/commands.ts';
 import { copyStep, passwordStep } from '../../postgres/deploy.ts';
 import { runningNode } from '../../postgres/actions/asked.ts';
-import { promoteFlow } from '../../postgres/actions/promote.ts';
+import { promoteAction } from '../../postgres/actions/promote.ts';
 import { missingStandby, status } from '../../postgres/health.ts';
 import { databaseOf, primaryOf, replicaOn } from '../../postgres/present.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { client } from '../commands.ts';
 import { healthStep, pointStep } from '../deploy.ts';
 import { registered } from '../hosts.ts';
 
 /** The repair of the single point of failure. */
-export const addStandbyFlow: RecipeFlow = {
+export const addStandbyAction: RecipeAction = {
   info: {
     id: 'add-standby',
     title: 'Add a standby of the database on NODE',
@@ -69,16 +69,16 @@ const prepareStep = (primary: string): Step =>
   ]);
 
 /** The same as in a lab with only PostgreSQL, and every host then uses the new primary. */
-export const promoteAndPointFlow: RecipeFlow = {
+export const promoteAndPointAction: RecipeAction = {
   info: {
-    ...promoteFlow.info,
-    help: `${promoteFlow.info.help} Then every host is configured to use the new primary.`,
+    ...promoteAction.info,
+    help: `${promoteAction.info.help} Then every host is configured to use the new primary.`,
   },
-  plan: (asked) => [...promoteFlow.plan(asked), ...pointSteps(asked, asked.node ?? '')],
+  plan: (asked) => [...promoteAction.plan(asked), ...pointSteps(asked, asked.node ?? '')],
 };
 
 /** For hosts that were not running during a promotion. */
-export const pointFlow: RecipeFlow = {
+export const pointAction: RecipeAction = {
   info: {
     id: 'use-primary',
     title: 'Use the current primary',
@@ -90,7 +90,7 @@ export const pointFlow: RecipeFlow = {
   plan: (asked) => pointSteps(asked, primaryOf(databaseOf(asked))),
 };
 
-function pointSteps(asked: FlowRequest, primary: string): readonly Step[] {
+function pointSteps(asked: ActionRequest, primary: string): readonly Step[] {
   const running = asked.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const hosts = running.filter((node) => registered(asked.view).includes(node));
   return [pointStep(hosts, primary), { ...healthStep(hosts), id: 'hosts' }];

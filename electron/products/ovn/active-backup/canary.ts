@@ -12,7 +12,7 @@ import {
   startNorthd,
   stopNorthd,
   type OvnDatabase,
-  type Place,
+  type Server,
 } from './commands.ts';
 import { placeFor } from './actions/asked.ts';
 import { activeAfter, demote, saveRoles, promote, repoint, sourcesNow } from './actions/change.ts';
@@ -61,7 +61,7 @@ function afterwards(drill: DrillRequest, { successor, which }: Promotion) {
   const there = placeFor(drill, successor);
   const active = activeAfter(drill, drill.view, which, there);
   const northd = active?.nb.node === successor ? active : null;
-  const roles = (node: string, source: Place | null) => {
+  const roles = (node: string, source: Server | null) => {
     const changed = Object.fromEntries(which.map(({ id }) => [id, source]));
     return saveRoles(node, { ...sourcesNow(drill, drill.view, node), ...changed }, source === null ? northd : null);
   };

@@ -1,10 +1,10 @@
 import type { NodeCommand } from '../../../steps/step.ts';
-import type { NodePlace } from '../../../recipes/lab-objects.ts';
+import type { NodeAddresses } from '../../../recipes/lab-objects.ts';
 import { on } from '../../../recipes/commands.ts';
 
 /** Clients, servers and replication use the same network. */
 export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
-export type Place = NodePlace<'mgmt'>;
+export type Server = NodeAddresses<'mgmt'>;
 
 /** One of OVN's two databases, with the names and ports of ovn-ctl(8). */
 export interface OvnDatabase {
@@ -28,7 +28,7 @@ export const northdPid = '/var/run/ovn/ovn-northd.pid';
 export const control = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_db.ctl`;
 
 /** E.g. `tcp:172.28.31.12:6641`. */
-export const remoteOf = ({ port }: OvnDatabase, { address }: Place) => `tcp:${address.mgmt}:${port}`;
+export const remoteOf = ({ port }: OvnDatabase, { address }: Server) => `tcp:${address.mgmt}:${port}`;
 
 /** A command for one server, e.g. `ovsdb-server/sync-status`. */
 export const appctl = (node: string, database: OvnDatabase, verb: string, ...rest: string[]) =>
@@ -38,7 +38,7 @@ export const appctl = (node: string, database: OvnDatabase, verb: string, ...res
 export const insecure = databases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
 
 /** The source from which each of a node's two servers replicates. Null if it is active. */
-export type Sources = Readonly<Record<'nb' | 'sb', Place | null>>;
+export type Sources = Readonly<Record<'nb' | 'sb', Server | null>>;
 
 /** Options of `ovn-ctl` that start a node's servers in these roles. */
 export function serverOptions(sources: Sources): readonly string[] {
@@ -52,7 +52,7 @@ export function serverOptions(sources: Sources): readonly string[] {
 /**
  * Options with which northd connects to the active servers. Its default priority of -10 needs a privilege that the nodes do not have.
  */
-export function northdOptions(nb: Place, sb: Place): readonly string[] {
+export function northdOptions(nb: Server, sb: Server): readonly string[] {
   const [north, south] = databases;
   if (north === undefined || south === undefined) return [];
   return [
@@ -81,13 +81,13 @@ export const startServers = (node: string, sources: Sources) =>
 export const startWithSavedOptions = (node: string) =>
   on(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
 
-export const startNorthd = (node: string, nb: Place, sb: Place) =>
+export const startNorthd = (node: string, nb: Server, sb: Server) =>
   on(node, ovnCtl, '--ovn-manage-ovsdb=no', ...northdOptions(nb, sb), 'start_northd');
 
 export const stopNorthd = (node: string) => on(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
 
 /** Creates the logical switch ls0 with a port for each of these nodes, unless they exist. Returns when northd has processed them. */
-export function logicalPorts(node: string, places: readonly Place[]): NodeCommand {
+export function logicalPorts(node: string, places: readonly Server[]): NodeCommand {
   return on(
     node,
     'ovn-nbctl',

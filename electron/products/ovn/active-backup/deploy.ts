@@ -15,7 +15,7 @@ import {
   startNorthd,
   startServers,
   type OvnDatabase,
-  type Place,
+  type Server,
   type Sources,
 } from './commands.ts';
 import { healthStep } from './health.ts';
@@ -25,7 +25,7 @@ import { activeNodes, places as placesOf, replicaOn } from './present.ts';
 export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: [], pids: 256 });
 
 /** The active node of each database. */
-export type Active = Readonly<Record<'nb' | 'sb', Place>>;
+export type Active = Readonly<Record<'nb' | 'sb', Server>>;
 
 /** Sets up the lab, or finishes an incomplete one. Nodes whose servers respond are not changed. */
 export function deploySteps(lab: Lab): readonly Step[] {
@@ -55,7 +55,7 @@ export function deploySteps(lab: Lab): readonly Step[] {
  * Starts the servers of one node in their roles, and saves these roles for the next start of the node. A backup waits for its source first. For a
  * node that is active for both databases, the options are saved last, when northd runs.
  */
-export function formChain(place: Place, active: Active): readonly NodeCommand[] {
+export function formChain(place: Server, active: Active): readonly NodeCommand[] {
   const sources = sourcesOf(place, active);
   const waits = databases.flatMap(({ id, port }) => {
     const source = sources[id];
@@ -67,29 +67,30 @@ export function formChain(place: Place, active: Active): readonly NodeCommand[] 
 }
 
 /** A stopped server that starts as a backup gives up its rows. It can have been active, so its file is kept. */
-function saveStopped(place: Place, active: Active, { view }: LabNow): readonly NodeCommand[] {
+function saveStopped(place: Server, active: Active, { view }: LabNow): readonly NodeCommand[] {
   return databases
     .filter((database) => active[database.id] !== place && replicaOn(view, database, place.node)?.kind === 'stopped')
     .map((database) => keepFile(place.node, database));
 }
 
 /** Both servers of the node are active. */
-const isSource = (place: Place, active: Active) => Object.values(sourcesOf(place, active)).every((one) => one === null);
+const isSource = (place: Server, active: Active) =>
+  Object.values(sourcesOf(place, active)).every((one) => one === null);
 
 /** From which nodes the servers of this node replicate. */
-function sourcesOf(place: Place, active: Active): Sources {
+function sourcesOf(place: Server, active: Active): Sources {
   const source = ({ id }: OvnDatabase) => (active[id].node === place.node ? null : active[id]);
   const [nb, sb] = databases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
 /** Saves the options of a node. northd runs on the node with the active Northbound. */
-export function keep(place: Place, active: Active): NodeCommand {
+export function keep(place: Server, active: Active): NodeCommand {
   const northd = place.node === active.nb.node ? northdOptions(active.nb, active.sb) : [];
   return saveOptions(place.node, [...serverOptions(sourcesOf(place, active)), ...northd]);
 }
 
-function northdChain(active: Active, places: readonly Place[], demo: boolean): readonly NodeCommand[] {
+function northdChain(active: Active, places: readonly Server[], demo: boolean): readonly NodeCommand[] {
   const { node } = active.nb;
   return [startNorthd(node, active.nb, active.sb), ...(demo ? [logicalPorts(node, places)] : [])];
 }
@@ -98,7 +99,7 @@ function northdChain(active: Active, places: readonly Place[], demo: boolean): r
  * The node that is active now, or else the first one.
  * @throws LabError 'input/invalid' if somebody must first decide which rows to keep: in a split, or if several servers are stopped
  */
-function activeFor(places: readonly Place[], { view }: LabNow): Active {
+function activeFor(places: readonly Server[], { view }: LabNow): Active {
   const [first] = places;
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const of = (database: OvnDatabase) => {
@@ -133,7 +134,7 @@ function activeFor(places: readonly Place[], { view }: LabNow): Active {
  * Whether the servers of a node must still be started.
  * @throws LabError 'source/silent' if a server may be running but does not respond, because it must not be set up again
  */
-function lacks({ node }: Place, { found, view }: LabNow): boolean {
+function lacks({ node }: Server, { found, view }: LabNow): boolean {
   const ran = found.nodes.some((one) => one.node === node && one.state !== 'created');
   if (!ran || view === null) return true;
   return databases.some((database) => {
@@ -146,6 +147,6 @@ function lacks({ node }: Place, { found, view }: LabNow): boolean {
   });
 }
 
-function northdRuns({ view }: LabNow, { node }: Place): boolean {
+function northdRuns({ view }: LabNow, { node }: Server): boolean {
   return view?.nodes.some(({ name, services }) => name === node && services.includes('northd')) === true;
 }

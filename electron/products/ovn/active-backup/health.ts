@@ -4,7 +4,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
-import { appctl, databases, type Place } from './commands.ts';
+import { appctl, databases, type Server } from './commands.ts';
 
 /** What is missing until one of these nodes is active for a database and all others have its rows. Null if nothing is. */
 export function missingRoles(view: LabView, id: string, nodes: readonly string[]): string | null {
@@ -40,7 +40,7 @@ function unmetNorthd(view: LabView): string | null {
 }
 
 /** Waits until one server of each database is active, all others have its rows, and northd runs on the active node. */
-export function healthStep(places: readonly Place[]): StepOf<'wait'> {
+export function healthStep(places: readonly Server[]): StepOf<'wait'> {
   const nodes = places.map(({ node }) => node);
   return {
     kind: 'wait',

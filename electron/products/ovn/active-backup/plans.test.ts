@@ -13,9 +13,9 @@ const typed = (steps: readonly Step[]) =>
     .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
 
 function plan(id: string, present: Lab, node: string | null, settings: Record<string, Setting> = {}): readonly Step[] {
-  const flow = ovnActiveBackup.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
-  const defaults = Object.fromEntries(flow.info.parameters.map((one) => [one.key, one.default]));
-  return flow.plan({ request, subnets, image: 'tag', ...present, node, settings: { ...defaults, ...settings } });
+  const action = ovnActiveBackup.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
+  const defaults = Object.fromEntries(action.info.parameters.map((one) => [one.key, one.default]));
+  return action.plan({ request, subnets, image: 'tag', ...present, node, settings: { ...defaults, ...settings } });
 }
 
 const refusal = (make: () => unknown) => {

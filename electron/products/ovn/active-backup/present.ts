@@ -5,7 +5,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { LabNow, Subnets } from '../../../recipes/recipe.ts';
 import { placeOf } from '../../../recipes/lab-objects.ts';
-import { databases, type OvnDatabase, type Place } from './commands.ts';
+import { databases, type OvnDatabase, type Server } from './commands.ts';
 
 /** @throws LabError 'source/silent' if the lab was not observed */
 export function viewOf({ view }: LabNow): LabView {
@@ -58,5 +58,5 @@ export function reaches(view: LabView, node: string): boolean {
   });
 }
 
-export const places = (nodes: readonly string[], subnets: Subnets): readonly Place[] =>
+export const places = (nodes: readonly string[], subnets: Subnets): readonly Server[] =>
   nodes.map((node) => placeOf<'mgmt'>(node, subnets as Subnets<'mgmt'>));

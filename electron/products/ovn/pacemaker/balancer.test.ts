@@ -246,14 +246,14 @@ describe('a lab behind a balancer', () => {
   });
 });
 
-describe('the flows for the balancer', () => {
-  const flowOf = (id: string) => {
-    const flow = ovnPacemaker.flows.find(({ info }) => info.id === id);
-    if (flow === undefined) throw new Error(`No flow ${id}`);
-    return flow;
+describe('the actions for the balancer', () => {
+  const actionOf = (id: string) => {
+    const action = ovnPacemaker.flows.find(({ info }) => info.id === id);
+    if (action === undefined) throw new Error(`No flow ${id}`);
+    return action;
   };
   const plan = (id: string, node: string | null = null, of = present()) =>
-    flowOf(id).plan({ request: requestFor(), subnets, image: 'tag', ...of, node, settings: { database: 'nb' } });
+    actionOf(id).plan({ request: requestFor(), subnets, image: 'tag', ...of, node, settings: { database: 'nb' } });
 
   it('replace the check by one that only connects, write, and restore the check', () => {
     const plain = lines(plan('plain-check'));
@@ -297,11 +297,11 @@ describe('the flows for the balancer', () => {
     expect(unmet(viewWith({ 'node-1': 'UP, L7OK', 'node-2': 'UP, L4OK' }, members))).toContain('to node-1 and node-2');
   });
 
-  it('are refused in a lab without a balancer, and flows for members are refused on the balancer', () => {
+  it('are refused in a lab without a balancer, and actions for members are refused on the balancer', () => {
     const vip = requestFor({ address: 'vip' });
     for (const id of ['plain-check', 'transact-check'])
-      expect(() => flowOf(id).check?.({ request: vip, settings: {} })).toThrow('a has no load balancer');
-    expect(() => flowOf('plain-check').check?.({ request: requestFor(), settings: {} })).not.toThrow();
+      expect(() => actionOf(id).check?.({ request: vip, settings: {} })).toThrow('a has no load balancer');
+    expect(() => actionOf('plain-check').check?.({ request: requestFor(), settings: {} })).not.toThrow();
     for (const id of ['standby', 'move', 'kill-server', 'start-cluster'])
       expect(() => plan(id, 'balancer')).toThrow('balancer is not a member of the cluster');
     expect(() => plan('plain-check', null, present('paused'))).toThrow('balancer is paused');

@@ -29,7 +29,7 @@ export const hasBalancer = ({ settings }: Pick<LabRequest, 'settings'>): boolean
 
 export const isBalancer = ({ labels }: Pick<FoundNode, 'labels'>): boolean => auxiliaryRole(labels) === balancer;
 
-/** Titles of the flows that replace HAProxy's check by one that is too weak, and back. */
+/** Titles of the actions that replace HAProxy's check by one that is too weak, and back. */
 export const plainCheck = 'Let HAProxy only connect';
 export const transactCheck = 'Let HAProxy check for the active server';
 
@@ -122,7 +122,7 @@ export function refuseWithoutBalancer(request: LabRequest, { nodes }: Found): vo
 }
 
 /**
- * haproxy.cfg for the current members, as a deploy writes it. A flow may have replaced it temporarily. Empty for a lab without a load balancer.
+ * haproxy.cfg for the current members, as a deploy writes it. An action may have replaced it temporarily. Empty for a lab without a load balancer.
  */
 export function balancerDocuments(
   request: LabRequest,

@@ -11,7 +11,7 @@ import { on } from '../../../recipes/commands.ts';
 import { backends, balancer, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
 import { masterIp, remotes, resource } from './commands.ts';
 import { deploySteps } from './deploy.ts';
-import { pacemakerFlows } from './actions/index.ts';
+import { pacemakerActions } from './actions/index.ts';
 import { privileges } from './nodes.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { parameters, readSettings, settingsOf } from './settings.ts';
@@ -92,7 +92,7 @@ export const ovnPacemaker = defineRecipe({
   removeMember: removeSteps,
   // The time limit for pcs to set up a cluster.
   waitUntilIdle: untilEnded('pcs', 180),
-  flows: pacemakerFlows,
+  flows: pacemakerActions,
   canary,
   documents: ({ request, subnets, found }) =>
     balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),

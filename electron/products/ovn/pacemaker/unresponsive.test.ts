@@ -3,14 +3,14 @@ import { database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { ReplicaKind } from '../../../../shared/model/database.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
-import type { FlowRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/recipe.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
 const running = names.map((node) => ({ node, state: 'running', labels: {} }) as unknown as FoundNode);
 
-/** A flow on a lab with three nodes, on which Pacemaker does not respond. */
-function asked(kind: ReplicaKind, services: readonly string[]): FlowRequest {
+/** An action on a lab with three nodes, on which Pacemaker does not respond. */
+function asked(kind: ReplicaKind, services: readonly string[]): ActionRequest {
   const servers = names.map((node, index) => ({ id: `${index + 1}`, address: node, node }));
   const replicas = names.map((_, index) => replica(index + 1, { kind, answers: false, servers }));
   const view = {
@@ -24,7 +24,7 @@ function asked(kind: ReplicaKind, services: readonly string[]): FlowRequest {
   return { request, subnets: {}, image: '', found, view, node: 'node-3', settings: {} };
 }
 
-const plan = (id: string, request: FlowRequest) =>
+const plan = (id: string, request: ActionRequest) =>
   ovnPacemaker.flows.find(({ info }) => info.id === id)?.plan(request) ?? expect.fail(`no flow ${id}`);
 
 it.each([

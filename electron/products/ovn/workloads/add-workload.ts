@@ -1,15 +1,15 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { FlowInfo } from '../../../../shared/model/recipe.ts';
+import type { ActionInfo } from '../../../../shared/model/recipe.ts';
 import type { Step } from '../../../steps/step.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { hasNoLeader, missingChassis } from '../health.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { chooseWorkload } from './choose-workload.ts';
 import { installedCommand, interfaceOf, logicalPort, plugCommands, type Prefix } from './workload.ts';
 
 const text = { type: 'text', default: '', max: 200 } as const;
 
-const info: FlowInfo = {
+const info: ActionInfo = {
   id: 'add-workload',
   title: 'Add a workload',
   help: 'Creates a port on a logical switch, and an interface for it on this node, in place of a virtual machine. It is there again after a restart.',
@@ -33,13 +33,13 @@ const info: FlowInfo = {
 };
 
 /** The action that puts a workload on any switch. */
-export const addWorkload = (prefix: Prefix): RecipeFlow => ({
+export const addWorkload = (prefix: Prefix): RecipeAction => ({
   info,
   needs: 'nb',
   plan: (asked) => plan(asked, prefix),
 });
 
-function plan({ request, view, node, settings, again }: FlowRequest, prefix: Prefix): readonly Step[] {
+function plan({ request, view, node, settings, again }: ActionRequest, prefix: Prefix): readonly Step[] {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   if (view === null || !view.logical.nb.answers || !view.logical.sb.answers)
     throw new LabError('source/silent', "OVN's databases do not respond, or have no quorum.", {

@@ -1,30 +1,30 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
-import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
-import type { FlowRequest } from '../../../recipes/recipe.ts';
+import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import type { ActionRequest } from '../../../recipes/recipe.ts';
 import { databaseOf, replicaOn, responds } from '../present.ts';
 
-/** The node of a flow for one node. */
-export function nodeOf({ node }: FlowRequest): string {
+/** The node of an action for one node. */
+export function nodeOf({ node }: ActionRequest): string {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   return node;
 }
 
 /** @throws LabError 'node/not-running' with field `node` if the node is not running, so that no command can run there */
-export function runningNode(asked: FlowRequest): string {
+export function runningNode(asked: ActionRequest): string {
   const node = nodeOf(asked);
   if (asked.found.nodes.some((one) => one.node === node && one.state === 'running')) return node;
   throw new LabError('node/not-running', `${node} is not running.`, { field: 'node', fix: `Start ${node}.` });
 }
 
 /** @throws LabError 'node/not-running' with field `node` if the server of the node does not respond */
-export function respondingDatabase(asked: FlowRequest, node: string): DatabaseView {
+export function respondingDatabase(asked: ActionRequest, node: string): DatabaseView {
   const database = databaseOf(asked);
   if (responds(database, node)) return database;
   const isStopped = replicaOn(database, node)?.kind === 'stopped';
   throw new LabError('node/not-running', `The server of ${node} ${isStopped ? 'is stopped' : 'does not respond'}.`, {
     field: 'node',
-    fix: isStopped ? `Start it: ${quoted(asked.request.name, flowRemedy('start-server', node))}` : `Start ${node}.`,
+    fix: isStopped ? `Start it: ${quoted(asked.request.name, actionRemedy('start-server', node))}` : `Start ${node}.`,
   });
 }
 

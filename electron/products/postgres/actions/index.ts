@@ -1,8 +1,14 @@
-import type { RecipeFlow } from '../../../recipes/recipe.ts';
-import { promoteFlow } from './promote.ts';
-import { rejoinFlow } from './rejoin.ts';
-import { replayFlow, startServerFlow } from './servers.ts';
-import { synchronousFlow } from './synchronous.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
+import { promoteAction } from './promote.ts';
+import { rejoinAction } from './rejoin.ts';
+import { replayAction, startServerAction } from './servers.ts';
+import { synchronousAction } from './synchronous.ts';
 
 /** In the order shown. */
-export const flows: readonly RecipeFlow[] = [promoteFlow, rejoinFlow, synchronousFlow, replayFlow, startServerFlow];
+export const flows: readonly RecipeAction[] = [
+  promoteAction,
+  rejoinAction,
+  synchronousAction,
+  replayAction,
+  startServerAction,
+];

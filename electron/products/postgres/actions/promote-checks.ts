@@ -1,11 +1,11 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { positionText } from '../observe/wal-position.ts';
 import { on, procedureStep } from '../../../recipes/commands.ts';
 import { acceptLosses, consentTo } from '../../../recipes/losses.ts';
-import type { FlowRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/recipe.ts';
 import { rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
@@ -15,7 +15,7 @@ import { checkLogin, provideSlot } from './standby-steps.ts';
 
 /** Who takes part in a promotion. */
 export interface Promotion {
-  readonly asked: FlowRequest;
+  readonly asked: ActionRequest;
   readonly database: DatabaseView;
   readonly node: string;
   /** Primaries that respond. They are stopped. */
@@ -69,7 +69,7 @@ async function caughtUp(operator: Operator, node: string, primary: Copy | null):
 
 /** How to keep the writes of the copies that are ahead. */
 function instead({ asked, database, node }: Promotion, ahead: readonly Copy[]): string {
-  const command = (flow: string, on: string) => `${quoted(asked.request.name, flowRemedy(flow, on))}.`;
+  const command = (action: string, on: string) => `${quoted(asked.request.name, actionRemedy(action, on))}.`;
   const reach = ({ end }: Copy) => end ?? 0n;
   const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(reach(b) - reach(a)));
   if (best === undefined) return '';

@@ -5,7 +5,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { forceParameter } from '../../../recipes/losses.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import {
   asPostgres,
   dataFolder,
@@ -24,7 +24,7 @@ import { compareAgainStep, compareStep, unblockStep, type Promotion } from './pr
 import { stopStep } from './standby-steps.ts';
 
 /** Makes a standby the primary by hand. Nothing does it automatically. */
-export const promoteFlow: RecipeFlow = {
+export const promoteAction: RecipeAction = {
   info: {
     id: 'promote',
     title: 'Promote NODE',
@@ -48,7 +48,7 @@ export const promoteFlow: RecipeFlow = {
   plan,
 };
 
-function plan(asked: FlowRequest): readonly Step[] {
+function plan(asked: ActionRequest): readonly Step[] {
   const promotion = promotionOf(asked);
   const { node, old, standbys, following, silent } = promotion;
   const host = hostOf(asked, node);
@@ -88,7 +88,7 @@ function plan(asked: FlowRequest): readonly Step[] {
 }
 
 /** @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary */
-function promotionOf(asked: FlowRequest): Promotion {
+function promotionOf(asked: ActionRequest): Promotion {
   const node = nodeOf(asked);
   const database = respondingDatabase(asked, node);
   const own = replicaOn(database, node);

@@ -5,7 +5,7 @@ import { quoted } from '../../../../shared/verdict/remedy.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { procedureStep } from '../../../recipes/commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../../recipes/losses.ts';
-import type { FlowRequest, RecipeFlow } from '../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import type { Copy } from '../copies/history.ts';
 import { askServer } from '../copies/read-copy.ts';
@@ -16,7 +16,7 @@ import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
-export const rejoinFlow: RecipeFlow = {
+export const rejoinAction: RecipeAction = {
   info: {
     id: 'rejoin',
     title: 'Make NODE a standby',
@@ -44,7 +44,7 @@ export const rejoinFlow: RecipeFlow = {
   plan,
 };
 
-function plan(asked: FlowRequest): readonly Step[] {
+function plan(asked: ActionRequest): readonly Step[] {
   const node = runningNode(asked);
   const database = databaseOf(asked);
   const primary = otherPrimary(database, node);

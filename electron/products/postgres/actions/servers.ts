@@ -1,12 +1,12 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
-import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { sql, startServer } from '../commands.ts';
 import { databaseOf, replicaOn, responds } from '../present.ts';
 import { nodeOf, refuseBlocked, respondingDatabase, runningNode } from './asked.ts';
 
 /** Nothing restarts a killed server automatically. */
-export const startServerFlow: RecipeFlow = {
+export const startServerAction: RecipeAction = {
   info: {
     id: 'start-server',
     title: 'Start PostgreSQL on NODE',
@@ -39,7 +39,7 @@ export const startServerFlow: RecipeFlow = {
 };
 
 /** Lets a standby fall behind, to watch its lag. */
-export const replayFlow: RecipeFlow = {
+export const replayAction: RecipeAction = {
   info: {
     id: 'replay',
     title: 'Pause or resume replay on NODE',

@@ -1,12 +1,12 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
-import type { RecipeFlow } from '../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { anyStandby, sql } from '../commands.ts';
 import { databaseOf, responds } from '../present.ts';
 
 /** Changes whether commits wait for a standby. */
-export const synchronousFlow: RecipeFlow = {
+export const synchronousAction: RecipeAction = {
   info: {
     id: 'synchronous',
     title: 'Turn synchronous replication on or off',

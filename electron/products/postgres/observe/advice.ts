@@ -1,6 +1,6 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { advise, flowRemedy, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
+import { advise, actionRemedy, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { ServerFacts } from './database-view.ts';
 import { readPosition } from './wal-position.ts';
@@ -30,7 +30,7 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
   const [best] = standbys;
   if (best === undefined) {
     const server = primary ?? stopped.find(({ leads }) => leads !== true) ?? stopped[0];
-    return server === undefined ? {} : advise(lab, 'Start a server', flowRemedy('start-server', server.node));
+    return server === undefined ? {} : advise(lab, 'Start a server', actionRemedy('start-server', server.node));
   }
   const behind = standbys.filter(({ timeline, position }) => timeline < best.timeline || position < best.position);
   const lacks = behind.map(({ node, timeline, position }) =>
@@ -41,12 +41,12 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
   const equals = standbys.filter((one) => !behind.includes(one) && one.isReady).map(({ node }) => node);
   const most = behind.length === 0 ? '' : `, which ${equals.length > 1 ? 'have' : 'has'} received most`;
   const promote = best.isReady
-    ? `Promote ${listed(equals, 'or')}${most}: ${quoted(lab, flowRemedy('promote', best.node))}`
+    ? `Promote ${listed(equals, 'or')}${most}: ${quoted(lab, actionRemedy('promote', best.node))}`
     : `Repair ${best.node}${most}, and then promote it`;
   const advice = lacks.length === 0 && primary === undefined && best.isReady ? promote : `${promote}.${lacks.join('')}`;
-  const remedies = best.isReady ? [flowRemedy('promote', best.node)] : [];
+  const remedies = best.isReady ? [actionRemedy('promote', best.node)] : [];
   if (primary === undefined) return { fix: advice, remedies };
-  const start = flowRemedy('start-server', primary.node);
+  const start = actionRemedy('start-server', primary.node);
   return {
     fix: `${advice} Or start the server on ${primary.node} again, which keeps all its writes: ${quoted(lab, start)}`,
     remedies: [start, ...remedies],
@@ -60,7 +60,7 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
 export function standbyAdvice(lab: string, replica: Replica, database: DatabaseView, error: string | null): Advice {
   const { node, cut, sync } = replica;
   const { leader } = quorumOf(database);
-  const rejoin = flowRemedy('rejoin', node);
+  const rejoin = actionRemedy('rejoin', node);
   if (leader === null) return {};
   if (cut === true) return advise(lab, `Reconnect ${node}`, { do: 'restore', nodes: [node] });
   if (sync?.node !== leader || error?.includes('forked off') === true)

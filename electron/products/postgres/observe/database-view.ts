@@ -19,7 +19,7 @@ export interface ServerFacts {
   readonly isStalled?: boolean;
 }
 
-export interface Place {
+export interface AddressBook {
   /** The node with this address or name. Null if no node of the lab has it. */
   readonly nodeAt: (host: string) => string | null;
   /** Address of a node, e.g. `172.28.31.11`. */
@@ -30,11 +30,11 @@ export interface Place {
  * Combines the reports of all servers. The primary knows how far its standbys are, and the standbys whether they are still connected. If a
  * server does not respond, its replica has the last known values, `answers` is false, and `kind` is the reason.
  */
-export function readReplicas(all: readonly ServerFacts[], place: Place): readonly Replica[] {
+export function readReplicas(all: readonly ServerFacts[], place: AddressBook): readonly Replica[] {
   return all.map((facts) => replicaOf(facts, all, place));
 }
 
-function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Place): Replica {
+function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: AddressBook): Replica {
   const { node, report, asking } = facts;
   const kind = kindOf(facts);
   const isPrimary = facts.startsAsPrimary ?? (report === null ? null : !report.recovery);
@@ -127,7 +127,7 @@ function statusOf({ refusal, report }: ServerFacts): string | null {
 }
 
 /** According to the server that the standby receives from. */
-function lagOf(standby: string, all: readonly ServerFacts[], { nodeAt }: Place): Lag | null {
+function lagOf(standby: string, all: readonly ServerFacts[], { nodeAt }: AddressBook): Lag | null {
   for (const { answers, report } of all) {
     const known = answers
       ? report?.standbys.find(({ address }) => address !== null && nodeAt(address) === standby)
@@ -140,7 +140,7 @@ function lagOf(standby: string, all: readonly ServerFacts[], { nodeAt }: Place):
 /** The standbys that commits cannot do without, or why commits wait already. */
 export function readCommits(
   all: readonly ServerFacts[],
-  { nodeAt }: Place,
+  { nodeAt }: AddressBook,
 ): Pick<DatabaseView, 'commitsNeed' | 'outage'> {
   const primaries = all.filter(
     ({ node, answers, report }) => node.state === 'running' && answers && report?.recovery === false,

@@ -9,7 +9,7 @@ import { Leaderless } from '../../../observe/leaderless.ts';
 import { NodeSources, watchedNodes } from '../../../observe/node-sources.ts';
 import type { Observations, ObserveContext, Observer } from '../../../observe/observer.ts';
 import { readEntities } from './entities.ts';
-import { readCommits, readReplicas, type Place, type ServerFacts } from './database-view.ts';
+import { readCommits, readReplicas, type AddressBook, type ServerFacts } from './database-view.ts';
 import { ServerSource } from './server-source.ts';
 import { withStalls } from './stalls.ts';
 import { PostgresWarnings } from './warnings.ts';
@@ -130,7 +130,7 @@ class PostgresObserver implements Observer {
     });
   }
 
-  #place(): Place {
+  #place(): AddressBook {
     const byHost = new Map(
       this.#found.flatMap((node) => [node.node, ...labelledAddresses(node).values()].map((host) => [host, node.node])),
     );

@@ -1,6 +1,6 @@
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { Lasting } from '../../../observe/lasting.ts';
-import type { Place, ServerFacts } from './database-view.ts';
+import type { AddressBook, ServerFacts } from './database-view.ts';
 
 /** Milliseconds. A working standby confirms a write within a few. A primary has already missed its time limit before this begins. */
 const limits = { standby: 1000, primary: 2000 };
@@ -11,7 +11,7 @@ const limits = { standby: 1000, primary: 2000 };
  */
 export function withStalls(
   all: readonly ServerFacts[],
-  { nodeAt }: Place,
+  { nodeAt }: AddressBook,
   lasting: Lasting,
   now: Millis,
 ): readonly ServerFacts[] {

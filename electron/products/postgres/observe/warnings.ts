@@ -2,7 +2,7 @@ import { followingOf } from '../../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import type { Millis, Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { flowRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { Lasting } from '../../../observe/lasting.ts';
 import { failoverAdvice, standbyAdvice } from './advice.ts';
@@ -54,7 +54,7 @@ export class PostgresWarnings {
     if (!this.#lasting.lasts('split', lasts.role)) return [];
     const timeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
     const [newest = '', ...older] = leaders.toSorted((a, b) => timeline(b) - timeline(a));
-    const rejoin = flowRemedy('rejoin', older[0]);
+    const rejoin = actionRemedy('rejoin', older[0]);
     const isCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
     const timelines = leaders.map((node) => `${node} on timeline ${timeline(node)}`);
     return [

@@ -3,7 +3,7 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { titleOf } from '../../../../shared/network/network.ts';
   import Button from '../../../parts/button.svelte';
-  import type { FlowTasks } from '../../actions/action-tasks.svelte.ts';
+  import type { ActionTasks } from '../../actions/action-tasks.svelte.ts';
   import { getLab } from '../../lab-state.svelte.ts';
   import Facts from '../../side/facts.svelte';
   import PanelHead from '../../side/panel-head.svelte';
@@ -21,7 +21,7 @@
   interface Props {
     /** Of a switch, router or port. Another one needs a new instance of this component. */
     id: string;
-    flows: FlowTasks;
+    flows: ActionTasks;
     onTry: (node: string, command: string) => void;
     onBreak: (node: string) => void;
   }

@@ -1,11 +1,11 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
-import type { FlowRequest } from '../../../../recipes/recipe.ts';
-import { databases, type OvnDatabase, type Place } from '../commands.ts';
+import type { ActionRequest } from '../../../../recipes/recipe.ts';
+import { databases, type OvnDatabase, type Server } from '../commands.ts';
 import { places, replicaOn, viewOf } from '../present.ts';
 
-/** The databases that a flow changes. */
+/** The databases that an action changes. */
 export const databaseParameter: Parameter = {
   key: 'database',
   title: 'Database',
@@ -19,18 +19,18 @@ export const databaseParameter: Parameter = {
   ],
 };
 
-export function chosen({ settings }: Pick<FlowRequest, 'settings'>): readonly OvnDatabase[] {
+export function chosen({ settings }: Pick<ActionRequest, 'settings'>): readonly OvnDatabase[] {
   const asked = settings['database'] ?? 'both';
   return databases.filter(({ id }) => asked === 'both' || asked === id);
 }
 
-/** The node of a flow for one node. */
-export function nodeOf({ node }: FlowRequest): string {
+/** The node of an action for one node. */
+export function nodeOf({ node }: ActionRequest): string {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   return node;
 }
 
-export function placeFor(asked: Pick<FlowRequest, 'subnets'>, node: string): Place {
+export function placeFor(asked: Pick<ActionRequest, 'subnets'>, node: string): Server {
   const [place] = places([node], asked.subnets);
   if (place === undefined) throw new LabError('internal', 'The node has no address.');
   return place;
@@ -40,7 +40,7 @@ export function placeFor(asked: Pick<FlowRequest, 'subnets'>, node: string): Pla
  * Another node by its name, from a setting.
  * @throws LabError 'input/unknown' | 'input/invalid' with field `settings.KEY`
  */
-export function otherNode(asked: FlowRequest, key: string, node: string): string {
+export function otherNode(asked: ActionRequest, key: string, node: string): string {
   const name = String(asked.settings[key] ?? '').trim();
   const names = asked.found.nodes.map((one) => one.node).toSorted();
   const field = `settings.${key}`;
@@ -56,7 +56,7 @@ export function otherNode(asked: FlowRequest, key: string, node: string): string
  * The view of the lab, if the servers of a node respond, so that they can execute commands.
  * @throws LabError 'node/not-running' with field `node` if they do not
  */
-export function answering(asked: FlowRequest, node: string, which: readonly OvnDatabase[]): LabView {
+export function answering(asked: ActionRequest, node: string, which: readonly OvnDatabase[]): LabView {
   const view = viewOf(asked);
   const silent = which.filter((database) => {
     const replica = replicaOn(view, database, node);

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { NodeCommand } from '../../../../steps/step.ts';
-import type { FlowRequest } from '../../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../../recipes/recipe.ts';
 import { on } from '../../../../recipes/commands.ts';
 import {
   appctl,
@@ -14,7 +14,7 @@ import {
   stopNorthd,
   databases,
   type OvnDatabase,
-  type Place,
+  type Server,
   type Sources,
 } from '../commands.ts';
 import { activeNodes, replicaOn } from '../present.ts';
@@ -24,7 +24,7 @@ import { placeFor } from './asked.ts';
 export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(node, ovnCtl, `promote_ovn${id}`);
 
 /** Makes an active server replicate. Rows that only it has are lost as soon as its source responds. */
-export const demote = (node: string, { id }: OvnDatabase, source: Place): NodeCommand =>
+export const demote = (node: string, { id }: OvnDatabase, source: Server): NodeCommand =>
   on(node, ovnCtl, `--db-${id}-sync-from-addr=${source.address.mgmt}`, `demote_ovn${id}`);
 
 /** Succeeds if the server is a backup. */
@@ -35,7 +35,7 @@ export const isBackup = (node: string, database: OvnDatabase): NodeCommand =>
  * Makes a backup replicate from a different source. In OVS 3.4 and later, `connect-active-ovsdb-server` and `ovn-ctl demote_ovnnb` have no effect on a
  * server that is already a backup. Setting its excluded tables again makes it connect to the new source, and it never accepts writes in between.
  */
-export function repoint(view: LabView, node: string, database: OvnDatabase, source: Place): readonly NodeCommand[] {
+export function repoint(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
   const exclude = replicaOn(view, database, node)?.sync?.exclude ?? [];
   return [
     appctl(node, database, 'set-active-ovsdb-server', remoteOf(database, source)),
@@ -48,7 +48,7 @@ export function repoint(view: LabView, node: string, database: OvnDatabase, sour
  * Makes a backup replicate from this source, or a server that was active until its writes were held (`keep-rows.ts`). Its rows are replaced as soon as
  * the source responds.
  */
-export function follow(view: LabView, node: string, database: OvnDatabase, source: Place): readonly NodeCommand[] {
+export function follow(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
   if (replicaOn(view, database, node)?.leads !== true) return repoint(view, node, database, source);
   return [
     demote(node, database, source),
@@ -58,7 +58,7 @@ export function follow(view: LabView, node: string, database: OvnDatabase, sourc
 }
 
 /** The nodes from which a node's servers replicate now. Null for an active server, or if the source is not a node of the lab. */
-export function sourcesNow(asked: Pick<FlowRequest, 'subnets'>, view: LabView, node: string): Sources {
+export function sourcesNow(asked: Pick<ActionRequest, 'subnets'>, view: LabView, node: string): Sources {
   const source = (database: OvnDatabase) => {
     const from = replicaOn(view, database, node)?.sync?.node ?? null;
     return from === null ? null : placeFor(asked, from);
@@ -68,7 +68,7 @@ export function sourcesNow(asked: Pick<FlowRequest, 'subnets'>, view: LabView, n
 }
 
 /** Saves the roles of a node's servers for its next start. @param northd the active nodes, if northd runs on this node */
-export function saveRoles(node: string, sources: Sources, northd: { nb: Place; sb: Place } | null): NodeCommand {
+export function saveRoles(node: string, sources: Sources, northd: { nb: Server; sb: Server } | null): NodeCommand {
   return saveOptions(node, [
     ...serverOptions(sources),
     ...(northd === null ? [] : northdOptions(northd.nb, northd.sb)),
@@ -83,17 +83,17 @@ function northdNodes(view: LabView): readonly string[] {
 }
 
 /** Starts northd on the node with the active Northbound, and stops it everywhere else. */
-export function moveNorthd(view: LabView, nb: Place, sb: Place): { stop: NodeCommand[]; start: NodeCommand[] } {
+export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: NodeCommand[]; start: NodeCommand[] } {
   return { stop: northdNodes(view).map(stopNorthd), start: [startNorthd(nb.node, nb, sb)] };
 }
 
 /** The active node of each database after `changed` have become active on `place`. Null if a database has none, or more than one. */
 export function activeAfter(
-  asked: Pick<FlowRequest, 'subnets'>,
+  asked: Pick<ActionRequest, 'subnets'>,
   view: LabView,
   changed: readonly OvnDatabase[],
-  place: Place,
-): { readonly nb: Place; readonly sb: Place } | null {
+  place: Server,
+): { readonly nb: Server; readonly sb: Server } | null {
   const of = (database: OvnDatabase) => {
     if (changed.includes(database)) return place;
     const [node, other] = activeNodes(view, database);

@@ -1,16 +1,16 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { appctl, databases } from '../commands.ts';
 import { activeNodes, replicaOn } from '../present.ts';
 import { answering, nodeOf } from './asked.ts';
 
-/** The table with which the flow shows the effect, because no other table refers to its rows. */
+/** The table with which the action shows the effect, because no other table refers to its rows. */
 const shown = 'Address_Set';
 
 /** Tables that a backup does not copy. */
-export const excludeFlow: RecipeFlow = {
+export const excludeAction: RecipeAction = {
   info: {
     id: 'exclude',
     title: 'Exclude tables on NODE',
@@ -39,7 +39,7 @@ export const excludeFlow: RecipeFlow = {
   plan,
 };
 
-function plan(asked: FlowRequest): readonly Step[] {
+function plan(asked: ActionRequest): readonly Step[] {
   const node = nodeOf(asked);
   const north = databases.filter(({ id }) => id === 'nb');
   const [database] = north;
@@ -102,7 +102,7 @@ function plan(asked: FlowRequest): readonly Step[] {
 }
 
 /** @throws LabError 'input/invalid' with field `settings.tables` */
-function tablesFrom({ settings }: Pick<FlowRequest, 'settings'>): readonly string[] {
+function tablesFrom({ settings }: Pick<ActionRequest, 'settings'>): readonly string[] {
   const tables = String(settings['tables'] ?? '')
     .split(',')
     .map((table) => table.trim())

@@ -1,20 +1,20 @@
-import type { RecipeFlow } from '../../../../recipes/recipe.ts';
-import { excludeFlow } from './exclude.ts';
-import { promoteFlow } from './promote.ts';
-import { demoteFlow, repointFlow } from './roles.ts';
-import { startNorthdFlow, startServersFlow, statusFlow } from './servers.ts';
-import { repairSplitFlow, restartAloneFlow, startActiveFlow } from './split.ts';
+import type { RecipeAction } from '../../../../recipes/recipe.ts';
+import { excludeAction } from './exclude.ts';
+import { promoteAction } from './promote.ts';
+import { demoteAction, repointAction } from './roles.ts';
+import { startNorthdAction, startServersAction, statusAction } from './servers.ts';
+import { repairSplitAction, restartAloneAction, startActiveAction } from './split.ts';
 
 /** In the order shown. */
-export const flows: readonly RecipeFlow[] = [
-  promoteFlow,
-  demoteFlow,
-  repointFlow,
-  excludeFlow,
-  restartAloneFlow,
-  startActiveFlow,
-  repairSplitFlow,
-  startServersFlow,
-  startNorthdFlow,
-  statusFlow,
+export const flows: readonly RecipeAction[] = [
+  promoteAction,
+  demoteAction,
+  repointAction,
+  excludeAction,
+  restartAloneAction,
+  startActiveAction,
+  repairSplitAction,
+  startServersAction,
+  startNorthdAction,
+  statusAction,
 ];

@@ -3,7 +3,7 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
@@ -14,7 +14,7 @@ import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesN
 import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep-rows.ts';
 
 /** Makes a backup active by hand. Nothing does it automatically. */
-export const promoteFlow: RecipeFlow = {
+export const promoteAction: RecipeAction = {
   info: {
     id: 'promote',
     title: 'Promote NODE',
@@ -39,7 +39,7 @@ export const promoteFlow: RecipeFlow = {
   plan,
 };
 
-function plan(asked: FlowRequest): readonly Step[] {
+function plan(asked: ActionRequest): readonly Step[] {
   const node = nodeOf(asked);
   const wanted = chosen(asked);
   const view = answering(asked, node, wanted);

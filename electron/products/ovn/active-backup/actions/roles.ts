@@ -3,7 +3,7 @@ import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
@@ -24,7 +24,7 @@ const sourceParameter: Parameter = {
 };
 
 /** Makes an active server a backup of another. */
-export const demoteFlow: RecipeFlow = {
+export const demoteAction: RecipeAction = {
   info: {
     id: 'demote',
     title: 'Demote NODE',
@@ -39,7 +39,7 @@ export const demoteFlow: RecipeFlow = {
 };
 
 /** Makes a backup replicate from a different server. */
-export const repointFlow: RecipeFlow = {
+export const repointAction: RecipeAction = {
   info: {
     id: 'repoint',
     title: 'Change the source of NODE',
@@ -52,8 +52,8 @@ export const repointFlow: RecipeFlow = {
   plan: (asked) => change(asked, false),
 };
 
-/** The flow may be planned before its nodes exist, so only the form of the name is checked. @throws LabError 'input/unknown' with field `settings.source` */
-function checkSource({ settings }: Pick<FlowRequest, 'settings'>): void {
+/** The action may be planned before its nodes exist, so only the form of the name is checked. @throws LabError 'input/unknown' with field `settings.source` */
+function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
   const name = String(settings[sourceParameter.key] ?? '').trim();
   if (/^node-[1-9]$/.test(name)) return;
   throw new LabError('input/unknown', `There is no node "${name.slice(0, 40)}".`, {
@@ -62,7 +62,7 @@ function checkSource({ settings }: Pick<FlowRequest, 'settings'>): void {
   });
 }
 
-function change(asked: FlowRequest, demotes: boolean): readonly Step[] {
+function change(asked: ActionRequest, demotes: boolean): readonly Step[] {
   const node = nodeOf(asked);
   const source = placeFor(asked, otherNode(asked, 'source', node));
   const wanted = chosen(asked);

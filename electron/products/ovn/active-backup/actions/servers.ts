@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { appctl, databases, keepFile, startWithSavedOptions, startNorthd } from '../commands.ts';
 import { activePlaces } from '../resize.ts';
@@ -9,7 +9,7 @@ import { activeNodes, replicaOn, viewOf } from '../present.ts';
 import { answering, nodeOf } from './asked.ts';
 
 /** Nothing restarts a killed server automatically. */
-export const startServersFlow: RecipeFlow = {
+export const startServersAction: RecipeAction = {
   info: {
     id: 'start-servers',
     title: 'Start the servers on NODE',
@@ -57,7 +57,7 @@ export const startServersFlow: RecipeFlow = {
 };
 
 /** Starts northd on the node with the active Northbound. */
-export const startNorthdFlow: RecipeFlow = {
+export const startNorthdAction: RecipeAction = {
   info: {
     id: 'start-northd',
     title: 'Start northd',
@@ -66,7 +66,7 @@ export const startNorthdFlow: RecipeFlow = {
     on: 'lab',
     parameters: [],
   },
-  plan: (asked: FlowRequest): readonly Step[] => {
+  plan: (asked: ActionRequest): readonly Step[] => {
     const active = activePlaces(viewOf(asked), asked.subnets);
     answering(asked, active.nb.node, databases);
     return [
@@ -78,7 +78,7 @@ export const startNorthdFlow: RecipeFlow = {
 };
 
 /** Shows the status that each server reports, to compare it with what Quorate observes. */
-export const statusFlow: RecipeFlow = {
+export const statusAction: RecipeAction = {
   info: {
     id: 'status',
     title: 'Show the status of every server',

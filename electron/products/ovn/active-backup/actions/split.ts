@@ -2,7 +2,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../../../steps/step.ts';
-import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { databases, insecure, ovnCtl, type OvnDatabase } from '../commands.ts';
 import { healthStep, statusOf } from '../health.ts';
@@ -12,7 +12,7 @@ import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow } from './change
 import { holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 
 /** Restarts a backup as active although it has a source. ovn-ctl only passes `--active` on after `--`. */
-export const startActiveFlow: RecipeFlow = {
+export const startActiveAction: RecipeAction = {
   info: {
     id: 'start-active',
     title: 'Restart NODE with --active',
@@ -26,7 +26,7 @@ export const startActiveFlow: RecipeFlow = {
 };
 
 /** Restarts a server without its source, as an old active server comes back. */
-export const restartAloneFlow: RecipeFlow = {
+export const restartAloneAction: RecipeAction = {
   info: {
     id: 'restart-alone',
     title: 'Restart NODE without --sync-from',
@@ -39,7 +39,7 @@ export const restartAloneFlow: RecipeFlow = {
   plan: (asked) => restart(asked, false),
 };
 
-function restart(asked: FlowRequest, withSource: boolean): readonly Step[] {
+function restart(asked: ActionRequest, withSource: boolean): readonly Step[] {
   const node = nodeOf(asked);
   const which = chosen(asked);
   const view = answering(asked, node, which);
@@ -78,7 +78,7 @@ function activeStep(node: string, which: readonly OvnDatabase[]): StepOf<'wait'>
 }
 
 /** Repairs a split: one server keeps its rows, and the others replicate from it. */
-export const repairSplitFlow: RecipeFlow = {
+export const repairSplitAction: RecipeAction = {
   info: {
     id: 'mend',
     title: 'Keep the rows of NODE',
@@ -92,7 +92,7 @@ export const repairSplitFlow: RecipeFlow = {
   plan: mend,
 };
 
-function mend(asked: FlowRequest): readonly Step[] {
+function mend(asked: ActionRequest): readonly Step[] {
   const node = nodeOf(asked);
   const view = viewOf(asked);
   const split = chosen(asked).filter((database) => activeNodes(view, database).length > 1);

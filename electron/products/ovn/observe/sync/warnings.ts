@@ -2,7 +2,7 @@ import { followingOf, mayBeActive } from '../../../../../shared/verdict/activity
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
 import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { advise, flowRemedy, quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
+import { advise, actionRemedy, quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import { Lasting } from '../../../../observe/lasting.ts';
 import { splitWords } from './split-words.ts';
@@ -73,7 +73,7 @@ export class SyncWarnings {
     const message = 'ovn-northd does not run on any node, so changes in OVN NB do not reach OVN SB.';
     const advice =
       north?.promotedBy === undefined
-        ? this.#advise('', flowRemedy('start-northd'))
+        ? this.#advise('', actionRemedy('start-northd'))
         : { fix: `Start ovn-northd on ${active}.` };
     return [{ code: 'northd/absent', message, ...advice, node: active, database: 'nb' }];
   }
@@ -88,7 +88,7 @@ export class SyncWarnings {
     if (words === null) this.#lasting.lasts(`${id} contents`, firstComparison);
     if (!this.#lasting.lasts(`${id} split`, lasts.role)) return [];
     const both = leaders.length === 2 ? 'both' : 'all';
-    const choices = leaders.map((node) => flowRemedy('mend', node));
+    const choices = leaders.map((node) => actionRemedy('mend', node));
     const commands = choices.map((one) => quoted(this.options.lab, one));
     return [
       {
@@ -132,7 +132,7 @@ export class SyncWarnings {
     const failover =
       backup === undefined
         ? ''
-        : `. Or ${quoted(lab, { do: 'kill', nodes: [node] })}, then promote ${listed(backups, 'or')}: ${quoted(lab, flowRemedy('promote', backup))}`;
+        : `. Or ${quoted(lab, { do: 'kill', nodes: [node] })}, then promote ${listed(backups, 'or')}: ${quoted(lab, actionRemedy('promote', backup))}`;
     const advice =
       promotedBy === undefined
         ? { ...restart, fix: `${restart.fix}${failover}` }
@@ -152,12 +152,12 @@ export class SyncWarnings {
     if (backup === undefined) {
       const server = stopped.find(({ leads }) => leads === true) ?? stopped[0];
       if (server === undefined) return { fix: 'Bring back the active server.' };
-      return this.#advise(`Start the servers on ${server.node}`, flowRemedy('start-servers', server.node));
+      return this.#advise(`Start the servers on ${server.node}`, actionRemedy('start-servers', server.node));
     }
     const names = backups.map(({ node }) => node);
-    const promote = this.#advise(`Promote ${listed(names, 'or')}`, flowRemedy('promote', backup.node));
+    const promote = this.#advise(`Promote ${listed(names, 'or')}`, actionRemedy('promote', backup.node));
     if (source === undefined) return promote;
-    const start = this.#advise(`Start the servers on ${source.node} again`, flowRemedy('start-servers', source.node));
+    const start = this.#advise(`Start the servers on ${source.node} again`, actionRemedy('start-servers', source.node));
     return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
   }
 

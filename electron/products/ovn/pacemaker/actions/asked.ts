@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../../steps/step.ts';
-import type { FlowRequest } from '../../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../../recipes/recipe.ts';
 import { on } from '../../../../recipes/commands.ts';
 import { balancer } from '../balancer.ts';
 import { configuredOf } from '../deploy.ts';
@@ -11,8 +11,8 @@ import { unmetResponse } from '../unresponsive.ts';
 /** Milliseconds. A failover takes 5 to 10 s, and stopping a resource up to 20 s (the timeout of its agent). */
 const settleTimeout = 90_000;
 
-/** The node of a flow for one node. @throws LabError 'input/invalid' for the balancer, which is not a member; 'internal' without a node, which `readFlow` rules out */
-export function nodeOf({ node }: FlowRequest): string {
+/** The node of an action for one node. @throws LabError 'input/invalid' for the balancer, which is not a member; 'internal' without a node, which `readAction` rules out */
+export function nodeOf({ node }: ActionRequest): string {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   if (node === balancer)
     throw new LabError('input/invalid', `${node} is not a member of the cluster. Pacemaker does not run on it.`, {
@@ -22,7 +22,7 @@ export function nodeOf({ node }: FlowRequest): string {
 }
 
 /** A node on which commands for the whole cluster can run. @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown */
-export function controlNode(lab: FlowRequest, but = ''): string {
+export function controlNode(lab: ActionRequest, but = ''): string {
   return peerOf(lab, configuredOf(lab), but);
 }
 
@@ -30,13 +30,13 @@ export function controlNode(lab: FlowRequest, but = ''): string {
 export const statusOf = (view: LabView | null, node: string): string | null =>
   view?.members.find(({ name }) => name === node)?.status ?? null;
 
-/** Status of a node in words, for a flow that waits, e.g. `node-2 is pending`. */
+/** Status of a node in words, for an action that waits, e.g. `node-2 is pending`. */
 export function nodeWords(view: LabView, node: string): string {
   const status = statusOf(view, node);
   return status === null ? (unmetResponse(view) ?? `${node} is not a member of the cluster`) : `${node} is ${status}`;
 }
 
-/** Waits until the flow has had its effect. */
+/** Waits until the action has had its effect. */
 export function settled(
   by: string,
   title: string,

@@ -3,7 +3,7 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../../steps/step.ts';
 import type { OvnSubnets } from '../../info.ts';
-import type { FlowRequest, RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import {
   backends,
@@ -23,7 +23,7 @@ import { settled, controlNode } from './asked.ts';
 const where = { setting: 'address', is: 'haproxy' } as const;
 
 /** Show why a load balancer must check for the active server, by replacing its check with a weaker one. */
-export const balancerFlows: readonly RecipeFlow[] = [
+export const balancerActions: readonly RecipeAction[] = [
   {
     info: {
       id: 'plain-check',
@@ -74,7 +74,7 @@ export const balancerFlows: readonly RecipeFlow[] = [
 ];
 
 /** @throws LabError 'input/invalid' for a lab without a load balancer */
-function refuseVip({ request }: Pick<FlowRequest, 'request'>): void {
+function refuseVip({ request }: Pick<ActionRequest, 'request'>): void {
   if (hasBalancer(request)) return;
   throw new LabError('input/invalid', `${request.name} has no load balancer, because IPaddr2 moves its address.`, {
     field: 'flow',
@@ -82,14 +82,14 @@ function refuseVip({ request }: Pick<FlowRequest, 'request'>): void {
   });
 }
 
-const subnetsOf = ({ subnets }: FlowRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
+const subnetsOf = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
 
-const membersIn = (lab: FlowRequest): readonly string[] =>
+const membersIn = (lab: ActionRequest): readonly string[] =>
   membersOf(lab.found)
     .nodes.map(({ node }) => node)
     .toSorted();
 
-function configure(asked: FlowRequest, title: string, check: ServerCheck): Step {
+function configure(asked: ActionRequest, title: string, check: ServerCheck): Step {
   refuseWithoutBalancer(asked.request, asked.found);
   return configureStep(title, membersIn(asked), subnetsOf(asked), settingsOf(asked.request), { check, reload: true });
 }
@@ -128,7 +128,7 @@ function unanswered(view: LabView): string | null {
 }
 
 /** Writes a value to the Northbound six times, then removes it on the active server. The address is passed as an argument, not as part of the script. */
-function sixWrites(asked: FlowRequest): readonly NodeCommand[] {
+function sixWrites(asked: ActionRequest): readonly NodeCommand[] {
   const { nb } = remotes(masterIp(subnetsOf(asked), settingsOf(asked.request)), settingsOf(asked.request));
   const loop =
     'for i in 1 2 3 4 5 6; do ovn-nbctl --db="$1" --timeout=5 set NB_Global . external_ids:check=$i && echo "$i written" || echo "$i refused"; done';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { clone, pcs, resource } from '../commands.ts';
 import { promotedIn, missingHealth } from '../health.ts';
@@ -8,7 +8,7 @@ import { unmetResponse } from '../unresponsive.ts';
 import { nodeOf, settled, controlNode } from './asked.ts';
 
 /** Typical failures of such a cluster, on purpose. */
-export const failureFlows: readonly RecipeFlow[] = [
+export const failureActions: readonly RecipeAction[] = [
   {
     info: {
       id: 'kill-server',

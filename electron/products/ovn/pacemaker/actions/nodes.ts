@@ -1,6 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { flowRemedy, quoted } from '../../../../../shared/verdict/remedy.ts';
-import type { RecipeFlow } from '../../../../recipes/recipe.ts';
+import { actionRemedy, quoted } from '../../../../../shared/verdict/remedy.ts';
+import type { RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { pcs } from '../commands.ts';
@@ -9,7 +9,7 @@ import { nodeOf, nodeWords, settled, statusOf, controlNode } from './asked.ts';
 import { compareSteps } from '../keep-rows.ts';
 
 /** Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership. */
-export const nodeFlows: readonly RecipeFlow[] = [
+export const nodeActions: readonly RecipeAction[] = [
   {
     info: {
       id: 'standby',
@@ -26,7 +26,7 @@ export const nodeFlows: readonly RecipeFlow[] = [
       if (statusOf(view, node)?.startsWith('standby') === true)
         throw new LabError('input/invalid', `${node} is already in standby.`, {
           field: 'node',
-          fix: `To end its standby: ${quoted(asked.request.name, flowRemedy('unstandby', node))}`,
+          fix: `To end its standby: ${quoted(asked.request.name, actionRemedy('unstandby', node))}`,
         });
       const others = (view?.members ?? []).filter(({ name, status }) => name !== node && status === 'online');
       return [

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { RecipeFlow } from '../../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { clone, pcs, resource, virtualIp } from '../commands.ts';
@@ -9,7 +9,7 @@ import { nodeOf, settled, statusOf, controlNode } from './asked.ts';
 import { compareSteps } from '../keep-rows.ts';
 
 /** Where resources run, why, and how an operator moves them. */
-export const resourceFlows: readonly RecipeFlow[] = [
+export const resourceActions: readonly RecipeAction[] = [
   {
     info: {
       id: 'move',

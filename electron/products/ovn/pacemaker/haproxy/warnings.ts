@@ -1,5 +1,5 @@
 import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
-import { flowRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { actionRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { Lasting } from '../../../../observe/lasting.ts';
 import type { WatchedServer } from './balancer-source.ts';
@@ -94,7 +94,7 @@ export class BalancerWarnings {
       const text = 'Its check only opens a connection, which standbys also accept. They refuse the writes of clients.';
       return {
         text,
-        advice: { fix: 'Use a check that only the active server passes', remedies: [flowRemedy('transact-check')] },
+        advice: { fix: 'Use a check that only the active server passes', remedies: [actionRemedy('transact-check')] },
       };
     }
     // The last check can be older than a failover. By the end of this time, there is a newer one.

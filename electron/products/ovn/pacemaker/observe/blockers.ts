@@ -1,5 +1,5 @@
 import type { DatabaseView, Impairment } from '../../../../../shared/model/database.ts';
-import { adviseCommand, flowRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { adviseCommand, actionRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import type { CrmMon } from './crm-mon.ts';
 import { valueOf, type Scores } from './scores.ts';
 
@@ -33,13 +33,13 @@ export function blockerOf(
   if (/^(?:OFFLINE|UNCLEAN)/.test(status))
     return offline(
       `responds, but its status in Pacemaker is ${status}`,
-      adviseCommand(`pcs cluster start ${node}`, flowRemedy('start-cluster', node)),
+      adviseCommand(`pcs cluster start ${node}`, actionRemedy('start-cluster', node)),
     );
   if (status === 'pending') return offline('is still joining the cluster');
   if (status === 'standby (on-fail)')
-    return blocked('it is in standby after a failure', adviseCommand('pcs resource cleanup', flowRemedy('cleanup')));
+    return blocked('it is in standby after a failure', adviseCommand('pcs resource cleanup', actionRemedy('cleanup')));
   if (status.startsWith('standby'))
-    return blocked('it is in standby', adviseCommand(`pcs node unstandby ${node}`, flowRemedy('unstandby', node)));
+    return blocked('it is in standby', adviseCommand(`pcs node unstandby ${node}`, actionRemedy('unstandby', node)));
   // Maintenance of the whole cluster is not the problem of one node: nothing is promoted anywhere.
   if (status === 'maintenance' && !mon.maintenance)
     return blocked('it is in maintenance', adviseCommand(`pcs node unmaintenance ${node}`));
@@ -47,7 +47,7 @@ export function blockerOf(
   if (resource !== undefined)
     return blocked(
       `${resource} is blocked there after a failure`,
-      adviseCommand(`pcs resource cleanup ${resource}`, flowRemedy('cleanup')),
+      adviseCommand(`pcs resource cleanup ${resource}`, actionRemedy('cleanup')),
     );
   const isForbidden = scores?.promotion.some(
     (one) => one.node === node && resources.includes(one.resource) && valueOf(one.score) === -Infinity,

@@ -1,5 +1,5 @@
 import type { Warning } from '../../../../../shared/model/lab.ts';
-import { adviseCommand, flowRemedy } from '../../../../../shared/verdict/remedy.ts';
+import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { bestReport } from './node-reports.ts';
 import { unmanagedIn } from './unmanaged.ts';
@@ -25,7 +25,7 @@ function ineffectiveNotify({ reasons, resource }: WarningFacts): readonly Warnin
     {
       code: 'resource/silent-notify',
       message: `notify=true ${where}. Backups are not told which server was promoted, so they do not replicate.`,
-      ...adviseCommand(`pcs resource meta ${configured.clone} notify=true`, flowRemedy('mend-notify')),
+      ...adviseCommand(`pcs resource meta ${configured.clone} notify=true`, actionRemedy('mend-notify')),
     },
   ];
 }
@@ -63,7 +63,7 @@ function failures({ reports }: WarningFacts): readonly Warning[] {
         past?.blocked === true
           ? `${resource} is blocked on ${node} after a failure: ${task} returned "${result}".`
           : `${resource} failed on ${node}: ${task} returned "${result}"${count > 0 ? ` (fail count ${count})` : ''}.`,
-      ...adviseCommand(`pcs resource cleanup ${resource}`, flowRemedy('cleanup')),
+      ...adviseCommand(`pcs resource cleanup ${resource}`, actionRemedy('cleanup')),
       node,
     };
   });
@@ -76,6 +76,6 @@ function leftByMove({ reasons }: WarningFacts): readonly Warning[] {
     .map(({ text, resources }) => ({
       code: 'resource/moved',
       message: `A constraint from an earlier move or ban is still in effect: ${text}.`,
-      ...adviseCommand(`pcs resource clear ${resources[0] ?? ''}`, flowRemedy('clear')),
+      ...adviseCommand(`pcs resource clear ${resources[0] ?? ''}`, actionRemedy('clear')),
     }));
 }

@@ -13,17 +13,17 @@ import {
   viewOf,
 } from '../../../../../test/fakes/products/pacemaker-plans.ts';
 
-describe('the flows of Pacemaker', () => {
+describe('the actions of Pacemaker', () => {
   const plan = (
     id: string,
     node: string | null = null,
     settings: Readonly<Record<string, Setting>> = {},
     view = viewOf(names),
   ) => {
-    const flow = ovnPacemaker.flows.find(({ info }) => info.id === id);
-    if (flow === undefined) throw new Error(`No flow ${id}`);
-    const own = Object.fromEntries(flow.info.parameters.map(({ key, default: value }) => [key, value]));
-    return flow.plan({
+    const action = ovnPacemaker.flows.find(({ info }) => info.id === id);
+    if (action === undefined) throw new Error(`No flow ${id}`);
+    const own = Object.fromEntries(action.info.parameters.map(({ key, default: value }) => [key, value]));
+    return action.plan({
       request: requestFor(),
       subnets,
       image: 'tag',

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { Dialect } from '../../electron/products/lxd/dialect.ts';
-import type { FlowInput } from '../../electron/requests/read-next.ts';
+import type { ActionInput } from '../../electron/requests/read-next.ts';
 import type { Replica } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
@@ -16,8 +16,8 @@ type Settings = Readonly<Record<string, Setting>>;
 /** `cluster list` as rows that begin with the name of a member. */
 export const listMembers: readonly string[] = ['cluster', 'list', '--format', 'csv'];
 
-/** A lab on which flows are tried. Their results are read on another node than the one that runs them. */
-export class LxdFlowLab {
+/** A lab on which actions are tried. Their results are read on another node than the one that runs them. */
+export class LxdActionLab {
   readonly name: string;
   #open: OpenLab | null = null;
 
@@ -34,12 +34,12 @@ export class LxdFlowLab {
     return this.#open ?? expect.fail('The lab is not open yet.');
   }
 
-  /** Runs a flow and returns its run, however it ended. */
-  async run(input: FlowInput): Promise<RunView> {
+  /** Runs an action and returns its run, however it ended. */
+  async run(input: ActionInput): Promise<RunView> {
     return this.open.runs.done((await this.open.runs.flow(this.name, input)).runId);
   }
 
-  /** Runs a flow that must succeed. Returns the notes and the output of its steps, by their id. */
+  /** Runs an action that must succeed. Returns the notes and the output of its steps, by their id. */
   async do(flow: string, node?: string, settings: Settings = {}): Promise<Readonly<Record<string, string>>> {
     const run = await this.run({ flow, node, settings });
     const { error } = run;
@@ -89,7 +89,7 @@ export class LxdFlowLab {
   }
 
   /**
-   * Waits until three nodes vote, one leads, and every daemon can query the database. The flows that break something need this. After the loss of a
+   * Waits until three nodes vote, one leads, and every daemon can query the database. The actions that break something need this. After the loss of a
    * leader, the first query of a daemon fails because its connection is broken.
    */
   async threeVote(): Promise<void> {

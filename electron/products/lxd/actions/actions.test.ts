@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { StepOf } from '../../../steps/step.ts';
 import { incusDialect, lxdDialect } from '../dialect.ts';
-import { lxdFlows } from './index.ts';
+import { lxdActions } from './index.ts';
 import {
   address,
-  flowOf,
+  actionOf,
   lines,
   plan,
   refusal,
@@ -17,31 +17,31 @@ import {
 
 describe.each([lxdDialect, incusDialect])('every flow of $title', (dialect) => {
   const nodes = { 'recover-quorum': 'node-1', 'leave-raft-node': 'node-3' } as Readonly<Record<string, string>>;
-  it.each(lxdFlows(dialect).map((flow) => [flow.info.id, flow] as const))(
+  it.each(lxdActions(dialect).map((action) => [action.info.id, action] as const))(
     '%s has a plan and a description',
-    (id, flow) => {
+    (id, action) => {
       const lost = viewOf(['voter', 'dead', 'dead']);
       const left = viewOf(three);
       const steps = plan(id, {
         dialect,
         instances: true,
-        ...(flow.info.on === 'node' ? { node: nodes[id] ?? 'node-2' } : {}),
+        ...(action.info.on === 'node' ? { node: nodes[id] ?? 'node-2' } : {}),
         ...(id === 'recover-quorum' ? { roles: ['voter', 'dead', 'dead'], view: lost } : { view: left }),
         ...(id === 'remove-raft-node' ? { set: { address: address(3) } } : {}),
       });
       const ids = steps.map((step) => step.id);
       expect(new Set(ids).size).toBe(ids.length);
       expect(ids.length).toBeGreaterThan(0);
-      expect(flow.info.help).toMatch(/\.$/);
+      expect(action.info.help).toMatch(/\.$/);
       const other = dialect.kind === 'lxd' ? /\b(incus|incusd)\b/ : /\b(lxc|lxd)\b/;
       expect(lines(steps).filter((line) => other.test(line))).toEqual([]);
     },
   );
 
   it('has a unique id, and is next to the others of its group', () => {
-    const flows = lxdFlows(dialect).map(({ info }) => info);
-    expect(new Set(flows.map(({ id }) => id)).size).toBe(flows.length);
-    const groups = flows.map(({ group }) => group).filter((group, at, all) => group !== all[at - 1]);
+    const actions = lxdActions(dialect).map(({ info }) => info);
+    expect(new Set(actions.map(({ id }) => id)).size).toBe(actions.length);
+    const groups = actions.map(({ group }) => group).filter((group, at, all) => group !== all[at - 1]);
     expect(groups.toSorted()).toEqual([...new Set(groups)].toSorted());
   });
 });
@@ -70,7 +70,7 @@ describe('settings', () => {
   ])('that LXD rejects show its message and the allowed values: %s', (id, rejection) => {
     const [set] = plan(id, { set: { value: 'x' } }) as readonly StepOf<'commands'>[];
     const command = { node: 'node-1', words: [] };
-    const allowed = flowOf(id).info.parameters[0]?.help;
+    const allowed = actionOf(id).info.parameters[0]?.help;
     expect(set?.explain?.(`Error: ${rejection}\n`, command, false)).toEqual({ message: rejection, fix: allowed });
     expect(set?.explain?.('Error: Failed to begin transaction: EOF\n', command, false)).toBeNull();
   });

@@ -2,28 +2,28 @@ import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
-import { poolRun } from './lab/flow-run.ts';
+import { poolRun } from './lab/action-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { record } from './lab/record.ts';
 import { nodeOn, openView } from './lab/screen.ts';
 
 const menuOf = (page: Page) => page.getByRole('banner').getByRole('button', { name: 'Actions on lxd-1' });
-/** @param group the folded group that has the flow */
+/** @param group the folded group that has the action */
 const choose = async (page: Page, title: string, group?: string) => {
   await menuOf(page).click();
   if (group !== undefined) await page.getByRole('menuitem', { name: group }).click();
   await page.getByRole('menuitem', { name: title }).click();
 };
-const flowCalls = (door: Door) => door.calls.filter(({ name }) => name === 'lab.flow').map(({ input }) => input);
+const actionCalls = (door: Door) => door.calls.filter(({ name }) => name === 'lab.flow').map(({ input }) => input);
 
-test('a lab whose recipe has no flows has no menu for them', async ({ page }) => {
+test('a lab whose recipe has no actions has no menu for them', async ({ page }) => {
   const view = lxdView({ nodes: 3 });
   await openView(page, { ...view, request: { ...view.request, recipe: 'microovn' } });
   await expect(page.getByRole('button', { name: 'Break a node' })).toBeVisible();
   await expect(menuOf(page)).toHaveCount(0);
 });
 
-test('a flow can be found, filled in and started with the keyboard, and its steps stay next to the canvas until they are closed', async ({
+test('a action can be found, filled in and started with the keyboard, and its steps stay next to the canvas until they are closed', async ({
   page,
 }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
@@ -43,7 +43,7 @@ test('a flow can be found, filled in and started with the keyboard, and its step
   await page.keyboard.press('Enter');
   const steps = page.getByRole('region', { name: 'Create a storage pool' });
   await expect(steps).toContainText('Step 3 of 3');
-  expect(flowCalls(door)).toEqual([{ lab: 'lxd-1', flow: 'pool', settings: { name: 'datafast', early: true } }]);
+  expect(actionCalls(door)).toEqual([{ lab: 'lxd-1', flow: 'pool', settings: { name: 'datafast', early: true } }]);
   const box = await page.locator('.canvas').boundingBox();
   expect(box?.width).toBeGreaterThan(600);
   await expect(nodeOn(page, 'node-3')).toBeVisible();
@@ -81,7 +81,7 @@ test('an invalid setting is explained at its field, which gets the focus, and th
   await expect(field).toHaveAttribute('aria-invalid', 'false');
 });
 
-test('a flow for a node starts on the selected one, and says what will be lost', async ({ page }) => {
+test('a action for a node starts on the selected one, and says what will be lost', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   await nodeOn(page, 'node-2').click({ button: 'right', position: { x: 4, y: 4 } });
   await page.getByRole('menuitem', { name: 'Actions' }).click();
@@ -90,19 +90,19 @@ test('a flow for a node starts on the selected one, and says what will be lost',
   const dialog = page.getByRole('dialog', { name: 'Force-remove a dead member · node-2' });
   await expect(dialog).toContainText('Everything the member held');
   await dialog.getByRole('button', { name: 'Cancel' }).click();
-  expect(flowCalls(door)).toEqual([]);
+  expect(actionCalls(door)).toEqual([]);
   await page.keyboard.press('Control+Shift+P');
   await page.getByRole('combobox').fill('force-remove node-3');
   await expect(page.getByRole('option', { selected: true })).toContainText('Force-remove a dead member on node-3…');
   await page.keyboard.press('Enter');
   await page.getByRole('dialog').getByRole('button', { name: 'Force-remove a dead member' }).click();
-  await expect.poll(() => flowCalls(door)).toEqual([{ lab: 'lxd-1', flow: 'force-remove', node: 'node-3' }]);
+  await expect.poll(() => actionCalls(door)).toEqual([{ lab: 'lxd-1', flow: 'force-remove', node: 'node-3' }]);
 });
 
 test('the menu is about the selected node, and offers only what the backend calls possible', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   const possible: Record<string, readonly string[]> = { '': ['pool', 'launch'], 'node-2': ['exec'] };
-  door.answers['lab.possibleFlows'] = (input) => possible[(input as { node?: string }).node ?? ''] ?? [];
+  door.answers['lab.possibleActions'] = (input) => possible[(input as { node?: string }).node ?? ''] ?? [];
   // A change in the lab, after which the page asks again.
   door.record(record(lxdView({ nodes: 3 }), 'node-1').slice(-1));
   const items = page.getByRole('menuitem');
@@ -121,7 +121,7 @@ test('the menu is about the selected node, and offers only what the backend call
   await expect(page.getByRole('option', { selected: true })).toContainText('Delete an instance on lxd-1…');
 });
 
-test('the result of a flow is its headline', async ({ page }) => {
+test('the result of an action is its headline', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   door.answers['lab.flow'] = () => ({ runId: 'run-7' });
   const run = poolRun('done');
@@ -135,7 +135,7 @@ test('the result of a flow is its headline', async ({ page }) => {
 });
 
 for (const colorScheme of ['light', 'dark'] as const) {
-  test(`axe finds no serious problem in flows, ${colorScheme}`, async ({ page }) => {
+  test(`axe finds no serious problem in actions, ${colorScheme}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme });
     const door = await openView(page, lxdView({ nodes: 3, called: { 2: 'Offline' }, separate: true }));
     door.answers['lab.flow'] = () => ({ runId: 'run-7' });

@@ -1,5 +1,5 @@
-/** Flows of a recipe. */
-export const flowWords = {
+/** Actions of a recipe. */
+export const actionWords = {
   flows: {
     actionsFor: (name: string) => `Actions on ${name}`,
     item: 'Actions',

@@ -1,20 +1,20 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Setting } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
-import type { Recipe, RecipeFlow } from '../recipes/recipe.ts';
-import { readAskedFlow, type FlowInput } from '../requests/read-next.ts';
+import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
+import { readRequestedAction, type ActionInput } from '../requests/read-next.ts';
 
 /**
- * Finds the requested flow, and checks its node and settings. Missing settings get their defaults.
+ * Finds the requested action, and checks its node and settings. Missing settings get their defaults.
  * @throws LabError 'input/unknown' | 'input/invalid' with fields `flow`, `node`, `settings.KEY`
  */
-export function readFlow(
+export function readAction(
   recipe: Recipe,
   found: Found,
-  asked: FlowInput,
-): { readonly flow: RecipeFlow; readonly node: string | null; readonly settings: Readonly<Record<string, Setting>> } {
+  asked: ActionInput,
+): { readonly flow: RecipeAction; readonly node: string | null; readonly settings: Readonly<Record<string, Setting>> } {
   const nodes = found.nodes.map(({ node }) => node);
-  const { info, node, settings } = readAskedFlow(recipe.info, nodes, asked);
+  const { info, node, settings } = readRequestedAction(recipe.info, nodes, asked);
   const flow = recipe.flows.find((one) => one.info.id === info.id);
   if (flow === undefined) throw new LabError('internal', `${recipe.info.title} has no plan for ${info.id}.`);
   return { flow, node, settings };

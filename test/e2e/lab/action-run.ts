@@ -1,6 +1,6 @@
 import type { CommandView, RunView, StepState, StepView } from '../../../shared/model/run.ts';
 
-/** Runs of flows in the form that the backend sends. Only for tests. */
+/** Runs of actions in the form that the backend sends. Only for tests. */
 const at = Date.now();
 
 const command = (line: string, output: string, exitCode = 0): CommandView => ({

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { listMembers, quorumIn, type LxdFlowLab } from './lxd-flow-lab.ts';
+import { listMembers, quorumIn, type LxdActionLab } from './lxd-action-lab.ts';
 
 /**
- * Flows that stop members and repair the cluster.
+ * Actions that stop members and repair the cluster.
  * @param quick without power cuts, which take almost a minute
  */
-export function failureFlows(lab: LxdFlowLab, quick: boolean): void {
+export function failureActions(lab: LxdActionLab, quick: boolean): void {
   const { client, admin, service } = lab.dialect;
 
   it('stop the leader without failed calls', async () => {

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { listMembers, type LxdFlowLab } from './lxd-flow-lab.ts';
+import { listMembers, type LxdActionLab } from './lxd-action-lab.ts';
 
 /**
- * Flows that change settings, storage, networks and instances. The first test deploys the lab.
+ * Actions that change settings, storage, networks and instances. The first test deploys the lab.
  * @param quick without members that join and leave after the deploy
  */
-export function resourceFlows(lab: LxdFlowLab, quick: boolean): void {
+export function resourceActions(lab: LxdActionLab, quick: boolean): void {
   const { kind, client } = lab.dialect;
 
   it('run after a deploy', async () => {

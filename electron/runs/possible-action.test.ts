@@ -3,10 +3,10 @@ import { LabError } from '../../shared/errors.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
-import type { FlowRequest, RecipeFlow } from '../recipes/recipe.ts';
-import { isPossible } from './possible-flow.ts';
+import type { ActionRequest, RecipeAction } from '../recipes/recipe.ts';
+import { isPossible } from './possible-action.ts';
 
-const asked = { node: 'node-1' } as unknown as Omit<FlowRequest, 'settings'>;
+const asked = { node: 'node-1' } as unknown as Omit<ActionRequest, 'settings'>;
 const database: Parameter = {
   key: 'database',
   title: '',
@@ -18,8 +18,8 @@ const database: Parameter = {
 const force: Parameter = { key: 'force', title: '', help: '', type: 'boolean', default: false };
 const name: Parameter = { key: 'name', title: '', help: '', type: 'text', default: 'data', max: 9 };
 
-/** A flow that refuses to run with these settings. */
-function flow(refuses: (settings: Readonly<Record<string, Setting>>) => string | null): RecipeFlow {
+/** An action that refuses to run with these settings. */
+function action(refuses: (settings: Readonly<Record<string, Setting>>) => string | null): RecipeAction {
   return {
     info: { id: 'a', title: 'A', help: '', group: '', on: 'node', parameters: [database, force, name] },
     plan: ({ settings }) => {
@@ -37,17 +37,17 @@ it.each([
   ['works with the switch on', ({ force }: Record<string, Setting>) => (force === true ? null : 'flow'), true],
   ['only lacks a valid name, which the user enters', () => 'settings.name', true],
 ] as const)('a flow that %s', (_what, refuses, possible) => {
-  expect(isPossible(flow(refuses), asked)).toBe(possible);
+  expect(isPossible(action(refuses), asked)).toBe(possible);
 });
 
-it('a flow that has nothing to do is not possible', () => {
-  const start = { ...flow(() => null), hasNothingToDo: ({ node }: FlowRequest) => node === 'node-1' };
+it('a action that has nothing to do is not possible', () => {
+  const start = { ...action(() => null), hasNothingToDo: ({ node }: ActionRequest) => node === 'node-1' };
   expect(isPossible(start, asked)).toBe(false);
   expect(isPossible(start, { ...asked, node: 'node-2' })).toBe(true);
 });
 
 it('does not mistake a defect in a plan for a refusal', () => {
-  const broken = flow(() => {
+  const broken = action(() => {
     throw new TypeError('defect');
   });
   expect(() => isPossible(broken, asked)).toThrow('defect');
@@ -60,10 +60,10 @@ it.each([
   ['has no active copy', activeBackup(['dead', 'backup']), false],
 ])('a flow that needs a database which %s', (_what, needed, possible) => {
   const lab = { ...asked, view: { databases: [needed] } as unknown as LabView };
-  expect(isPossible({ ...flow(() => null), needs: needed.id }, lab)).toBe(possible);
+  expect(isPossible({ ...action(() => null), needs: needed.id }, lab)).toBe(possible);
   expect(
     isPossible(
-      flow(() => null),
+      action(() => null),
       lab,
     ),
   ).toBe(true);

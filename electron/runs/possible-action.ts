@@ -2,22 +2,22 @@ import { LabError } from '../../shared/errors.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { hasNoCopies, stopsWrites } from '../../shared/verdict/strip-cell.ts';
-import type { FlowRequest, RecipeFlow } from '../recipes/recipe.ts';
+import type { ActionRequest, RecipeAction } from '../recipes/recipe.ts';
 
 type Settings = Readonly<Record<string, Setting>>;
 
 /**
- * Whether a flow could be started now, and has something to do. Its plan is made for this, and not run, so menus know the same as the flow itself. It is possible if
+ * Whether an action could be started now, and has something to do. Its plan is made for this, and not run, so menus know the same as the action itself. It is possible if
  * the plan works with the default settings, or with one choice or switch changed. Text and numbers are entered by the user later: an error
  * about a setting does not count.
  */
-export function isPossible(flow: RecipeFlow, asked: Omit<FlowRequest, 'settings'>): boolean {
-  if (lacksDatabase(flow, asked)) return false;
-  return settingsToTry(flow.info.parameters).some((settings) => {
+export function isPossible(action: RecipeAction, asked: Omit<ActionRequest, 'settings'>): boolean {
+  if (lacksDatabase(action, asked)) return false;
+  return settingsToTry(action.info.parameters).some((settings) => {
     try {
-      flow.check?.({ request: asked.request, settings });
-      flow.plan({ ...asked, settings });
-      return flow.hasNothingToDo?.({ ...asked, settings }) !== true;
+      action.check?.({ request: asked.request, settings });
+      action.plan({ ...asked, settings });
+      return action.hasNothingToDo?.({ ...asked, settings }) !== true;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return error.field?.startsWith('settings.') === true;
@@ -25,7 +25,7 @@ export function isPossible(flow: RecipeFlow, asked: Omit<FlowRequest, 'settings'
   });
 }
 
-function lacksDatabase({ needs }: RecipeFlow, { view }: Pick<FlowRequest, 'view'>): boolean {
+function lacksDatabase({ needs }: RecipeAction, { view }: Pick<ActionRequest, 'view'>): boolean {
   const database = view?.databases.find(({ id }) => id === needs);
   if (database === undefined) return needs !== undefined && view === null;
   const quorum = quorumOf(database);

@@ -33,7 +33,7 @@
         run = value;
         // After the user chose to keep the lab as is, there is nothing left to decide.
         if (value.state === 'kept') close();
-        // The lab itself shows the result of a restore. The output of a flow stays, so that the user can read it.
+        // The lab itself shows the result of a restore. The output of an action stays, so that the user can read it.
         const isRead = value.kind !== 'restore-snapshot' && (!untrack(() => coversPane) || resultOf(value) !== null);
         if (value.state !== 'done' || isRead) return;
         close();

@@ -1,0 +1,17 @@
+import { describe } from 'vitest';
+import type { Dialect } from '../../electron/products/lxd/dialect.ts';
+import { failureActions } from './lxd-failure-actions.ts';
+import { LxdActionLab } from './lxd-action-lab.ts';
+import { resourceActions } from './lxd-resource-actions.ts';
+
+/**
+ * Runs every action on one real lab.
+ * @param quick leaves out what takes almost a minute each: power cuts, and members that join after the deploy
+ */
+export function lxdActionSuite(dialect: Dialect, quick = false): void {
+  const lab = new LxdActionLab(dialect);
+  describe(`the actions of ${dialect.title}`, () => {
+    resourceActions(lab, quick);
+    failureActions(lab, quick);
+  });
+}

@@ -1,4 +1,0 @@
-import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { lxdFlowSuite } from './lxd-flow-suite.ts';
-
-lxdFlowSuite(lxdDialect);
