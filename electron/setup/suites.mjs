@@ -25,7 +25,8 @@ const browser = ['chromium-headless-shell', 'fonts-dejavu-core'];
 /** The suites of `npm test`, in the order in which they start. @returns {Suite[]} */
 export const testSuites = () => [
   { name: 'unit', parallel: true, packages: ['qemu-utils', ...browser], run: vitest(['unit']) },
-  check('types', 'tsc -b'),
+  // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
+  check('types', '../@typescript/native/bin/tsc -b'),
   check('format', 'prettier --check . --log-level warn'),
   check('lint', 'eslint . --config test/eslint.config.js --max-warnings 0'),
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
