@@ -6,8 +6,8 @@ import { currentEngine } from './engines/current-engine.ts';
 import { EngineWatch } from './engines/engine-watch.ts';
 import { Images } from './images/images.ts';
 import { slimBase } from './images/mmdebstrap.ts';
-import { makeImages, nodeImages } from './images/node-images.ts';
-import { packageRoot } from './lib/package-root.ts';
+import { makeImages, nodeImages } from './recipes/node-images.ts';
+import { packageRoot } from './package-root.ts';
 import { recipes } from './products/index.ts';
 
 /**

@@ -10,7 +10,7 @@ import { readCrmMon } from '../electron/products/ovn/pacemaker/observe/crm-mon.t
 import { recipes } from '../electron/products/index.ts';
 import { checkPreseed } from '../electron/products/lxd/check-preseed.ts';
 import { lxdDialect } from '../electron/products/lxd/dialect.ts';
-import { checkFile } from '../electron/requests/check-file.ts';
+import { checkFile } from '../electron/check-file.ts';
 import { readLabFile } from '../electron/requests/lab-file.ts';
 import { readWalkthrough } from '../electron/walkthroughs/read-walkthrough.ts';
 import { JsonStream } from '../shared/ovsdb/json-stream.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import { interruptSignal } from '../lib/interrupt.ts';
-import { packageRoot } from '../lib/package-root.ts';
+import { packageRoot } from '../package-root.ts';
 import { errorLines } from './cli.ts';
 import { exitCodeOf } from './exit-code.ts';
 import { guardOutput } from './guard-output.ts';

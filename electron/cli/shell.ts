@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import { historyEnvironment } from '../walkthroughs/record/history.ts';
+import { historyEnvironment } from '../terminals/shell-hooks.ts';
 import type { Cli } from './cli.ts';
 import { runningNode } from './find-node.ts';
 import { passOutput } from './pass-output.ts';

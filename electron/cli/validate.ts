@@ -4,7 +4,7 @@ import type { CheckedFile } from '../../shared/model/checked-file.ts';
 import { plural } from '../../shared/text/sentences.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { recipes } from '../products/index.ts';
-import { checkFile } from '../requests/check-file.ts';
+import { checkFile } from '../check-file.ts';
 import { problemLines } from '../walkthroughs/problems.ts';
 import { pathOf, shippedNames } from '../walkthroughs/shipped.ts';
 import { note, print, type Cli } from './cli.ts';

@@ -1,6 +1,12 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { storedDrill, storedResult, maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/model/drill.ts';
+import {
+  storedDrill,
+  storedResult,
+  maxStoredDrills,
+  type DrillView,
+  type StoredDrill,
+} from '../../shared/model/drill.ts';
 import { linesOf, parsed, StateFile } from '../state/state-file.ts';
 import { stateFolder } from '../lib/user-folders.ts';
 

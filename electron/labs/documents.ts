@@ -4,7 +4,7 @@ import type { Labs } from './labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { recipeOf } from '../recipes/recipe-of.ts';
 import { requestOf } from './request-of.ts';
-import { subnetsOf } from './subnets.ts';
+import { subnetsOf } from '../engines/subnets.ts';
 
 /**
  * The files a lab was deployed with, e.g. preseeds. They are derived from its labels, so this also works for labs of another backend, and

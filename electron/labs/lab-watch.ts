@@ -11,7 +11,7 @@ import type { Observations, Observer } from '../observe/observer.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { FormerMembers } from './former-members.ts';
 import type { Recorder } from './recorder.ts';
-import { subnetsOf } from './subnets.ts';
+import { subnetsOf } from '../engines/subnets.ts';
 import { UsagePoll } from './usage-poll.ts';
 
 export interface Watcher {

@@ -3,7 +3,7 @@ import { nodeLimits } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 import { hostOf, labelledAddresses } from '../nodes/addresses.ts';
 import { placeOf } from '../recipes/lab-objects.ts';
-import type { Subnets } from '../recipes/recipe.ts';
+import type { Subnets } from '../engines/subnets.ts';
 
 /**
  * Adds the node name to each database server, based on the addresses that the lab assigns to its nodes.

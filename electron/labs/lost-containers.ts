@@ -1,6 +1,6 @@
 import type { LabView, Warning } from '../../shared/model/lab.ts';
 import type { Found } from '../engines/engine.ts';
-import type { Subnets } from '../recipes/recipe.ts';
+import type { Subnets } from '../engines/subnets.ts';
 import { hasContainer, withNodeNames } from './left-behind.ts';
 
 /**

@@ -2,7 +2,7 @@ import { toWireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import { laterOf, type LogBatch, type LogLine, type LogNote } from '../../shared/model/logs.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
-import { readLines, type LogFile, type LogMark } from './log-file.ts';
+import { readLines, type LogFile, type LogMark } from '../recipes/log-file.ts';
 import { filesOfRunning, filesOfStopped, type NodeFile } from './node-files.ts';
 
 /** What is new in the logs of a node. Its lines are not sorted. */

@@ -1,5 +1,13 @@
 import type { DatabaseView } from '../../shared/model/database.ts';
-import type { EntitiesView, LogicalView, MemberView, Millis, Observed, TunnelView, Warning } from '../../shared/model/lab.ts';
+import type {
+  EntitiesView,
+  LogicalView,
+  MemberView,
+  Millis,
+  Observed,
+  TunnelView,
+  Warning,
+} from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';

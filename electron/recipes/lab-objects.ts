@@ -5,7 +5,8 @@ import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found, Need, NodeSpec } from '../engines/engine.ts';
 import { label, labLabels } from '../engines/labels.ts';
 import type { Step } from '../steps/step.ts';
-import type { LabNow, NetworkRole, Subnets } from './recipe.ts';
+import type { Subnets } from '../engines/subnets.ts';
+import type { LabNow, NetworkRole } from './recipe.ts';
 
 /** A node and its addresses. The last byte of each address is 10 + the number of the node. */
 export interface NodeAddresses<R extends string = string> {

@@ -4,8 +4,9 @@ import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Remote } from '../drills/canary-link.ts';
 import type { Found } from '../engines/engine.ts';
+import type { Subnets } from '../engines/subnets.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
-import type { LogFile } from '../logs/log-file.ts';
+import type { LogFile } from './log-file.ts';
 import type { Observer, ObserveContext } from '../observe/observer.ts';
 
 /**
@@ -89,9 +90,6 @@ export interface NetworkRole {
   /** No route to the outside. */
   readonly internal: boolean;
 }
-
-/** The subnets of a lab by the role of the network, as their first three bytes, e.g. `172.28.31`. */
-export type Subnets<R extends string = string> = Readonly<Record<R, string>>;
 
 /** An action for a running lab, as a plan of the commands that a user would type. */
 export interface RecipeAction {

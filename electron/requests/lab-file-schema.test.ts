@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { expect, it } from 'vitest';
 import { labFileSchema, labFileSchemaPath } from './lab-file-schema.ts';
-import { packageRoot } from '../lib/package-root.ts';
+import { packageRoot } from '../package-root.ts';
 import { recipes } from '../products/index.ts';
 
 it('the schema file is up to date (`vitest -u` writes it)', async () => {

@@ -2,7 +2,7 @@ import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Step } from '../steps/step.ts';
 import { toScript } from '../steps/to-script.ts';
-import { subnetsOf } from '../labs/subnets.ts';
+import { subnetsOf } from '../engines/subnets.ts';
 import { readRequest } from '../requests/request.ts';
 import type { RunsDeps } from './deps.ts';
 import { engineNames } from './engine-names.ts';

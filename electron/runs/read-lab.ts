@@ -6,7 +6,7 @@ import type { Images } from '../images/images.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { withNodeNames } from '../labs/left-behind.ts';
 import { requestOf } from '../labs/request-of.ts';
-import { subnetsOf } from '../labs/subnets.ts';
+import { subnetsOf } from '../engines/subnets.ts';
 import { recipeOf } from '../recipes/recipe-of.ts';
 import type { Lab, LabNow, Recipe } from '../recipes/recipe.ts';
 import type { RunsDeps } from './deps.ts';

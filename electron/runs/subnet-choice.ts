@@ -1,6 +1,6 @@
 import type { Engine } from '../engines/engine.ts';
-import { chooseSubnets, chosenRange, hostSubnets, overlaps } from '../labs/subnets.ts';
-import type { Subnets } from '../recipes/recipe.ts';
+import { chooseSubnets, chosenRange, hostSubnets, overlaps } from '../engines/subnets.ts';
+import type { Subnets } from '../engines/subnets.ts';
 
 /** Chooses the subnets of new labs. Remembers them until the engine has the networks, so that two labs that are deployed at once get different ones. */
 export class SubnetChoice {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { destination, pino } from 'pino';
 import { LabError } from '../../shared/errors.ts';
-import { packageRoot } from '../lib/package-root.ts';
+import { packageRoot } from '../package-root.ts';
 import { createWorkbench, startOptions } from '../workbench.ts';
 import { openBrowserDoor } from './browser-door.ts';
 import { thisSession, tunnelCommand } from './tunnel-hint.ts';

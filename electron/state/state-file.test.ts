@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { DamagedFile } from '../../shared/model/damaged-file.ts';
 import { readJson, removeUnfinished, writeJson } from '../engines/vm/owner/json-file.ts';
-import { packageRoot } from '../lib/package-root.ts';
+import { packageRoot } from '../package-root.ts';
 import { DamagedFiles, damagedFiles } from './damaged-files.ts';
 import { StateFile } from './state-file.ts';
 

@@ -3,7 +3,8 @@ import type { Found } from '../engines/engine.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import { deferred } from '../lib/deferred.ts';
 import { begin, end, type ExecutionRecord, type StepRecord } from './execution-record.ts';
-import { allOf, type Execution, type ExecutionDeps } from './execution.ts';
+import { allEnded } from '../lib/all-ended.ts';
+import { type Execution, type ExecutionDeps } from './execution.ts';
 import { runStep } from './run-step.ts';
 import type { Step } from './step.ts';
 import { succeeds, undoStep } from './undo-step.ts';
@@ -40,7 +41,7 @@ export async function execute(
     }
     const others = open.findIndex(({ step }) => !(step.kind === 'commands' && step.beside === true));
     const together = [next, ...open.splice(0, others === -1 ? open.length : others)];
-    await allOf(together.map((step) => runOne(step, execution, options.onStep)));
+    await allEnded(together.map((step) => runOne(step, execution, options.onStep)));
   }
 }
 
@@ -60,7 +61,7 @@ async function runAsNodesStart(
     () => undefined,
   );
   try {
-    await allOf([starting, running]);
+    await allEnded([starting, running]);
   } finally {
     execution.starting.clear();
   }

@@ -36,15 +36,6 @@ export interface Execution extends ExecutionDeps {
   readonly starting: Map<string, Deferred<boolean>>;
 }
 
-/** Waits until all promises are settled, so that nothing is still running when undo starts. Then throws the first error. */
-export async function allOf(promises: readonly Promise<void>[]): Promise<void> {
-  const results = await Promise.allSettled(promises);
-  const failures = results.filter((result) => result.status === 'rejected').map((result): unknown => result.reason);
-  // A cancelled sibling must not hide the actual error.
-  const cause = failures.find((reason) => !(reason instanceof LabError && reason.code === 'cancelled')) ?? failures[0];
-  if (failures.length > 0) throw cause;
-}
-
 /** The engine's id of a node. @throws LabError 'node/not-running' if there is no such container */
 export function idOf(execution: Execution, node: string): string {
   const id = execution.ids.get(node);

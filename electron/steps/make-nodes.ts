@@ -1,7 +1,8 @@
 import type { NodeSpec } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import type { StepRecord } from './execution-record.ts';
-import { allOf, idOf, type Execution } from './execution.ts';
+import { allEnded } from '../lib/all-ended.ts';
+import { idOf, type Execution } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';
@@ -29,7 +30,7 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
       execution.ids.set(spec.node, await createAndRecord(record, spec.name, execution, create));
     });
   });
-  await allOf(creations);
+  await allEnded(creations);
   execution.signal.throwIfAborted();
   const starts = nodes.map(({ node, labels }, index) => ({
     node,
@@ -44,9 +45,9 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
     },
   }));
   const isFirst = ({ node }: { readonly node: string }) => node === step.first;
-  await allOf(starts.filter(isFirst).map(({ start }) => start()));
+  await allEnded(starts.filter(isFirst).map(({ start }) => start()));
   execution.signal.throwIfAborted();
-  await allOf(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
+  await allEnded(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
 }
 
 /**

@@ -2,7 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { LabError } from '../../shared/errors.ts';
 import { ChainOutput, chainCommand } from './chain-script.ts';
 import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './execution-record.ts';
-import { allOf, idOf, type Execution } from './execution.ts';
+import { allEnded } from '../lib/all-ended.ts';
+import { idOf, type Execution } from './execution.ts';
 import { commandFailure, isRefusal } from './command-failure.ts';
 import { commandLine } from './command-line.ts';
 import { ended } from './here-document.ts';
@@ -26,7 +27,7 @@ export async function runChains(step: CommandsStep, record: StepRecord, executio
     });
     return runChain(step, record, links, execution);
   });
-  await allOf(chains);
+  await allEnded(chains);
 }
 
 async function runChain(

@@ -1,6 +1,7 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { prepareImage } from '../images/prepare-image.ts';
-import { allOf, idOf, type Execution } from './execution.ts';
+import { allEnded } from '../lib/all-ended.ts';
+import { idOf, type Execution } from './execution.ts';
 import { addOutput, begin, end, type StepRecord } from './execution-record.ts';
 import { makeNetworks } from './make-networks.ts';
 import { makeNodes } from './make-nodes.ts';
@@ -66,7 +67,7 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
     }),
   );
   execution.signal.throwIfAborted();
-  await allOf(
+  await allEnded(
     step.to.map((to, index) => {
       const own = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
       own.forEach(begin);
@@ -100,7 +101,7 @@ async function waitFor(step: StepOf<'wait'>, record: StepRecord, execution: Exec
 }
 
 async function cutPower(step: StepOf<'power-cut'>, record: StepRecord, execution: Execution): Promise<void> {
-  await allOf(
+  await allEnded(
     step.nodes.map((node, index) =>
       track(record.commands[index], execution, async () => {
         await execution.engine.kill(idOf(execution, node));
@@ -146,5 +147,5 @@ async function removeAll(
       : step.kind === 'remove-networks'
         ? step.networks.map((name) => () => engine.removeNetwork(name))
         : step.volumes.map((name) => () => engine.removeVolume(name));
-  await allOf(removals.map((remove, index) => track(record.commands[index], execution, remove)));
+  await allEnded(removals.map((remove, index) => track(record.commands[index], execution, remove)));
 }

@@ -1,5 +1,10 @@
 import { shellLine } from '../../shared/text/shell-line.ts';
-import { historyEnvironment } from '../walkthroughs/record/history.ts';
+
+/**
+ * Variables that let a shell write each command to its history at once, with its time. Without them, bash writes it when it ends, and a killed
+ * node loses it. See bash(1), HISTTIMEFORMAT and PROMPT_COMMAND.
+ */
+export const historyEnvironment = { PROMPT_COMMAND: 'history -a', HISTTIMEFORMAT: '%T ' } as const;
 
 /** Marks are `ESC ] 7770 ; KIND ; STATUS ; PIPESTATUS ; TEXT BEL`. Terminals ignore an OSC with a number that they do not know. */
 export const markStart = '\x1b]7770;';

@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import { readTextFile } from '../files/read-text-file.ts';
-import { packageRoot } from '../lib/package-root.ts';
+import { packageRoot } from '../package-root.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
 
 /** Folder of the walkthroughs that are part of Quorate. */

@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { activeBackup, cluster, database, dqlite, replica, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
+import {
+  activeBackup,
+  cluster,
+  database,
+  dqlite,
+  replica,
+  type VoterCondition,
+} from '../../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 import { quorumWords, seconds } from './strip-cell.ts';
 import { verdictOf, type Judged } from './verdict.ts';

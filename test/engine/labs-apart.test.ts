@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine, Found } from '../../electron/engines/engine.ts';
-import { chooseSubnets, hostSubnets, subnetsOf } from '../../electron/labs/subnets.ts';
+import { chooseSubnets, hostSubnets, subnetsOf } from '../../electron/engines/subnets.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { answer, quorate } from './quorate.ts';
 

@@ -4,7 +4,7 @@ import { openEngine } from './open-engine.ts';
 import type { Engine, ExecResult, Need } from '../../electron/engines/engine.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/images/images.ts';
-import { packageRoot } from '../../electron/lib/package-root.ts';
+import { packageRoot } from '../../electron/package-root.ts';
 import { incusDialect, lxdDialect, type Dialect } from '../../electron/products/lxd/dialect.ts';
 
 /** The products whose images are tested. */

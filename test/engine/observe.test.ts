@@ -6,7 +6,7 @@ import { joinEngines } from '../../electron/engines/joined-engine.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
 import { detachedAddresses, labelledAddresses } from '../../electron/nodes/addresses.ts';
-import { packageRoot } from '../../electron/lib/package-root.ts';
+import { packageRoot } from '../../electron/package-root.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { Runs } from '../../electron/runs/runs.ts';
 import type { DatabaseView, Replica } from '../../shared/model/database.ts';

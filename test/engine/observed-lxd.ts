@@ -6,7 +6,7 @@ import { joinEngines } from '../../electron/engines/joined-engine.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
 import { detachedAddresses, labelledAddresses } from '../../electron/nodes/addresses.ts';
-import { packageRoot } from '../../electron/lib/package-root.ts';
+import { packageRoot } from '../../electron/package-root.ts';
 import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import { incus } from '../../electron/products/lxd/incus.ts';
 import { lxd } from '../../electron/products/lxd/lxd.ts';

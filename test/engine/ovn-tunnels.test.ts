@@ -4,7 +4,7 @@ import { recipes } from '../../electron/products/index.ts';
 import { placeOf } from '../../electron/recipes/lab-objects.ts';
 import { joinedPacketStep } from '../../electron/products/ovn/packet.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
-import { subnetsOf } from '../../electron/labs/subnets.ts';
+import { subnetsOf } from '../../electron/engines/subnets.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { pingAll } from './tunnels.ts';

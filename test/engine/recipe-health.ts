@@ -1,7 +1,7 @@
 import type { Found } from '../../electron/engines/engine.ts';
 import type { Step, StepOf } from '../../electron/steps/step.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
-import { subnetsOf } from '../../electron/labs/subnets.ts';
+import { subnetsOf } from '../../electron/engines/subnets.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 

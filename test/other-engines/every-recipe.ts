@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nodeImages } from '../../electron/images/node-images.ts';
+import { nodeImages } from '../../electron/recipes/node-images.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { run } from '../endurance/place-suite.ts';
 import { quorate } from '../engine/quorate.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { Images } from '../../electron/images/images.ts';
-import { nodeImages } from '../../electron/images/node-images.ts';
+import { nodeImages } from '../../electron/recipes/node-images.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 

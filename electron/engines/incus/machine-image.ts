@@ -5,9 +5,9 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
-import { allOf } from '../../steps/execution.ts';
+import { allEnded } from '../../lib/all-ended.ts';
 import { hashContext, packContext, readContext } from '../../images/context.ts';
-import { packageRoot } from '../../lib/package-root.ts';
+import { packageRoot } from '../../package-root.ts';
 import type { Engine, ImageFiles } from '../engine.ts';
 import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';
 
@@ -67,6 +67,6 @@ async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signa
     if (!isFound) throw new LabError('image/build-failed', 'The build of a disk for virtual machines has made none.');
   };
   // The image cannot be removed before its export has ended.
-  await allOf([files.writeTo(entries, signal), copy()]);
+  await allEnded([files.writeTo(entries, signal), copy()]);
   target.end();
 }

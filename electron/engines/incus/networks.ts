@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { overlaps } from '../../labs/subnets.ts';
+import { overlaps } from '../subnets.ts';
 import type { FoundNetwork, NetworkSpec } from '../engine.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './incus-api.ts';

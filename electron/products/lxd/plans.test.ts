@@ -4,7 +4,15 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
-import { deploy, ids, presentOf, requestFor, subnets, typed, preseedOf } from '../../../test/fakes/products/lxd-plans.ts';
+import {
+  deploy,
+  ids,
+  presentOf,
+  requestFor,
+  subnets,
+  typed,
+  preseedOf,
+} from '../../../test/fakes/products/lxd-plans.ts';
 
 const fixtures = join(import.meta.dirname, '..', '..', '..', 'test', 'fixtures', 'lxd');
 

@@ -13,7 +13,7 @@ import { createMirrorAction, deleteMirrorAction } from './actions/mirrors.ts';
 import { createPoolAction, createVolumeAction, deleteAction } from './actions/objects.ts';
 import { addStandbyAction, pointAction, promoteAndPointAction } from './actions/replication.ts';
 import { addSteps, removeSteps } from './resize.ts';
-import type { LogFile } from '../../logs/log-file.ts';
+import type { LogFile } from '../../recipes/log-file.ts';
 import { serverLog } from '../postgres/logs.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', protocol: 'postgres-stream' } as const;

@@ -2,7 +2,8 @@ import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import type { OvnSources } from './observe/observe-ovn.ts';
 import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
-import type { Lab, Subnets } from '../../recipes/recipe.ts';
+import type { Subnets } from '../../engines/subnets.ts';
+import type { Lab } from '../../recipes/recipe.ts';
 
 /** What OVN is for. */
 export const ovnPurpose = 'OVN builds virtual switches and routers across many hosts.';

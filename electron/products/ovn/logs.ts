@@ -1,4 +1,4 @@
-import type { LogFile, LogFormat } from '../../logs/log-file.ts';
+import type { LogFile, LogFormat } from '../../recipes/log-file.ts';
 
 /** `2026-12-26T03:10:36.614Z|00012|raft|INFO|term 2: elected leader`: the default pattern of Open vSwitch 3 (lib/vlog.h). */
 export const ovsFormat: LogFormat = {

@@ -5,7 +5,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { placeOf } from '../../recipes/lab-objects.ts';
-import type { Lab, LabNow, Subnets } from '../../recipes/recipe.ts';
+import type { Subnets } from '../../engines/subnets.ts';
+import type { Lab, LabNow } from '../../recipes/recipe.ts';
 import type { Server } from './commands.ts';
 
 /** The database of a lab with PostgreSQL. @throws LabError 'source/silent' if the lab was not observed */

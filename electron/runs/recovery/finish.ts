@@ -5,7 +5,7 @@ import type { Step } from '../../steps/step.ts';
 import { countedNodes } from '../../labs/lost-containers.ts';
 import type { Labs } from '../../labs/labs.ts';
 import { requestOf } from '../../labs/request-of.ts';
-import { subnetsOf } from '../../labs/subnets.ts';
+import { subnetsOf } from '../../engines/subnets.ts';
 import { recipeOf } from '../../recipes/recipe-of.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import { imageTags, inspectTimeout, networkRoles } from '../read-lab.ts';

@@ -7,12 +7,6 @@ export interface Deed {
   readonly text: string;
 }
 
-/**
- * Variables that let a shell write each command to its history at once, with its time. Without them, bash writes it when it ends, and a killed
- * node loses it. See bash(1), HISTTIMEFORMAT and PROMPT_COMMAND.
- */
-export const historyEnvironment = { PROMPT_COMMAND: 'history -a', HISTTIMEFORMAT: '%T ' } as const;
-
 /** Where root's shells in our images keep their history. */
 export const historyFile = '/root/.bash_history';
 

@@ -1,4 +1,8 @@
-import { readCommits, readReplicas, type ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
+import {
+  readCommits,
+  readReplicas,
+  type ServerFacts,
+} from '../../../electron/products/postgres/observe/database-view.ts';
 import { place } from '../../fakes/products/postgres-servers.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from './views.ts';

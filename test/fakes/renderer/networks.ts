@@ -1,13 +1,5 @@
 import fc from 'fast-check';
-import {
-  gatewayOn,
-  networkOf,
-  routerOf,
-  routerPort,
-  special,
-  switchOf,
-  workload,
-} from '../shared/networks.ts';
+import { gatewayOn, networkOf, routerOf, routerPort, special, switchOf, workload } from '../shared/networks.ts';
 import type { LogicalNetwork, PortState, RouterPort, SwitchPort } from '../../../shared/network/network.ts';
 
 /** Names that mean something in XML, DOT, Mermaid or a shell, and names that are empty, equal, wide or long. */

@@ -1,4 +1,11 @@
-import type { Acl, LogicalNetwork, LogicalRouter, LogicalSwitch, RouterPort, SwitchPort } from '../../../shared/network/network.ts';
+import type {
+  Acl,
+  LogicalNetwork,
+  LogicalRouter,
+  LogicalSwitch,
+  RouterPort,
+  SwitchPort,
+} from '../../../shared/network/network.ts';
 
 /** Logical networks in the form that the backend sends. Only for tests. The id of a row is its kind and its name. */
 

@@ -3,7 +3,8 @@ import type { Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { LabNow, Subnets } from '../../../recipes/recipe.ts';
+import type { Subnets } from '../../../engines/subnets.ts';
+import type { LabNow } from '../../../recipes/recipe.ts';
 import { placeOf } from '../../../recipes/lab-objects.ts';
 import { databases, type OvnDatabase, type Server } from './commands.ts';
 

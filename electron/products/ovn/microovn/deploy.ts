@@ -1,7 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../../recipes/lab-objects.ts';
+import {
+  imageAndNetworkSteps,
+  nodesStep,
+  requestedNodes,
+  placeOf,
+  type NodeKind,
+} from '../../../recipes/lab-objects.ts';
 import { datapathEnvironment, datapathOf } from '../datapath.ts';
 import { hasNoLeader } from '../health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';

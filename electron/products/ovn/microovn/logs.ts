@@ -1,4 +1,4 @@
-import type { LogFile } from '../../../logs/log-file.ts';
+import type { LogFile } from '../../../recipes/log-file.ts';
 import { ovsLogs } from '../logs.ts';
 
 const folder = '/var/snap/microovn/common/logs';

@@ -2,7 +2,18 @@ import { expect, it } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
-import { found, labOf, lines, names, nodeOf, pcsOf, requestFor, running, runsOn, viewOf } from '../../../../test/fakes/products/pacemaker-plans.ts';
+import {
+  found,
+  labOf,
+  lines,
+  names,
+  nodeOf,
+  pcsOf,
+  requestFor,
+  running,
+  runsOn,
+  viewOf,
+} from '../../../../test/fakes/products/pacemaker-plans.ts';
 
 it('adds a node with its own password, and removes one with pcs, by force if the node is stopped', () => {
   const present = { found: running, view: viewOf(names) };

@@ -4,7 +4,13 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../../recipes/lab-objects.ts';
+import {
+  imageAndNetworkSteps,
+  nodesStep,
+  requestedNodes,
+  placeOf,
+  type NodeKind,
+} from '../../../recipes/lab-objects.ts';
 import { datapathEnvironment, datapathOf } from '../datapath.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';

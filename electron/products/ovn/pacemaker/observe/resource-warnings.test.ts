@@ -2,7 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { readCib } from './cib.ts';
 import { readCrmMon, type CrmMon } from './crm-mon.ts';
 import { readEntities } from './entities.ts';
-import { healthy, opinionOf, reasons, recorded, reportsOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import {
+  healthy,
+  opinionOf,
+  reasons,
+  recorded,
+  reportsOf,
+} from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 import { unmanagedIn } from './unmanaged.ts';
 import { factsOf, warningsAtOnce } from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { RunsOnFake } from '../../test/fakes/runs/runs-on-fake.ts';
-import { actOnNode } from '../engines/node-actions.ts';
-import type { RunView } from '../../shared/model/run.ts';
+import { RunsOnFake } from '../../../test/fakes/runs/runs-on-fake.ts';
+import { actOnNode } from '../../engines/node-actions.ts';
+import type { RunView } from '../../../shared/model/run.ts';
 
 let fake: RunsOnFake;
 beforeEach(async () => {

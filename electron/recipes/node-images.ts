@@ -1,7 +1,7 @@
 import type { WireError } from '../../shared/errors.ts';
 import type { ImageState } from '../../shared/model/recipe.ts';
-import type { Recipe } from '../recipes/recipe.ts';
-import type { Images } from './images.ts';
+import type { Recipe } from './recipe.ts';
+import type { Images } from '../images/images.ts';
 
 type Recipes = ReadonlyMap<string, Recipe>;
 

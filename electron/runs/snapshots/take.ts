@@ -1,18 +1,18 @@
-import { LabError } from '../../shared/errors.ts';
-import { nodeLines } from '../../shared/node-lines.ts';
-import { takeTitle } from '../../shared/model/snapshot.ts';
-import type { FoundNode, NetworkSpec, NodeSpec } from '../engines/engine.ts';
-import { label } from '../engines/labels.ts';
-import { refuseLacking } from '../engines/lacks.ts';
-import { recordVolume, savedVolume } from '../engines/snapshot-names.ts';
-import { allOf } from '../steps/execution.ts';
-import { copyVolumeLine } from '../steps/ledger.ts';
-import { recordLine, saveDiskLine } from '../steps/snapshot-lines.ts';
-import type { StepOf } from '../steps/step.ts';
-import { labelledAddresses } from '../nodes/addresses.ts';
-import type { RunsDeps } from '../runs/deps.ts';
-import { readLab, type LabWithRecipe } from '../runs/read-lab.ts';
-import type { RunPlan } from '../runs/run-plan.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { nodeLines } from '../../../shared/node-lines.ts';
+import { takeTitle } from '../../../shared/model/snapshot.ts';
+import type { FoundNode, NetworkSpec, NodeSpec } from '../../engines/engine.ts';
+import { label } from '../../engines/labels.ts';
+import { refuseLacking } from '../../engines/lacks.ts';
+import { recordVolume, savedVolume } from '../../engines/snapshot-names.ts';
+import { allEnded } from '../../lib/all-ended.ts';
+import { copyVolumeLine } from '../../steps/ledger.ts';
+import { recordLine, saveDiskLine } from '../../steps/snapshot-lines.ts';
+import type { StepOf } from '../../steps/step.ts';
+import { labelledAddresses } from '../../nodes/addresses.ts';
+import type { RunsDeps } from '../deps.ts';
+import { readLab, type LabWithRecipe } from '../read-lab.ts';
+import type { RunPlan } from '../run-plan.ts';
 import type { SavedNode, SnapshotRecord } from './record.ts';
 import { settledIn } from './settled.ts';
 
@@ -60,10 +60,10 @@ function saveStep({ engine }: RunsDeps, lab: LabWithRecipe, name: string): StepO
       await engine.noteSnapshot(snapshot, 'take');
       const begun = performance.now();
       try {
-        await allOf(running.map(({ id }) => engine.pause(id)));
-        await allOf(nodes.map(({ id }) => engine.saveNode(id, snapshot, signal)));
+        await allEnded(running.map(({ id }) => engine.pause(id)));
+        await allEnded(nodes.map(({ id }) => engine.saveNode(id, snapshot, signal)));
       } finally {
-        await allOf(running.map(({ id }) => engine.unpause(id)));
+        await allEnded(running.map(({ id }) => engine.unpause(id)));
       }
       await engine.noteSnapshot(snapshot, null);
       const seconds = ((performance.now() - begun) / 1000).toFixed(1);

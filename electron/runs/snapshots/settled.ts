@@ -1,5 +1,5 @@
-import type { LabView } from '../../shared/model/lab.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 /** What worked in a lab when the snapshot was taken. A restore waits until all of this works again. */
 export interface Settled {

@@ -1,16 +1,16 @@
-import { LabError } from '../../shared/errors.ts';
-import { nodeLines } from '../../shared/node-lines.ts';
-import { restoreTitle } from '../../shared/model/snapshot.ts';
-import type { Engine, NetworkSpec, SnapshotId } from '../engines/engine.ts';
-import { label } from '../engines/labels.ts';
-import { snapshotNote } from '../engines/snapshot-names.ts';
-import { allOf } from '../steps/execution.ts';
-import { recordLine } from '../steps/snapshot-lines.ts';
-import type { Step, StepOf } from '../steps/step.ts';
-import { overlaps } from '../labs/subnets.ts';
-import type { RunsDeps } from '../runs/deps.ts';
-import { takeInventory, type Inventory } from '../runs/lab-inventory.ts';
-import type { RunPlan } from '../runs/run-plan.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { nodeLines } from '../../../shared/node-lines.ts';
+import { restoreTitle } from '../../../shared/model/snapshot.ts';
+import type { Engine, NetworkSpec, SnapshotId } from '../../engines/engine.ts';
+import { label } from '../../engines/labels.ts';
+import { snapshotNote } from '../../engines/snapshot-names.ts';
+import { allEnded } from '../../lib/all-ended.ts';
+import { recordLine } from '../../steps/snapshot-lines.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
+import { overlaps } from '../../engines/subnets.ts';
+import type { RunsDeps } from '../deps.ts';
+import { takeInventory, type Inventory } from '../lab-inventory.ts';
+import type { RunPlan } from '../run-plan.ts';
 import { findSnapshot } from './kept.ts';
 import { readRecord, type SavedNode, type SnapshotRecord } from './record.ts';
 import { missingAfterSnapshotRestore } from './settled.ts';
@@ -163,7 +163,7 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
           for (const network of cut) await engine.disconnect(id, network);
           if (state === 'paused') await engine.pause(id);
         });
-        await allOf(breaking);
+        await allEnded(breaking);
       },
     },
   ];

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { recipes } from '../products/index.ts';
+import { recipes } from './products/index.ts';
 import { checkFile } from './check-file.ts';
 
 const check = (text: string, name = 'a.yaml') => checkFile({ text, note: null }, name, recipes);
-const fixture = (name: string) => readFileSync(new URL(`../../test/fixtures/lxd/${name}`, import.meta.url), 'utf8');
+const fixture = (name: string) => readFileSync(new URL(`../test/fixtures/lxd/${name}`, import.meta.url), 'utf8');
 
 it('recognises a lab file, and fills in its defaults', () => {
   const lab = { recipe: 'ovn-raft', nodes: 5, name: '', memoryMiB: 256 };

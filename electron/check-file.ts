@@ -1,12 +1,12 @@
-import type { CheckedFile } from '../../shared/model/checked-file.ts';
-import type { RequestInput } from '../../shared/model/request.ts';
-import type { PlainText } from '../files/decode-text.ts';
-import { problemsOf } from '../files/mistakes.ts';
-import { notesOn, readWalkthrough } from '../walkthroughs/read-walkthrough.ts';
-import { sizeOf } from '../walkthroughs/tasks.ts';
-import { AllErrors } from '../lib/all-errors.ts';
-import { checkLabFile, readLabFile } from './lab-file.ts';
-import { readRequest, type RequestContext } from './request.ts';
+import type { CheckedFile } from '../shared/model/checked-file.ts';
+import type { RequestInput } from '../shared/model/request.ts';
+import type { PlainText } from './files/decode-text.ts';
+import { problemsOf } from './files/mistakes.ts';
+import { notesOn, readWalkthrough } from './walkthroughs/read-walkthrough.ts';
+import { sizeOf } from './walkthroughs/tasks.ts';
+import { AllErrors } from './lib/all-errors.ts';
+import { checkLabFile, readLabFile } from './requests/lab-file.ts';
+import { readRequest, type RequestContext } from './requests/request.ts';
 
 /** Checks a lab file, a preseed or a walkthrough without an engine, and finds all its mistakes. What it is depends on its contents. */
 export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {

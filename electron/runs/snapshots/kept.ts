@@ -1,12 +1,12 @@
-import { compareNames } from '../../shared/text/name-order.ts';
-import { totalBytes } from '../../shared/text/disk-size.ts';
-import { LabError } from '../../shared/errors.ts';
-import type { Snapshot } from '../../shared/model/snapshot.ts';
-import type { Engine, FoundSnapshot } from '../engines/engine.ts';
-import { allOf } from '../steps/execution.ts';
-import type { Recipe } from '../recipes/recipe.ts';
-import { didYouMean } from '../lib/did-you-mean.ts';
-import { freeName, suggestName, invalidNameReason } from '../lib/names.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import { totalBytes } from '../../../shared/text/disk-size.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { Snapshot } from '../../../shared/model/snapshot.ts';
+import type { Engine, FoundSnapshot } from '../../engines/engine.ts';
+import { allEnded } from '../../lib/all-ended.ts';
+import type { Recipe } from '../../recipes/recipe.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+import { freeName, suggestName, invalidNameReason } from '../../lib/names.ts';
 import { parseRecord } from './record.ts';
 
 type SnapshotEngine = Pick<Engine, 'listSnapshots'>;
@@ -100,7 +100,7 @@ export async function clearInterrupted(
       const paused = (await engine.list(lab)).nodes.filter(
         ({ node, state }) => state === 'paused' && ran.includes(node),
       );
-      await allOf(paused.map(({ id }) => engine.unpause(id)));
+      await allEnded(paused.map(({ id }) => engine.unpause(id)));
       await engine.noteSnapshot(snapshot, null);
     }
     if (!isComplete(snapshot)) await engine.removeSnapshot(snapshot);

@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { LabError } from '../../shared/errors.ts';
-import type { Found } from '../engines/engine.ts';
-import { label } from '../engines/labels.ts';
-import type { Subnets } from '../recipes/recipe.ts';
+import type { Found } from './engine.ts';
+import { label } from './labels.ts';
+
+/** The subnets of a lab by the role of the network, as their first three bytes, e.g. `172.28.31`. */
+export type Subnets<R extends string = string> = Readonly<Record<R, string>>;
 
 /** An IPv4 range as first and last address. */
 interface Range {

@@ -6,7 +6,7 @@ import { LabError } from '../../shared/errors.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred, type Deferred } from '../lib/deferred.ts';
 import { recipes } from '../products/index.ts';
-import { Images } from './images.ts';
+import { Images } from '../images/images.ts';
 import { makeImages, nodeImages, watchImages } from './node-images.ts';
 
 test('nodeImages lists each image once, in the order of the recipes, and images of upgrades only on request', () => {

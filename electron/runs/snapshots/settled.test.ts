@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LabView } from '../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { missingAfterSnapshotRestore, settledIn } from './settled.ts';
 
 const view = (...connected: string[]) => {
