@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { join } from 'node:path';
-import { codeFile, runScript } from './cli/code-cache.ts';
+import { codeFile, runScript } from './cli/process/code-cache.ts';
 
 /** Entry of the command line, `quorate`. */
 const keep = runScript(join(import.meta.dirname, 'cli.cjs'), codeFile(process.argv.slice(2)));

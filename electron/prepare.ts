@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { toWireError } from '../shared/errors.ts';
-import { exitCodeOf } from './cli/exit-code.ts';
+import { exitCodeOf } from './cli/process/exit-code.ts';
 import { currentEngine } from './engines/current-engine.ts';
 import { EngineWatch } from './engines/engine-watch.ts';
 import { Images } from './images/images.ts';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { toWireError } from '../shared/errors.ts';
-import { exitCodeOf } from './cli/exit-code.ts';
+import { exitCodeOf } from './cli/process/exit-code.ts';
 import { errorLines } from './cli/cli.ts';
 import { interruptSignal } from './lib/interrupt.ts';
 import { runServe } from './serve/run-serve.ts';

@@ -2,7 +2,7 @@ import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import type { Engine } from '../engines/engine.ts';
-import { askInWindowsConsole, isInWindowsConsole } from './windows-console.ts';
+import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 
 /** What every command of the command line can use. */
 export interface Cli {

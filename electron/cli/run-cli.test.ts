@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 // Loaded now, so that this does not count as the time of the first test.
-import './in-workbench.ts';
+import './process/in-workbench.ts';
 import { runCli } from './run-cli.ts';
-import { withOptionNames } from './usage.ts';
+import { withOptionNames } from './program/usage.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 let folder = '';

@@ -5,10 +5,10 @@ import { toWireError, type WireError } from '../../shared/errors.ts';
 import { interruptSignal } from '../lib/interrupt.ts';
 import { packageRoot } from '../package-root.ts';
 import { errorLines } from './cli.ts';
-import { exitCodeOf } from './exit-code.ts';
-import { guardOutput } from './guard-output.ts';
-import { createProgram } from './program.ts';
-import { withOptionNames } from './usage.ts';
+import { exitCodeOf } from './process/exit-code.ts';
+import { guardOutput } from './process/guard-output.ts';
+import { createProgram } from './program/program.ts';
+import { withOptionNames } from './program/usage.ts';
 
 /**
  * Runs one command line and returns its exit code: 0 done, 1 failed, 2 bad input, 3 no engine; `exec` and
@@ -31,11 +31,11 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
       withWorkbench: async (json, verb) => {
         isJson = json;
         // Loaded only now, so that `--help`, `--version` and mistakes in the command need not wait for it.
-        const { inWorkbench } = await import('./in-workbench.ts');
+        const { inWorkbench } = await import('./process/in-workbench.ts');
         code = (await inWorkbench({ json, write, signal }, verb)) ?? 0;
       },
       withEngine: async (verb) => {
-        const { withEngine } = await import('./with-engine.ts');
+        const { withEngine } = await import('./process/with-engine.ts');
         code = await withEngine(signal, verb);
       },
       print: write,

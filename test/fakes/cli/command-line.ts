@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import type { Cli, EngineCli } from '../../../electron/cli/cli.ts';
-import { createProgram } from '../../../electron/cli/program.ts';
+import { createProgram } from '../../../electron/cli/program/program.ts';
 import * as verbs from '../../../electron/cli/verbs.ts';
 
 /**

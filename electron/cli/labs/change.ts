@@ -1,0 +1,84 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
+import { followRun } from './follow-run.ts';
+import { labSummaries } from './labs.ts';
+import { unknownLab } from './unknown-lab.ts';
+
+/** What is printed after each action. */
+const done: Readonly<Record<NodeAction, string>> = {
+  stop: 'stopped',
+  start: 'started',
+  restart: 'restarted',
+  kill: 'killed',
+  pause: 'paused',
+  resume: 'resumed',
+  cut: 'disconnected from its networks',
+  restore: 'reconnected to its networks',
+};
+
+/** Breaks or repairs one node, or all nodes of a lab at once. */
+export async function change(cli: Cli, action: NodeAction, lab: string, node: string | undefined): Promise<void> {
+  await needEngine(cli);
+  const nodes = node === undefined ? await allNodes(cli, lab) : [node];
+  if (node === undefined && (action === 'stop' || action === 'start'))
+    await cli.client.call('lab.act', { lab, action });
+  else await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action })));
+  print(cli, { lab, nodes, action }, () => nodes.map((name) => `${lab} ${name}: ${done[action]}`));
+}
+
+/** Adds a node to a lab with the product's own commands. */
+export async function addMember(cli: Cli, lab: string, options: { readonly keep?: true }): Promise<void> {
+  await needEngine(cli);
+  const { runId, node } = await cli.client.call('member.add', { lab });
+  await followRun(cli, runId, { keep: options.keep === true, lines: false });
+  print(cli, { lab, node }, () => [`${lab} ${node}: added`]);
+}
+
+/**
+ * Removes a node from the cluster with the product's own commands, then deletes it. Asks first, because its
+ * data is lost.
+ */
+export async function removeMember(
+  cli: Cli,
+  lab: string,
+  node: string,
+  options: { readonly force?: true; readonly yes?: true },
+): Promise<void> {
+  await needEngine(cli);
+  await requireConsent(cli, options, `Remove ${node} from ${lab}? Its data is deleted.`, 'Nothing was removed.');
+  const { runId } = await cli.client.call('member.remove', { lab, node, force: options.force === true });
+  await followRun(cli, runId, { keep: true, lines: false });
+  print(cli, { lab, node }, () => [`${lab} ${node}: removed`]);
+}
+
+/**
+ * Completes a lab that is only partly deployed, and runs the remaining actions of its `then:` list.
+ * @throws LabError 'input/invalid' with field `from` if the user has to say where to continue
+ */
+export async function finish(cli: Cli, lab: string, options: { readonly from?: string } = {}): Promise<void> {
+  await needEngine(cli);
+  const from = options.from === undefined ? {} : { from: readFrom(options.from) };
+  const { runId } = await cli.client.call('lab.finish', { lab, ...from });
+  await followRun(cli, runId, { keep: true, lines: true });
+  if (!cli.json) note(cli, `${lab} is complete.`);
+}
+
+function readFrom(text: string): number {
+  if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
+  throw new LabError('input/invalid', `"${text}" is not a position in the list of actions.`, {
+    field: 'from',
+    fix: 'Use 1 for the first action, 2 for the second, and so on.',
+  });
+}
+
+async function allNodes(cli: Cli, lab: string): Promise<string[]> {
+  const found = (await labSummaries(cli)).find((candidate) => candidate.name === lab);
+  if (found) return found.nodes.map((node) => node.name);
+  throw unknownLab(lab);
+}
+
+/** Waits for all calls, then throws the first error. */
+async function together(calls: readonly Promise<void>[]): Promise<void> {
+  for (const result of await Promise.allSettled(calls)) if (result.status === 'rejected') throw result.reason;
+}

@@ -1,0 +1,52 @@
+import { LabError } from '../../../shared/errors.ts';
+import { note, requireConsent, type Cli } from '../cli.ts';
+import { readDeployInput, type DeployInput, type InputOptions } from './deploy-input.ts';
+import { followRun } from './follow-run.ts';
+import { labSummaries } from './labs.ts';
+
+export interface DeployOptions extends InputOptions {
+  readonly keep?: true;
+  readonly replace?: true;
+  readonly yes?: true;
+}
+
+/** Deploys a lab from a recipe or a lab file, and prints its name. */
+export async function deploy(cli: Cli, target: string, options: DeployOptions): Promise<void> {
+  // The result does not matter here: errors in the input are reported before a missing engine.
+  await cli.client.call('engine.look', {});
+  const asked = await readDeployInput(cli, target, options);
+  if (options.replace === true) await destroyOld(cli, asked, options);
+  const { runId, lab } = await located(asked, () => cli.client.call('lab.deploy', asked.input));
+  await followRun(cli, runId, { keep: options.keep === true, lines: true });
+  if (cli.json) return;
+  cli.write(`${lab}\n`);
+  note(
+    cli,
+    `${lab} is ready. Next: \`quorate inspect ${lab}\`, \`quorate shell ${lab} node-1\`, \`quorate destroy ${lab}\``,
+  );
+}
+
+async function located<T>({ locate }: DeployInput, ask: () => Promise<T>): Promise<T> {
+  try {
+    return await ask();
+  } catch (error) {
+    throw locate(error);
+  }
+}
+
+/** Destroys the lab whose name the new one gets. Checks the new one first, so that a mistake in it costs no lab. */
+async function destroyOld(cli: Cli, asked: DeployInput, options: DeployOptions): Promise<void> {
+  const { name, ...rest } = asked.input;
+  if (name === undefined)
+    throw new LabError('input/invalid', 'It is not clear which lab to replace.', {
+      field: 'name',
+      fix: '`--name LAB`',
+    });
+  await located(asked, () => cli.client.call('lab.check', rest));
+  const old = (await labSummaries(cli)).find((lab) => lab.name === name);
+  if (old === undefined) return;
+  const question = `Replace ${name}? All data in it is deleted.`;
+  await requireConsent(cli, options, question, 'Nothing was destroyed.');
+  const { runId } = await cli.client.call('lab.destroy', { lab: name });
+  await followRun(cli, runId, { keep: true, lines: false });
+}

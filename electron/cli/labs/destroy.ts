@@ -1,0 +1,96 @@
+import { LabError } from '../../../shared/errors.ts';
+import { foreignOwner } from '../../../shared/model/foreign-owner.ts';
+import type { LabSummary } from '../../../shared/model/lab.ts';
+import type { Receipt } from '../../../shared/model/run.ts';
+import { plural } from '../../../shared/text/sentences.ts';
+import { requireConsent, print, type Cli } from '../cli.ts';
+import { followRun } from './follow-run.ts';
+import { labSummaries } from './labs.ts';
+
+export interface DestroyOptions {
+  readonly all?: true;
+  /** Those that the present user has deployed. */
+  readonly mine?: true;
+  readonly yes?: true;
+  readonly keepSnapshots?: true;
+}
+
+/**
+ * Destroys labs in parallel, and prints a receipt for each. On a terminal it first says what will be removed, and asks.
+ * @throws LabError 'input/unknown' before anything was removed; the error of the first run that failed
+ */
+export async function destroy(cli: Cli, names: readonly string[], options: DestroyOptions): Promise<void> {
+  const labs = await labSummaries(cli);
+  const chosen = choose(labs, names, options);
+  if (chosen.length === 0)
+    return print(cli, [], () => [labs.length === 0 ? 'There are no labs.' : 'None of the labs is yours.']);
+  const keepSnapshots = options.keepSnapshots === true;
+  const snapshots = keepSnapshots ? 0 : await countSnapshots(cli, chosen);
+  const withSnapshots = snapshots === 0 ? '' : ` and ${snapshots} ${snapshots === 1 ? 'snapshot' : 'snapshots'}`;
+  const question = `Destroy ${chosen.map(nameAndSize).join(', ')}${withSnapshots}? All data in them is deleted.`;
+  await requireConsent(cli, options, question, 'Nothing was destroyed.');
+  const results = await Promise.allSettled(chosen.map((lab) => destroyOne(cli, lab.name, keepSnapshots)));
+  const receipts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  print(cli, receipts, () => receipts.flatMap(({ lab, receipt }) => receiptLines(lab, receipt)));
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  const remained = receipts.flatMap(({ receipt }) => receipt?.remained ?? []);
+  if (remained.length > 0)
+    throw new LabError(
+      'engine/refused',
+      `${remained.length} ${remained.length === 1 ? 'object' : 'objects'} could not be removed.`,
+    );
+}
+
+function choose(
+  labs: readonly LabSummary[],
+  names: readonly string[],
+  { all, mine }: DestroyOptions,
+): readonly LabSummary[] {
+  if ([names.length > 0, all, mine].filter(Boolean).length > 1)
+    throw new LabError('input/invalid', 'Use only one of these: lab names, --mine or --all.', { field: 'lab' });
+  if (all) return labs;
+  // A lab without a known owner can belong to anybody.
+  if (mine) return labs.filter(({ owner }) => owner?.isYou === true);
+  if (names.length === 0)
+    throw new LabError('input/invalid', 'The name of a lab is missing.', {
+      field: 'lab',
+      fix: '`quorate destroy LAB…`, `--mine` or `--all`',
+    });
+  return [...new Set(names)].map((name) => {
+    const lab = labs.find((candidate) => candidate.name === name);
+    if (lab) return lab;
+    const known =
+      labs.length === 0 ? 'there are no labs' : `the labs are ${labs.map((other) => other.name).join(', ')}`;
+    throw new LabError('input/unknown', `There is no lab "${name}"; ${known}.`, { field: 'lab' });
+  });
+}
+
+async function countSnapshots(cli: Cli, labs: readonly LabSummary[]): Promise<number> {
+  const all = await cli.client.call('snapshot.list', {});
+  return all.filter(({ lab }) => labs.some(({ name }) => name === lab)).length;
+}
+
+async function destroyOne(
+  cli: Cli,
+  lab: string,
+  keepSnapshots: boolean,
+): Promise<{ lab: string; receipt: Receipt | null }> {
+  const { runId } = await cli.client.call('lab.destroy', { lab, keepSnapshots });
+  const run = await followRun(cli, runId, { keep: true, lines: false });
+  return { lab, receipt: run.receipt ?? null };
+}
+
+function nameAndSize(lab: LabSummary): string {
+  const owner = foreignOwner(lab);
+  return `${lab.name} (${lab.nodes.length} ${plural(lab.nodes.length, 'node', 'nodes')}${owner === null ? '' : `, deployed by ${owner}`})`;
+}
+
+function receiptLines(lab: string, receipt: Receipt | null): string[] {
+  if (!receipt) return [`${lab}: destroyed`];
+  const seconds = (receipt.ms / 1000).toFixed(1);
+  return [
+    `${lab}: destroyed in ${seconds} s`,
+    ...receipt.removed.map(({ kind, name }) => `  removed  ${kind} ${name}`),
+    ...receipt.remained.map(({ kind, name, why }) => `  REMAINED ${kind} ${name}: ${why}`),
+  ];
+}

@@ -1,0 +1,85 @@
+import { LabError } from '../../../shared/errors.ts';
+import { actionTitle } from '../../../shared/text/action-title.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import type { RunView } from '../../../shared/model/run.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+import { requireConsent, needEngine, print, type Cli } from '../cli.ts';
+import { readSet } from './deploy-input.ts';
+import { followRun } from './follow-run.ts';
+import { labSummaries } from './labs.ts';
+import { actionLines } from './show.ts';
+import { unknownLab } from './unknown-lab.ts';
+
+export interface DoOptions {
+  /** `key=value` */
+  readonly set: readonly string[];
+  readonly yes?: true;
+  readonly keep?: true;
+}
+
+/**
+ * Runs an action of the lab's recipe, and prints the output of its commands. Without an action, it lists the available ones.
+ * An action that loses data asks first.
+ * @throws LabError 'input/*' before anything was done; the error of the run; 'cancelled'
+ */
+export async function doAction(
+  cli: Cli,
+  lab: string,
+  flow: string | undefined,
+  node: string | undefined,
+  options: DoOptions,
+): Promise<void> {
+  await needEngine(cli);
+  const flows = await actionsOf(cli, lab);
+  if (flow === undefined) return print(cli, flows, () => listLines(lab, flows));
+  const info = flows.find(({ id }) => id === flow);
+  if (info === undefined) throw unknownAction(lab, flow, flows);
+  const question = `${actionTitle(info, node ?? null)}? ${info.loses ?? ''}`.trimEnd();
+  if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
+  const settings = Object.fromEntries(options.set.map((text) => readSet(text)));
+  const asked = { lab, flow, ...(node === undefined ? {} : { node }), settings };
+  const { runId } = await cli.client.call('lab.flow', asked);
+  const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
+  print(cli, run, () => transcript(run));
+}
+
+/** The actions of a lab's recipe. @throws LabError 'input/unknown' */
+export async function actionsOf(cli: Cli, lab: string): Promise<readonly ActionInfo[]> {
+  const labs = await labSummaries(cli);
+  const found = labs.find(({ name }) => name === lab);
+  if (found === undefined) throw unknownLab(lab);
+  const cards = await cli.client.call('recipe.list', {});
+  return cards.find(({ kind }) => kind === found.recipe)?.flows ?? [];
+}
+
+function unknownAction(lab: string, flow: string, flows: readonly ActionInfo[]): LabError {
+  const known = flows.map(({ id }) => id);
+  const near = didYouMean(flow, known);
+  const there = known.length === 0 ? 'its recipe has none' : `available: ${known.join(', ')}`;
+  return new LabError('input/unknown', `There is no action "${flow}" for ${lab}; ${there}.`, {
+    field: 'flow',
+    fix: near === null ? `\`quorate do ${lab}\` describes each of them` : `\`quorate do ${lab} ${near}\``,
+  });
+}
+
+/** The actions by group, each with its argument and its settings. */
+function listLines(lab: string, flows: readonly ActionInfo[]): string[] {
+  if (flows.length === 0) return [`The recipe of ${lab} has no actions.`];
+  const groups = [...new Set(flows.map(({ group }) => group))];
+  return groups.flatMap((group, index) => [
+    ...(index === 0 ? [] : ['']),
+    group,
+    ...flows.filter((flow) => flow.group === group).flatMap((flow) => actionLines(flow).map((line) => `  ${line}`)),
+  ]);
+}
+
+/** The commands with their output. The result of a step that waited is beside its title. */
+function transcript(run: RunView): string[] {
+  return run.steps.flatMap((step) => [
+    `# ${step.title}${step.note === '' ? '' : `: ${step.note}`}`,
+    ...step.commands.flatMap(({ on, line, output }) => [
+      `${on}$ ${line}`,
+      ...(output === '' ? [] : output.trimEnd().split('\n')),
+    ]),
+  ]);
+}

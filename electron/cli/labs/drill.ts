@@ -1,0 +1,124 @@
+import { drillLimit, faults, returnsActive, type DrillView, type Fault } from '../../../shared/model/drill.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { RunView } from '../../../shared/model/run.ts';
+import { confirm, needEngine, note, print, type Cli } from '../cli.ts';
+import { followRun } from './follow-run.ts';
+
+export interface DrillOptions {
+  readonly fault: string;
+  readonly target: string;
+  readonly restore?: true;
+  /** Seconds. */
+  readonly limit: string;
+}
+
+const remedies: Readonly<Record<Fault, NodeAction | null>> = {
+  kill: 'start',
+  pause: 'resume',
+  cut: 'restore',
+  process: null,
+};
+
+/**
+ * Breaks a node while a client writes, and prints what was measured, even if a later step failed. If the node
+ * stays broken, it offers on a terminal to bring it back.
+ * @throws LabError 'input/*' before anything was broken; the error of the run; 'cancelled'
+ */
+export async function drill(cli: Cli, lab: string, options: DrillOptions): Promise<void> {
+  const fault = faults.find((one) => one === options.fault);
+  if (fault === undefined)
+    throw new LabError('input/invalid', `There is no fault "${options.fault}".`, {
+      field: 'fault',
+      fix: `Use ${faults.join(', ')}.`,
+    });
+  const limit = Number(options.limit);
+  const { least, most } = drillLimit;
+  if (!Number.isInteger(limit) || limit < least || limit > most)
+    throw new LabError(
+      'input/invalid',
+      `"${options.limit}" is not a valid limit. Use whole seconds from ${least} to ${most}.`,
+      {
+        field: 'limit',
+      },
+    );
+  await needEngine(cli);
+  const { target, restore } = options;
+  const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore: restore === true });
+  const printResult = (measured: DrillView) => print(cli, measured, () => drillLines(measured));
+  // The result is valid even if the node could not be brought back.
+  const failed = ({ drill: measured }: RunView) => {
+    if (measured !== undefined && measured.outcome !== null) printResult(measured);
+  };
+  const { drill: measured } = await followRun(cli, runId, { keep: false, lines: false, failed });
+  if (measured === undefined) throw new LabError('internal', 'The run has no drill result.');
+  printResult(measured);
+  await offerRemedy(cli, measured, runId);
+}
+
+/** Prints how to repair what is still broken. On a terminal, it offers to do so. */
+export async function offerRemedy(cli: Cli, drill: DrillView, runId: string): Promise<void> {
+  const { lab, fault, target, restored, remedy } = drill;
+  if (restored || remedy.length === 0) return;
+  const what = fault === 'process' ? `The server on ${target.node} is down` : `${target.node} is still broken`;
+  const action = remedies[fault];
+  const how =
+    action !== null && remedy.every(({ on }) => on === 'engine')
+      ? `${what}: \`quorate ${action} ${lab} ${target.node}\` brings it back.`
+      : [
+          `${what}. Run these commands to bring it back${returnsActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
+          ...remedy.map(({ on, line }) => `  ${on}$ ${line}`),
+        ].join('\n');
+  note(cli, how);
+  if (cli.json || !cli.stdin.isTTY || !cli.stderr.isTTY || !(await confirm(cli, 'Bring it back now?'))) return;
+  const started = await cli.client.call('drill.restore', { runId });
+  await followRun(cli, started.runId, { keep: false, lines: false });
+}
+
+/** The result of a drill. Times are seconds after the fault. */
+export function drillLines(drill: DrillView): readonly string[] {
+  const { fault, target, way, database, at, laps, writes, canary, outcome, left, path } = drill;
+  const role = target.led ? `leads ${database}` : `does not lead ${database}`;
+  const when = at === null ? '' : `, ${new Date(at).toISOString()}`;
+  const over = way === undefined ? '' : ` over ${way}`;
+  const lost = writes.lost;
+  return [
+    `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${over}`,
+    ...laps.map(({ ms, title }) => `${seconds(ms).padStart(9)}  ${title}`),
+    outcomeLine(drill),
+    `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${
+      writes.longestGap === null ? '' : `; longest time without an acknowledged write: ${seconds(writes.longestGap)}`
+    }`,
+    lost === null
+      ? 'It is unknown whether acknowledged writes were lost, because they could not be checked.'
+      : lost.length === 0
+        ? 'No acknowledged write was lost.'
+        : `${lost.length} acknowledged writes were lost: ${lost.map(({ n, ms }) => `${n} (${seconds(ms)})`).join(', ')}`,
+    ...(writes.unacknowledged === null || writes.unacknowledged === 0
+      ? []
+      : [`${writes.unacknowledged} writes exist that were never acknowledged.`]),
+    ...(path === null || at === null
+      ? []
+      : [
+          `Data path during the drill: ${path.answered} of ${path.sent} pings from ${path.from} to ${path.to} were answered.`,
+          ...(path.gap === undefined ? [] : [`Longest time without an answer: ${(path.gap / 1000).toFixed(1)} s.`]),
+        ]),
+    ...(outcome === 'limit' && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
+    ...(left === null ? [] : [`${left} The next drill removes them.`]),
+  ];
+}
+
+function outcomeLine({ outcome }: DrillView): string {
+  switch (outcome) {
+    case 'recovered':
+      return 'Writes work again, and the roles are stable.';
+    case 'uninterrupted':
+      return 'No write failed.';
+    case 'limit':
+      return 'The time limit was reached before writes worked again and the roles were stable.';
+    case null:
+      return 'The drill did not finish.';
+  }
+}
+
+const seconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;

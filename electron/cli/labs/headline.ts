@@ -1,0 +1,32 @@
+import type { LabView } from '../../../shared/model/lab.ts';
+import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
+import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import { verdictOf, type Verdict } from '../../../shared/verdict/verdict.ts';
+import { recipes } from '../../products/index.ts';
+
+/** What the strip of the app shows. `inspect --json` prints these keys. */
+export interface Headline {
+  readonly headline: Pick<Verdict, 'text' | 'detail' | 'mark'>;
+  /** The one that loses least first. */
+  readonly repairs: readonly { readonly command: string; readonly remedy: Remedy }[];
+}
+
+/** Says how many nodes a lab can lose now, and what repairs it. */
+export function headlineOf(view: LabView): Headline {
+  const verdict = verdictOf(view, Date.now());
+  const { text, detail, mark } = verdict;
+  const remedies = stripRepairs(view, verdict, recipes.get(view.request.recipe)?.info);
+  const repairs = remedies.map((remedy) => ({ command: commandOf(view.name, remedy), remedy }));
+  return { headline: { text, detail, mark }, repairs };
+}
+
+/** The headline, and a line for each repair. They are alternatives, not steps. */
+export function headlineLines({ headline: { text, detail }, repairs }: Headline): string[] {
+  return [
+    detail === '' ? text : `${text} (${detail})`,
+    ...repairs.flatMap(({ command, remedy }, index) => [
+      `  ${index === 0 ? 'fix' : ' or'}: ${remedy.do === 'type' && remedy.node === undefined ? 'on any member, ' : ''}${command}`,
+      ...('caution' in remedy ? [`       ${remedy.caution}`] : []),
+    ]),
+  ];
+}

@@ -1,0 +1,155 @@
+import { expect, it } from 'vitest';
+import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
+import type { Cli } from '../cli.ts';
+import { inspect } from './inspect.ts';
+
+async function printed(entities: readonly EntityView[], more: Partial<LabView> = {}): Promise<string> {
+  let out = '';
+  const view = {
+    name: 'a',
+    recipeTitle: 'OVN on Pacemaker',
+    state: 'complete',
+    nodes: [],
+    networks: [],
+    databases: [],
+    members: [],
+    warnings: [],
+    request: {},
+    entities: { source: 'crm_mon on node-1', observedAt: 1, answers: true, entities },
+    ...more,
+  };
+  const cli = {
+    json: false,
+    write: (text: string) => (out += text),
+    client: { call: (call: string) => Promise.resolve(call === 'engine.look' ? { state: 'ready' } : view) },
+  } as unknown as Cli;
+  await inspect(cli, 'a');
+  return out;
+}
+
+const entity = (change: Partial<EntityView>): EntityView => ({
+  kind: 'resource',
+  name: 'ovndb_servers',
+  state: 'Promoted',
+  pending: false,
+  on: [],
+  facts: [],
+  ...change,
+});
+
+it('lists the objects of the product with their nodes and the reason, and does not repeat a shared state', async () => {
+  const on = [
+    { node: 'node-1', state: 'Promoted' },
+    { node: 'node-2', state: 'Unpromoted' },
+  ];
+  const facts = [
+    { label: 'Agent', value: 'ocf:ovn:ovndb-servers' },
+    { label: 'Why here', value: 'node-1 has the highest promotion score, 10.' },
+  ];
+  const address = entity({
+    kind: 'address',
+    name: 'VirtualIP',
+    state: 'Started',
+    on: [{ node: 'node-1', state: 'Started' }],
+  });
+  expect((await printed([entity({ on, facts }), address])).split('\n').slice(-5, -1)).toEqual([
+    'KIND      NAME           STATE     ON',
+    'resource  ovndb_servers  Promoted  node-1 Promoted, node-2 Unpromoted',
+    'address   VirtualIP      Started   node-1',
+    'ovndb_servers, why here: node-1 has the highest promotion score, 10.',
+  ]);
+});
+
+it('prints the settings of the cluster as they are now', async () => {
+  expect(await printed([], { config: { 'cluster.max_voters': '5' } })).toContain(
+    'SETTING             VALUE\ncluster.max_voters  5\n',
+  );
+});
+
+it('prints no table of objects if there are none', async () => {
+  expect(await printed([])).not.toContain('KIND');
+});
+
+it('shows the status of members as the product reports it, and whether each one responds', async () => {
+  const answer = { source: 'lxd', observedAt: 1, answers: true };
+  const node = (name: string, answers: boolean) => ({
+    name,
+    state: 'running',
+    cut: false,
+    addresses: [],
+    services: [],
+    answers: { ...answer, answers },
+  });
+  const member = (name: string, status: string, message: string) => ({
+    ...answer,
+    name,
+    address: `${name}:8443`,
+    role: 'voter',
+    status,
+    message,
+    facts: [{ label: 'Failure domain', value: 'rack-1' }],
+  });
+  const nodes = [node('node-1', true), node('node-2', false)] as unknown as LabView['nodes'];
+  const members = [
+    member('node-1', 'Offline', 'No heartbeat for 21s'),
+    member('node-2', 'Online', 'Fully operational'),
+  ];
+  expect((await printed([], { nodes, members })).split('\n')).toEqual(
+    expect.arrayContaining([
+      'MEMBER  ADDRESS      ROLE   STATUS   RESPONDS  FAILURE DOMAIN  MESSAGE',
+      'node-1  node-1:8443  voter  Offline  yes       rack-1          No heartbeat for 21s',
+      'node-2  node-2:8443  voter  Online   no        rack-1          Fully operational',
+    ]),
+  );
+  const silent = members.map((one) => ({ ...one, answers: false, message: '', facts: [] }));
+  const old = await printed([], { members: silent });
+  expect(old).toMatch(/^MEMBER +ADDRESS +ROLE +STATUS$/m);
+  expect(old).toMatch(/^node-1 .* Offline at \d\d:\d\d:\d\d$/m);
+});
+
+it('says whether a node that does not respond is a member', async () => {
+  const nodes = [1, 4].map((number) => ({
+    name: `node-${number}`,
+    state: 'running',
+    cut: false,
+    services: [],
+    answers: { answers: false },
+    addresses: [{ address: `10.0.0.1${number}` }],
+  }));
+  const replicas = [1, 4].map((number) => replica(number, { kind: 'unknown', answers: false, observedAt: null }));
+  const members = [{ name: 'node-1', address: '10.0.0.11:6686', role: 'voter', status: 'ONLINE', answers: true }];
+  const lines = await printed([], { nodes, members, databases: [database(replicas)] } as unknown as Partial<LabView>);
+  expect(lines).toMatch(/^ {2}node-1 +no response/m);
+  expect(lines).toMatch(/^ {2}node-4 +not a member/m);
+});
+
+it('lists degraded links', async () => {
+  const network = { name: 'a-mgmt', id: '1', role: 'mgmt', title: 'Management', subnet: '10.0.0.0/24' };
+  const ends = { from: 'node-1', to: 'node-2' };
+  const links = [
+    { ...ends, delayMs: 50, loss: 10 },
+    { from: 'node-2', to: 'node-1', delayMs: 0, loss: 100 },
+  ];
+  const text = await printed([], { networks: [{ ...network, links }] });
+  expect(text).toContain('link in mgmt, node-1 to node-2: 50 ms later, 10 % lost\n');
+  expect(text).toContain('link in mgmt, node-2 to node-1: everything lost\n');
+});
+
+it('prints the headline and what repairs the lab', async () => {
+  const nodes = [1, 2, 3].map((number) => ({
+    name: `node-${number}`,
+    state: number === 3 ? 'stopped' : 'running',
+    cut: number === 2,
+    addresses: [],
+    services: [],
+    answers: { answers: number === 1 },
+  }));
+  const databases = [cluster(['up', 'cut', 'silent'], false)];
+  const lines = await printed([], { nodes, databases } as unknown as LabView);
+  expect(lines.split('\n').slice(1, 4)).toEqual([
+    expect.stringMatching(/^OVN NB has no quorum \(.*2 are needed\)$/),
+    '  fix: quorate start a node-3',
+    '   or: quorate reconnect a node-2',
+  ]);
+});

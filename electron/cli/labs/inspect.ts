@@ -1,0 +1,175 @@
+import { behindWords } from '../../../shared/verdict/copy-words.ts';
+import {
+  hasVotes,
+  type DatabaseView,
+  type Replica,
+  type ReplicaKind,
+  type Sync,
+} from '../../../shared/model/database.ts';
+import type { EntityView, LabView, MemberView } from '../../../shared/model/lab.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import { isOutside } from '../../../shared/model/members.ts';
+import { linkWords } from '../../../shared/text/link-words.ts';
+import { databaseWords } from '../../../shared/verdict/strip-cell.ts';
+import { needEngine, print, table, type Cli } from '../cli.ts';
+import { followUpLines } from './follow-ups.ts';
+import { headlineLines, headlineOf, type Headline } from './headline.ts';
+
+/** Prints the state of a lab, once every source has responded or timed out. */
+export async function inspect(cli: Cli, lab: string): Promise<void> {
+  await needEngine(cli);
+  const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
+  const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
+  const headline = headlineOf(view);
+  const value = { ...view, ...headline, ...(followUps.length === 0 ? {} : { followUps }) };
+  print(cli, value, () => [...viewLines(view, headline), ...followUpLines(lab, followUps)]);
+}
+
+function viewLines(view: LabView, headline: Headline): string[] {
+  const outside = new Set(view.nodes.filter((node) => isOutside(view, node)).map(({ name }) => name));
+  const hasHosts = view.nodes.some(({ host }) => host !== undefined);
+  return [
+    `${view.name} (${view.recipeTitle}), ${view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
+    ...headlineLines(headline),
+    '',
+    ...table([
+      ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES'],
+      ...view.nodes.map((node) => [
+        node.name,
+        ...(hasHosts ? [node.host ?? ''] : []),
+        node.cut ? `${node.state}, disconnected` : node.state,
+        node.addresses.map(({ address }) => address).join(' '),
+        node.services.join(' '),
+      ]),
+    ]),
+    ...linkLines(view),
+    ...view.databases.flatMap((database) => ['', ...databaseLines(database, outside)]),
+    ...(view.members.length === 0 ? [] : ['', ...memberLines(view)]),
+    ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
+    ...entityLines(view.entities?.entities ?? []),
+    ...(view.warnings.length === 0 ? [] : ['']),
+    ...view.warnings.map((warning) => `warning: ${warning.message}${warning.fix ? ` (${warning.fix})` : ''}`),
+  ];
+}
+
+function linkLines({ networks }: LabView): string[] {
+  const lines = networks.flatMap(({ role, links = [] }) => links.map((link) => `link in ${role}, ${linkWords(link)}`));
+  return lines.length === 0 ? [] : ['', ...lines];
+}
+
+/** @param outside nodes that are not members */
+function databaseLines(database: DatabaseView, outside: ReadonlySet<string>): string[] {
+  if (!hasVotes(database.protocol)) return copyLines(database);
+  return [
+    `${database.title}: ${databaseWords(database)}`,
+    ...table([
+      ['  NODE', 'ROLE', 'TERM', 'INDEX', 'STATUS'],
+      ...database.replicas.map((replica) => [
+        `  ${replica.node}`,
+        replica.kind === 'unknown' && outside.has(replica.node) ? 'not a member' : roleWords(replica),
+        String(replica.term ?? ''),
+        String(replica.index ?? ''),
+        statusWords(replica),
+      ]),
+    ]),
+  ];
+}
+
+/** For databases without votes: which server each one copies, and whether it is in sync. */
+function copyLines(database: DatabaseView): string[] {
+  return [
+    `${database.title}: ${databaseWords(database)}`,
+    ...table([
+      ['  NODE', 'ROLE', 'FROM', 'BEHIND', 'STATUS'],
+      ...database.replicas.map((replica) => {
+        const { answers, sync } = replica;
+        const following = followingOf(replica, database);
+        const status = following?.state === 'outOfSync' ? `not in sync: ${following.why}` : statusWords(replica);
+        return [
+          `  ${replica.node}`,
+          roleWords(replica),
+          answers ? (sync?.from ?? '') : '',
+          answers && following?.state !== 'outOfSync' && sync !== undefined ? behindOf(sync) : '',
+          [status, ...(sync === undefined || sync.exclude.length === 0 ? [] : [`without ${sync.exclude.join(', ')}`])]
+            .filter((part) => part !== '')
+            .join('; '),
+        ];
+      }),
+    ]),
+  ];
+}
+
+/** The column has its unit in PostgreSQL only: elsewhere these are rows. */
+const behindOf = (sync: Sync): string =>
+  sync.lag === undefined ? String(sync.behind ?? '') : (behindWords(sync) ?? '');
+
+/** Shown instead of the role if a replica does not respond. */
+const unanswered: Partial<Record<ReplicaKind, string>> = {
+  none: 'no copy',
+  spare: 'spare',
+  joining: 'joining',
+  frozen: 'node is paused',
+  gone: 'node is stopped',
+  stopped: 'server is stopped',
+};
+
+function roleWords(replica: Replica): string {
+  if (replica.answers) return replica.role ?? replica.kind;
+  return unanswered[replica.kind] ?? 'no response';
+}
+
+/** If a replica does not respond, its term and index are old, so the time of its last response is shown. */
+function statusWords({ answers, status, observedAt }: Replica): string {
+  if (answers || observedAt === null) return status ?? '';
+  return `last response ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
+}
+
+/** Members with the status that the product reports, and whether each one responds to us. The two can differ. */
+function memberLines({ members, nodes }: LabView): string[] {
+  const answers = ({ name, node: on = name }: MemberView) => {
+    const node = nodes.find((one) => one.name === on);
+    if (node === undefined) return '';
+    return node.answers.answers ? 'yes' : 'no';
+  };
+  const domain = ({ facts = [] }: MemberView) => facts.find(({ label }) => label === 'Failure domain')?.value ?? '';
+  const rows = members.map((member) => [
+    ...[member.name, member.address, member.role, reportedStatus(member)],
+    ...[answers(member), domain(member), member.message ?? ''],
+  ]);
+  const headings = ['MEMBER', 'ADDRESS', 'ROLE', 'STATUS', 'RESPONDS', 'FAILURE DOMAIN', 'MESSAGE'];
+  const isShown = (_: string, column: number) => column < 4 || rows.some((row) => row[column] !== '');
+  return table([headings, ...rows].map((row) => row.filter(isShown)));
+}
+
+/** Includes the time if the product does not respond any more. */
+function reportedStatus({ status, answers, observedAt }: MemberView): string {
+  if (status === null || answers || observedAt === null) return status ?? '';
+  return `${status} at ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
+}
+
+/** The most important facts of an object: why it is on its node, and what went wrong. */
+const reasons: readonly string[] = ['Why here', 'Constraints', 'Fail count', 'Failed'];
+
+/**
+ * The objects of the product with their nodes, e.g. `resource  ovndb_servers  Promoted  node-1 Promoted, node-2
+ * Unpromoted`.
+ */
+function entityLines(entities: readonly EntityView[]): string[] {
+  if (entities.length === 0) return [];
+  const where = ({ state, on }: EntityView) =>
+    on.map((one) =>
+      one.state === null || (on.length === 1 && one.state === state) ? one.node : `${one.node} ${one.state}`,
+    );
+  return [
+    '',
+    ...table([
+      ['KIND', 'NAME', 'STATE', 'ON'],
+      ...entities.map((entity) => [entity.kind, entity.name, entity.state ?? '', where(entity).join(', ')]),
+    ]),
+    ...entities.flatMap(({ name, facts }) =>
+      facts
+        .filter(({ label }) => reasons.includes(label))
+        .map(({ label, value }) => `${name}, ${label.toLowerCase()}: ${value}`),
+    ),
+  ];
+}

@@ -1,0 +1,81 @@
+import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import type { Parameter } from '../../../shared/model/request.ts';
+import { recipes as known } from '../../products/index.ts';
+import { findRecipe } from '../../requests/request.ts';
+import { needEngine, print, type Cli } from '../cli.ts';
+
+const more = '`quorate recipes NAME` explains the settings and actions of a recipe.';
+
+/** Prints the recipes with their settings, or one with the help of each. @throws LabError 'input/unknown' */
+export async function recipes(cli: Cli, name?: string): Promise<void> {
+  const cards = await cli.client.call('recipe.list', {});
+  if (name === undefined) return print(cli, cards, () => [...cards.flatMap(recipeLines), '', more]);
+  const { kind } = findRecipe(name, { recipes: known }).info;
+  for (const card of cards.filter((one) => one.kind === kind))
+    print(cli, card, () => [
+      ...recipeLines({ ...card, parameters: [], flows: [] }),
+      ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${kind}\`):`]),
+      ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
+      ...(card.flows.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
+      ...card.flows.flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
+    ]);
+}
+
+/** Prints the commands that deploy a lab, or a recipe's default lab, as a shell script. */
+export async function script(cli: Cli, target: string): Promise<void> {
+  // Also needed for a recipe, because the script contains the commands of the installed engine.
+  await needEngine(cli);
+  const cards = await cli.client.call('recipe.list', {});
+  const isRecipe = cards.some((card) => card.kind === target);
+  const result = await cli.client.call('lab.script', isRecipe ? { recipe: target } : { lab: target });
+  print(cli, result, () => [result.script.trimEnd()]);
+}
+
+function recipeLines(card: RecipeCard): string[] {
+  return [
+    `${card.kind}: ${card.title}, ${card.defaultNodes} nodes`,
+    ...card.summary.split('\n').map((line) => `  ${line}`),
+    ...parameterLines(card.parameters),
+    ...(card.flows.length === 0
+      ? []
+      : [
+          '  Actions (`quorate do LAB ACTION`):',
+          ...card.flows.map((action) => `    ${usageOf(action)}  ${action.title}`),
+        ]),
+  ];
+}
+
+/** An action with its usage, description and settings. */
+export function actionLines(action: ActionInfo): string[] {
+  return [
+    `${usageOf(action)}  ${action.title}`,
+    `    ${action.help}`,
+    ...parameterLines(action.parameters).map((line) => `  ${line}`),
+    ...(action.loses === undefined ? [] : [`    Loses: ${action.loses}`]),
+  ];
+}
+
+/** The arguments for an action after `quorate do LAB`. */
+const usageOf = (action: ActionInfo) => `${action.id}${action.on === 'node' ? ' NODE' : ''}`;
+
+/** A line for each setting, in the form in which it is typed. */
+function parameterLines(parameters: readonly Parameter[]): string[] {
+  return parameters.map(
+    (parameter) =>
+      `  --set ${parameter.key}=${valuesOf(parameter)}  ${parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title}`,
+  );
+}
+
+function valuesOf(parameter: Parameter): string {
+  switch (parameter.type) {
+    case 'integer':
+      return `${parameter.min}..${parameter.max}${parameter.unit === '' ? '' : ` ${parameter.unit}`} (${parameter.default})`;
+    case 'choice':
+      return `${parameter.choices.map(({ value }) => value).join('|')} (${parameter.default})`;
+    case 'boolean':
+      return `true|false (${parameter.default})`;
+    case 'text':
+      return `text (${JSON.stringify(parameter.default)})`;
+  }
+}

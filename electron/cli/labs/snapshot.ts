@@ -1,0 +1,70 @@
+import { diskSize } from '../../../shared/text/disk-size.ts';
+import type { Snapshot } from '../../../shared/model/snapshot.ts';
+import { requireConsent, needEngine, note, print, table, type Cli } from '../cli.ts';
+import { followRun } from './follow-run.ts';
+import { labSummaries } from './labs.ts';
+
+async function findSnapshot(cli: Cli, lab: string, name: string): Promise<Snapshot | undefined> {
+  return (await cli.client.call('snapshot.list', { lab })).find((one) => one.name === name);
+}
+
+/** Saves a lab, and prints the snapshot. */
+export async function takeSnapshot(cli: Cli, lab: string, asked: string | undefined): Promise<void> {
+  await needEngine(cli);
+  const { runId, name } = await cli.client.call('snapshot.take', {
+    lab,
+    ...(asked === undefined ? {} : { name: asked }),
+  });
+  await followRun(cli, runId, { keep: false, lines: false });
+  const snapshot = await findSnapshot(cli, lab, name);
+  print(cli, snapshot, () => [`${lab}: saved as ${name}, ${diskSize(snapshot?.bytes ?? null)}`]);
+}
+
+export async function listSnapshots(cli: Cli, lab: string | undefined): Promise<void> {
+  await needEngine(cli);
+  const snapshots = await cli.client.call('snapshot.list', lab === undefined ? {} : { lab });
+  print(cli, snapshots, () => {
+    if (snapshots.length === 0)
+      return [`There are no snapshots. \`quorate snapshot take ${lab ?? 'LAB'}\` saves a lab.`];
+    const rows = snapshots.map((one) => [
+      ...[one.lab, one.name, one.takenAt === 0 ? '' : `${new Date(one.takenAt).toISOString().slice(0, 19)}Z`],
+      ...[String(one.nodes.length), diskSize(one.bytes), one.complete ? '' : 'interrupted: cannot be restored'],
+    ]);
+    return table([['LAB', 'SNAPSHOT', 'TAKEN', 'NODES', 'SIZE', ''], ...rows]);
+  });
+}
+
+/** Says what will be lost, and asks first. */
+export async function restoreSnapshot(
+  cli: Cli,
+  lab: string,
+  name: string,
+  options: { readonly yes?: true },
+): Promise<void> {
+  await needEngine(cli);
+  const present = (await labSummaries(cli)).find((one) => one.name === lab);
+  const snapshot = await findSnapshot(cli, lab, name);
+  if (present !== undefined && snapshot !== undefined) {
+    const since = new Date(snapshot.takenAt).toLocaleString('en-GB');
+    const added = present.nodes.filter((node) => !snapshot.nodes.some((saved) => saved.name === node.name));
+    const gone = added.length === 0 ? '' : `, and ${added.map((node) => node.name).join(', ')}, added since`;
+    const question = `Restore ${lab} to ${name}? This discards all changes since ${since}${gone}.`;
+    await requireConsent(cli, options, question, 'Nothing was changed.');
+  }
+  const { runId } = await cli.client.call('snapshot.restore', { lab, name });
+  await followRun(cli, runId, { keep: true, lines: false });
+  print(cli, { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
+}
+
+export async function removeSnapshot(
+  cli: Cli,
+  lab: string,
+  name: string,
+  options: { readonly yes?: true },
+): Promise<void> {
+  await needEngine(cli);
+  await requireConsent(cli, options, `Remove the snapshot ${name} of ${lab}?`, 'Nothing was removed.');
+  await cli.client.call('snapshot.remove', { lab, name });
+  print(cli, { lab, snapshot: name }, () => [`${lab}: snapshot ${name} removed`]);
+  if (!cli.json) note(cli, `${lab} itself was not changed.`);
+}

@@ -1,0 +1,34 @@
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { CheckedFile } from '../../../shared/model/checked-file.ts';
+import { plural } from '../../../shared/text/sentences.ts';
+import { readTextFile } from '../../files/read-text-file.ts';
+import { recipes } from '../../products/index.ts';
+import { checkFile } from '../../check-file.ts';
+import { problemLines } from '../../walkthroughs/problems.ts';
+import { pathOf, shippedNames } from '../../walkthroughs/shipped.ts';
+import { note, print, type Cli } from '../cli.ts';
+
+/**
+ * Checks a lab file, a preseed or a walkthrough, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
+ * @param name a file, or a walkthrough that is part of Quorate
+ */
+export async function validate(cli: Cli, name: string): Promise<number> {
+  const path = !existsSync(name) && (await shippedNames()).includes(name) ? await pathOf(name) : name;
+  const checked = checkFile(await readTextFile(path, 'the file'), path, recipes);
+  const { kind, problems, warnings = [], notes } = checked;
+  const file = basename(path);
+  if (!cli.json) for (const one of notes) note(cli, `${file}: ${one}`);
+  print(cli, { file: path, kind, problems, warnings, notes }, () => [
+    ...problemLines(file, problems, warnings),
+    ...(problems.length > 0 ? [] : [`${file}: ${summaryOf(checked)}`]),
+  ]);
+  return problems.length > 0 ? 2 : 0;
+}
+
+function summaryOf({ kind, lab, size, warnings = [] }: CheckedFile): string {
+  const what = lab === null ? '' : ` for ${recipes.get(lab.recipe)?.info.title ?? lab.recipe}`;
+  const all = `${kind}${what}${size === undefined ? '' : ` with ${size}`}.`;
+  if (warnings.length === 0) return `${all} No mistakes.`;
+  return `${all} It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
+}

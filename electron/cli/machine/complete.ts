@@ -1,0 +1,113 @@
+import type { Command } from 'commander';
+import { LabError } from '../../../shared/errors.ts';
+import type { Cli } from '../cli.ts';
+import { actionsOf } from '../labs/do.ts';
+import { labSummaries } from '../labs/labs.ts';
+
+/** What completion knows of a command. */
+export interface Verb {
+  readonly name: string;
+  readonly options: readonly string[];
+  /** The kind of each argument. The last one repeats if `variadic`. */
+  readonly arguments: readonly ('lab' | 'node' | 'action' | 'recipe' | 'shell' | 'snapshot' | 'verb' | 'other')[];
+  readonly variadic: boolean;
+  readonly verbs: readonly Verb[];
+}
+
+const shells = ['bash', 'zsh', 'fish'] as const;
+
+/**
+ * The words that can be at the cursor.
+ * @param words the words before the cursor and the one at it, which can be empty; without `quorate`
+ */
+export async function candidates(
+  cli: Cli,
+  verbs: readonly Verb[],
+  words: readonly string[],
+): Promise<readonly string[]> {
+  const current = words.at(-1) ?? '';
+  const before = words.slice(0, -1);
+  const verb = verbs.find((candidate) => candidate.name === before[0]);
+  if (!verb) return before.length === 0 ? verbs.map(({ name }) => name) : [];
+  if (verb.verbs.length > 0) return candidates(cli, verb.verbs, words.slice(1));
+  if (before.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
+  if (current.startsWith('-')) return verb.options;
+  const given = before
+    .slice(1)
+    .filter((word, at, all) => !word.startsWith('-') && !['--set', '--set-file'].includes(all[at - 1] ?? ''));
+  const at = verb.variadic ? Math.min(given.length, verb.arguments.length - 1) : given.length;
+  const kind = verb.arguments[at];
+  if (kind === 'recipe') return (await cli.client.call('recipe.list', {})).map((card) => card.kind);
+  if (kind === 'shell') return shells;
+  if (verb.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
+    // Labs that were destroyed can have snapshots, too.
+    const snapshots = await cli.client.call('snapshot.list', kind === 'lab' ? {} : { lab: given[0] ?? '' });
+    return [...new Set(snapshots.map(({ lab, name }) => (kind === 'lab' ? lab : name)))];
+  }
+  if (kind !== 'lab' && kind !== 'node' && kind !== 'action') return [];
+  const labs = await labSummaries(cli);
+  if (kind === 'lab') return labs.map((lab) => lab.name);
+  const lab = labs.find(({ name }) => name === given[0]);
+  if (lab === undefined) return [];
+  const actions = verb.arguments.includes('action') ? await actionsOf(cli, lab.name) : [];
+  if (kind === 'action') return actions.map(({ id }) => id);
+  const isForLab = actions.some(({ id, on }) => id === given[1] && on === 'lab');
+  return isForLab ? [] : lab.nodes.map((node) => node.name);
+}
+
+/** A script with which a shell gets its completions from `quorate __complete`. @throws LabError 'input/unknown' */
+export function completionScript(shell: string): string {
+  switch (shell) {
+    case 'bash':
+      return `_quorate() {
+  local words
+  words=$(quorate __complete -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+  mapfile -t COMPREPLY < <(compgen -W "$words" -- "\${COMP_WORDS[COMP_CWORD]}")
+}
+complete -o default -F _quorate quorate
+`;
+    case 'zsh':
+      return `#compdef quorate
+_quorate() {
+  local -a found
+  found=(\${(f)"$(quorate __complete -- "\${words[@]:1:$((CURRENT - 1))}" 2>/dev/null)"})
+  (( \${#found} )) && compadd -a found || _files
+}
+compdef _quorate quorate
+`;
+    case 'fish':
+      return `function __quorate
+  set -l words (commandline -opc) (commandline -ct)
+  quorate __complete -- $words[2..-1] 2>/dev/null
+end
+complete -c quorate -a '(__quorate)'
+`;
+    default:
+      throw new LabError(
+        'input/unknown',
+        `Completion is not available for "${shell}", only for ${shells.join(', ')}.`,
+        {
+          field: 'shell',
+        },
+      );
+  }
+}
+
+/** The commands in the form that completion needs. */
+export function verbsOf(parent: Command): Verb[] {
+  return parent.commands
+    .filter((command) => !command.name().startsWith('__'))
+    .flatMap((command) => [command.name(), ...command.aliases()].map((name) => ({ command, name })))
+    .map(({ command, name }) => ({
+      name,
+      options: command.options.flatMap((option) => option.long ?? []),
+      arguments: command.registeredArguments.map((argument) => kindOf(argument.name())),
+      variadic: command.registeredArguments.at(-1)?.variadic === true,
+      verbs: verbsOf(command),
+    }));
+}
+
+function kindOf(argument: string): Verb['arguments'][number] {
+  const kinds = ['lab', 'node', 'action', 'recipe', 'shell', 'snapshot'] as const;
+  return kinds.find((kind) => kind === argument) ?? 'other';
+}

@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
+import type { Cli } from '../cli.ts';
+import { doctor } from './doctor.ts';
+
+const ready: EngineHealth = {
+  state: 'ready',
+  engine: 'podman',
+  version: '4.3.1',
+  apiVersion: '1.41',
+  cores: 2,
+  memoryMiB: 2048,
+  tried: ['/run/podman/podman.sock: responds'],
+  message: '',
+  fix: '',
+};
+const used = { tag: 'quorate/ovn:11111111', usedBy: ['a-node-1'] };
+const unused = { tag: 'quorate/ovn:22222222', usedBy: [] };
+
+/** Runs `doctor` with these responses. Returns what it printed, and which calls it made. */
+async function run(answers: Readonly<Record<string, unknown>>, options: { clean?: true } = {}) {
+  const printed = { out: '', err: '', asked: [] as string[] };
+  const cli = {
+    json: false,
+    write: (text: string) => (printed.out += text),
+    stderr: { write: (text: string) => (printed.err += text) },
+    client: {
+      call: (name: string) => {
+        printed.asked.push(name);
+        return Promise.resolve(
+          {
+            'engine.look': ready,
+            'recipe.list': [],
+            'snapshot.list': [],
+            'engine.places': [],
+            'engine.forget': [],
+            ...answers,
+          }[name],
+        );
+      },
+    },
+  } as unknown as Cli;
+  const error: unknown = await doctor(cli, options).then(
+    () => null,
+    (thrown: unknown) => thrown,
+  );
+  return { ...printed, error };
+}
+
+describe('doctor', () => {
+  it('reports problems of an engine that responds, with their fixes', async () => {
+    const notes = [{ message: 'The packet filter drops it.', why: 'Its policy is DROP.', fix: 'iptables -I FORWARD' }];
+    const { out, error } = await run({ 'engine.look': { ...ready, notes }, 'image.old': [] });
+    expect(out).toContain('  note: The packet filter drops it. Its policy is DROP.\n    fix: iptables -I FORWARD\n');
+    expect(error).toBeNull();
+  });
+
+  it('mentions AppArmor if the engine uses it', async () => {
+    expect((await run({ 'engine.look': { ...ready, appArmor: true }, 'image.old': [] })).out).toContain(
+      '  AppArmor is enabled',
+    );
+    expect((await run({ 'image.old': [] })).out).not.toContain('AppArmor');
+  });
+
+  it('reports the other engines that labs can run on', async () => {
+    const places = [
+      { name: 'podman', title: 'Podman', isDefault: true, health: ready },
+      { name: 'docker', title: 'Docker', isDefault: false, health: ready },
+      {
+        name: 'far',
+        title: 'Docker context far',
+        isDefault: false,
+        health: { ...ready, state: 'stopped', message: 'SSH cannot log in to far.', fix: 'ssh me@far' },
+      },
+    ];
+    const { out } = await run({ 'engine.places': places, 'image.old': [] });
+    expect(out).toContain('--on docker: ready\n--on far: SSH cannot log in to far.\n  fix: ssh me@far\n');
+    expect(out).not.toContain('--on podman');
+  });
+
+  it('lists old images, and removes them only with --clean', async () => {
+    const { out, err, asked } = await run({ 'image.old': [used, unused] });
+    expect(out).toContain('old image quorate/ovn:11111111, used by a-node-1\n');
+    expect(out).toContain('old image quorate/ovn:22222222, unused\n');
+    expect(err).toContain('doctor --clean');
+    expect(asked).not.toContain('image.removeOld');
+    expect((await run({ 'image.old': [used] })).err).toBe('');
+  });
+
+  it('removes old images with --clean, and fails if one cannot be removed', async () => {
+    const gone = { tag: unused.tag, why: '' };
+    const cleaned = await run({ 'image.removeOld': [gone], 'image.old': [used] }, { clean: true });
+    expect(cleaned).toMatchObject({ err: '', error: null });
+    expect(cleaned.out).toContain('removed quorate/ovn:22222222\nold image quorate/ovn:11111111');
+    const stuck = { tag: unused.tag, why: 'In use.' };
+    const { out, error } = await run({ 'image.removeOld': [stuck], 'image.old': [used, unused] }, { clean: true });
+    expect(out).not.toContain('removed');
+    expect(error).toMatchObject({ code: 'engine/refused', message: 'quorate/ovn:22222222: In use.' });
+  });
+
+  it('does not ask for images if the engine does not respond', async () => {
+    const health = { ...ready, state: 'denied', message: 'You do not have permission to use Docker.', fix: 'usermod' };
+    const { asked, error } = await run({ 'engine.look': health }, { clean: true });
+    expect(asked).toEqual(['engine.look', 'recipe.list', 'engine.forget']);
+    expect(error).toMatchObject({ code: 'engine/denied', fix: 'usermod' });
+  });
+
+  it('shows how much disk space the snapshots of each lab use', async () => {
+    const snapshots = [
+      { lab: 'b', bytes: 1_500_000 },
+      { lab: 'a', bytes: 900_000_000 },
+      { lab: 'b', bytes: 500_000 },
+      { lab: 'a', bytes: 300_000_000 },
+    ];
+    const { out } = await run({ 'image.old': [], 'snapshot.list': snapshots.slice(0, 3) });
+    expect(out).toContain('1 snapshot of a: 900 MB\n2 snapshots of b: 2.0 MB\n');
+    expect((await run({ 'image.old': [], 'snapshot.list': snapshots })).out).toContain('2 snapshots of a: 1.2 GB\n');
+  });
+});

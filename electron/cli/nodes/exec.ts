@@ -1,0 +1,39 @@
+import { constants } from 'node:os';
+import { LabError } from '../../../shared/errors.ts';
+import type { Attached } from '../../engines/engine.ts';
+import { needReady, type EngineCli } from '../cli.ts';
+import { runningNodeOf } from './find-node.ts';
+import { passOutput } from './pass-output.ts';
+
+/** The exit code that shells use for a command ended by Ctrl-C. */
+const interruptedCode = 128 + constants.signals.SIGINT;
+
+/**
+ * Runs a command in a node, connected to the streams of this process. Ctrl-C ends the command in the node.
+ * Returns its exit code.
+ * @throws LabError 'input/unknown' | 'node/not-running' if the node stopped while the command ran
+ */
+export async function exec(cli: EngineCli, lab: string, nodeName: string, command: readonly string[]): Promise<number> {
+  // Commander passes on everything after the node, including an optional `--`.
+  const words = command[0] === '--' ? command.slice(1) : command;
+  if (words.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });
+  needReady(await cli.look());
+  const node = await runningNodeOf(cli.engine, lab, nodeName);
+  const attached = await cli.engine.attach(node.id, words, { tty: false });
+  const stop = () => void attached.kill();
+  cli.signal.addEventListener('abort', stop);
+  passInput(cli.stdin, attached);
+  passOutput(attached, cli.stdout, cli.stderr);
+  const code = await new Promise<number | null>((resolve) => attached.onEnd(resolve));
+  cli.signal.removeEventListener('abort', stop);
+  cli.stdin.destroy();
+  if (cli.signal.aborted) return interruptedCode;
+  if (code === null) throw new LabError('node/not-running', `${nodeName} stopped while the command ran.`);
+  return code;
+}
+
+function passInput(from: NodeJS.ReadStream, attached: Attached): void {
+  from.on('data', (bytes: Buffer) => attached.write(bytes));
+  from.on('end', () => attached.endInput());
+  from.on('error', () => attached.endInput());
+}

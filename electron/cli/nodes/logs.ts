@@ -1,0 +1,83 @@
+import { fromWireError, LabError } from '../../../shared/errors.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
+import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../../shared/model/logs.ts';
+import { needEngine, note, type Cli } from '../cli.ts';
+
+export interface LogsOptions {
+  readonly follow?: true;
+  readonly since?: string;
+  readonly file?: string;
+  readonly level?: LogLevel;
+}
+
+/**
+ * Prints the logs of a lab or of one node, merged by time. With `follow` it goes on until Ctrl-C, or until the lab is gone.
+ * @returns 1 if a log could not be read, unless it follows
+ * @throws LabError 'input/*' | 'engine/*'
+ */
+export async function logs(cli: Cli, lab: string, node: string | undefined, options: LogsOptions): Promise<number> {
+  const since = options.since === undefined ? null : readSince(options.since, Date.now());
+  const { file = null, level = null } = options;
+  await needEngine(cli);
+  let noted: readonly string[] = [];
+  const print = ({ lines, files, notes, completeFrom }: LogBatch) => {
+    if (file !== null && !files.includes(file))
+      throw new LabError('input/unknown', `${lab} has no log "${file}".`, {
+        field: 'file',
+        fix: `Available logs: ${files.join(', ')}.`,
+      });
+    const isCut = completeFrom !== null && completeFrom > (since ?? 0);
+    const cut = isCut
+      ? [`A log is too long, so lines before ${new Date(completeFrom).toISOString()} are missing.`]
+      : [];
+    const texts = [...notes.map(({ text }) => text), ...cut];
+    for (const text of texts) if (!noted.includes(text)) note(cli, text);
+    noted = texts;
+    const width = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
+    const shown = filterLogs(lines, { file, level, since });
+    cli.write(shown.map((line) => `${cli.json ? JSON.stringify(line) : textOf(line, width)}\n`).join(''));
+  };
+  let undo = () => {};
+  try {
+    return await new Promise<number>((resolve, reject) => {
+      const cancel = () => (options.follow ? resolve(0) : reject(new LabError('cancelled', 'Cancelled.')));
+      if (cli.signal.aborted) return cancel();
+      cli.signal.addEventListener('abort', cancel);
+      const onBatch = (batch: LogBatch) => {
+        try {
+          print(batch);
+          if (options.follow !== true) resolve(batch.notes.some(({ failed }) => failed) ? 1 : 0);
+        } catch (error) {
+          reject(error as Error);
+        }
+      };
+      const input = { lab, long: true, ...(node === undefined ? {} : { node }) };
+      undo = cli.client.subscribe('logs', input, onBatch, (error) =>
+        error === null ? resolve(0) : reject(fromWireError(error)),
+      );
+    });
+  } finally {
+    undo();
+  }
+}
+
+function textOf({ at, untimed, node, file, text }: LogLine, width: number): string {
+  const time = new Date(at).toISOString();
+  return `${untimed ? ' '.repeat(time.length) : time} ${node} ${file.padEnd(width)}  ${text}`;
+}
+
+const units: Readonly<Record<string, number>> = { s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Reads an age such as `10m`, or a time in ISO 8601, which is local if it has no zone. @throws LabError 'input/invalid' */
+export function readSince(text: string, now: Millis): Millis {
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?) ?(s|m|min|h|d)$/.exec(text) ?? [];
+  const isTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);
+  // A date alone would be midnight in UTC.
+  const time = text.length === 10 ? `${text}T00:00` : text.replace(' ', 'T');
+  const at = isTime ? Date.parse(time) : now - Number(count) * (units[unit] ?? NaN);
+  if (!Number.isNaN(at)) return at;
+  throw new LabError('input/invalid', `\`--since\` must be an age or a time, not "${text}".`, {
+    field: 'since',
+    fix: 'Use e.g. 30s, 10m, 2h or 2026-01-31T14:05:00Z.',
+  });
+}

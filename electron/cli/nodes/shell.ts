@@ -1,0 +1,49 @@
+import { LabError } from '../../../shared/errors.ts';
+import { historyEnvironment } from '../../terminals/shell-hooks.ts';
+import type { Cli } from '../cli.ts';
+import { runningNode } from './find-node.ts';
+import { passOutput } from './pass-output.ts';
+import { isInWindowsConsole } from '../process/windows-console.ts';
+
+/**
+ * Opens a login shell on a node in the current terminal, with the terminal's size and in raw mode, so that the
+ * shell gets every key. Returns the shell's exit code.
+ * @throws LabError 'input/invalid' without a terminal, 'node/not-running' if the node stopped while the shell
+ * was open
+ */
+export async function shell(cli: Cli, lab: string, nodeName: string): Promise<number> {
+  const { stdin, stdout } = cli;
+  if (!stdin.isTTY && isInWindowsConsole())
+    throw new LabError('input/invalid', "The desktop app's `quorate` cannot pass keys to a shell on Windows.", {
+      fix: 'Open a terminal in the app, or use the `quorate` of the npm package: `npm install --global ./quorate-VERSION.tgz`',
+    });
+  if (!stdin.isTTY || !stdout.isTTY)
+    throw new LabError('input/invalid', '`quorate shell` needs a terminal.', {
+      fix: `\`quorate exec ${lab} ${nodeName} -- COMMAND\``,
+    });
+  const node = await runningNode(cli, lab, nodeName);
+  const attached = await cli.engine.attach(node.id, ['bash', '-l'], {
+    tty: true,
+    cols: stdout.columns,
+    rows: stdout.rows,
+    environment: { TERM: process.env.TERM ?? 'xterm-256color', LANG: 'C.UTF-8', ...historyEnvironment },
+  });
+  const resize = () => void attached.resize(stdout.columns, stdout.rows);
+  const hangUp = () => void attached.kill();
+  stdin.setRawMode(true);
+  stdin.on('data', (bytes: Buffer) => attached.write(bytes));
+  stdout.on('resize', resize);
+  cli.signal.addEventListener('abort', hangUp);
+  passOutput(attached, stdout, null);
+  try {
+    const code = await new Promise<number | null>((resolve) => attached.onEnd(resolve));
+    if (code === null && !cli.signal.aborted)
+      throw new LabError('node/not-running', `${nodeName} stopped while the shell was open.`);
+    return code ?? 0;
+  } finally {
+    cli.signal.removeEventListener('abort', hangUp);
+    stdout.off('resize', resize);
+    stdin.setRawMode(false);
+    stdin.destroy();
+  }
+}

@@ -1,0 +1,25 @@
+import { RpcClient } from '../../../shared/rpc/rpc-client.ts';
+import { memoryTransports } from '../../rpc/memory-transport.ts';
+import { serveClient } from '../../rpc/rpc-server.ts';
+import { createWorkbench } from '../../workbench.ts';
+import type { Cli } from '../cli.ts';
+import type { WorkbenchVerb } from '../program/verb-parts.ts';
+import * as verbs from '../verbs.ts';
+
+/** Creates a backend in this process, and uses it through the same RPC contract as the app. */
+export async function inWorkbench(
+  given: Pick<Cli, 'json' | 'write' | 'signal'>,
+  verb: WorkbenchVerb,
+): Promise<number | void> {
+  const workbench = createWorkbench();
+  const [near, far] = memoryTransports();
+  serveClient(far, workbench.handlers);
+  const client = new RpcClient(near);
+  const { stdin, stdout, stderr } = process;
+  try {
+    return await verb({ ...given, client, engine: workbench.engine, stdin, stdout, stderr }, verbs);
+  } finally {
+    client.close();
+    await workbench.close();
+  }
+}

@@ -1,0 +1,78 @@
+import { Option, type Command } from 'commander';
+import { drillLimit, faults } from '../../../shared/model/drill.ts';
+import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { DrillOptions } from '../labs/drill.ts';
+import type { LinkOptions } from '../labs/link.ts';
+import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+
+/** In the order of the help. */
+const actionHelp: Readonly<Record<NodeAction, string>> = {
+  kill: 'kill nodes (SIGKILL), like a power failure',
+  stop: 'shut down nodes (SIGTERM)',
+  start: 'start stopped nodes',
+  restart: 'restart nodes',
+  pause: 'freeze nodes: they keep running but do not respond',
+  resume: 'resume paused nodes',
+  cut: 'disconnect nodes from their networks',
+  restore: 'reconnect nodes to their networks, with the same addresses',
+};
+
+const drillHelp = `
+A test client, the canary, writes to the database every 200 ms. Once its writes succeed, the node is broken. The result has the last good write
+before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault.
+The drill ends when writes work again and the roles are stable, or at the limit. Then it removes the canary's rows.
+
+Faults: kill, pause, cut (disconnect from the networks), process (kill only the database server).
+
+Examples:
+  quorate drill ovn-raft-1 --fault kill --target leader --restore
+  quorate drill microovn-1 --fault pause --target node-2 --json`;
+
+/** Adds the commands that break and repair nodes and links. */
+export function addFaultVerbs(program: Command, runner: Runner): void {
+  for (const action of Object.keys(actionHelp) as NodeAction[])
+    program
+      .command(action === 'restore' ? 'reconnect' : action)
+      .aliases(action === 'restore' ? [action] : [])
+      .description(actionHelp[action])
+      .argument('<lab>')
+      .argument('[node]', 'the node; default: all nodes of the lab')
+      .addOption(json())
+      .action((lab: string, node: string | undefined, options: Options<object>) =>
+        runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.change(cli, action, lab, node)),
+      );
+  program
+    .command('link')
+    .description(
+      'add delay or packet loss to the link between two virtual machines, or cut it; without options, repair it',
+    )
+    .argument('<lab>')
+    .argument('<from>', 'a node')
+    .argument('<to>', 'another node')
+    .option('--delay <ms>', 'milliseconds, up to 60000')
+    .option('--loss <percent>', 'percentage of packets to drop')
+    .option('--cut', 'drop all packets')
+    .option('--one-way', 'only from the first node to the second')
+    .option('--network <role>', 'only in this network, e.g. mgmt')
+    .addOption(json())
+    .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.link(cli, { lab, from, to }, options)),
+    );
+  program
+    .command('drill')
+    .description('break a node while a client writes, and measure the failover')
+    .argument('<lab>')
+    .addOption(new Option('--fault <fault>', 'how to break the node').choices([...faults]).default('kill'))
+    .option(
+      '--target <target>',
+      'leader (or active, promoted, primary), follower (or backup, unpromoted, standby), gateway, or the name of a node',
+      'leader',
+    )
+    .option('--restore', 'bring the node back at the end, and check the writes again')
+    .option('--limit <seconds>', 'end the drill after this time, even if writes still fail', String(drillLimit.usual))
+    .addOption(json())
+    .addHelpText('after', drillHelp)
+    .action((lab: string, options: Options<DrillOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.drill(cli, lab, options)),
+    );
+}

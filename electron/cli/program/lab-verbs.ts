@@ -1,0 +1,70 @@
+import type { Command } from 'commander';
+import type { DeployOptions } from '../labs/deploy.ts';
+import type { DestroyOptions } from '../labs/destroy.ts';
+import { addSnapshotVerbs } from './snapshot-verbs.ts';
+import { collect, json, keep, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+
+/** Adds the commands that create, show and remove labs. */
+export function addLabVerbs(program: Command, runner: Runner): void {
+  program
+    .command('recipes')
+    .description('list the recipes, or explain the settings and actions of one')
+    .argument('[recipe]')
+    .addOption(json())
+    .action((name: string | undefined, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.recipes(cli, name)),
+    );
+  program
+    .command('deploy')
+    .description('deploy a lab, wait until it is healthy, and print its name')
+    .argument('<recipe>', 'a recipe, or a lab file (*.quorate.yaml)')
+    .option('--name <name>', 'name of the lab')
+    .option('--nodes <count>', 'number of nodes: up to 9, with ovn-raft up to 50')
+    .option('--memory <MiB>', 'memory limit of each node')
+    .option('--on <engine>', 'where the lab runs: docker, podman, a Docker context, vm, or incus:NAME')
+    .option('--vm', 'with --on incus:NAME: virtual machines instead of containers')
+    .option('--set <key=value>', 'a setting of the recipe; can be repeated', collect, [])
+    .option('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed; can be repeated', collect, [])
+    .option('--replace', 'replace an existing lab with this name; asks first')
+    .addOption(yes())
+    .addOption(keep())
+    .addOption(json())
+    .action((target: string, options: Options<DeployOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.deploy(cli, target, options)),
+    );
+  program
+    .command('list')
+    .description('list the labs')
+    .addOption(json())
+    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.list(cli)));
+  program
+    .command('inspect')
+    .description('show the state of a lab: what it can lose, repairs, nodes, databases, warnings')
+    .argument('<lab>')
+    .addOption(json())
+    .action((lab: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.inspect(cli, lab)),
+    );
+  program
+    .command('destroy')
+    .description('remove labs with all their data, and print a receipt')
+    .argument('[lab...]')
+    .option('--mine', 'all labs that you have deployed')
+    .option('--all', 'all labs')
+    .option('--keep-snapshots', 'keep the snapshots, so that the labs can be restored')
+    .addOption(yes())
+    .addOption(json())
+    .action((labs: string[], options: Options<DestroyOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.destroy(cli, labs, options)),
+    );
+  program
+    .command('finish')
+    .description('complete a deploy or restore that was interrupted, including the actions in `then:` of its lab file')
+    .argument('<lab>')
+    .option('--from <number>', 'continue with this action of `then:` (1 is the first), and skip the ones before it')
+    .addOption(json())
+    .action((lab: string, options: Options<{ from?: string }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.finish(cli, lab, options)),
+    );
+  addSnapshotVerbs(program, runner);
+}

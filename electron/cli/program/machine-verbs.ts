@@ -1,0 +1,35 @@
+import type { Command } from 'commander';
+import { addRemoteVerbs } from './remote-verbs.ts';
+import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+
+/** Adds the commands that set up this machine and its shell. */
+export function addMachineVerbs(program: Command, runner: Runner): void {
+  program
+    .command('doctor')
+    .description('check whether labs can run on this machine, and how to fix it')
+    .option('--clean', 'remove old node images that no container uses, and forget labs whose engine was removed')
+    .addOption(json())
+    .action((options: Options<{ clean?: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doctor(cli, options)),
+    );
+  addRemoteVerbs(program, runner);
+  program
+    .command('serve')
+    .description('serve the app for a browser on 127.0.0.1, and print the URL')
+    .option('--port <port>', 'the port; 0 means any free port', '0')
+    .action((options: { port: string }) => runner.serve(options.port));
+  program
+    .command('completion')
+    .description('print a completion script for bash, zsh or fish')
+    .argument('<shell>')
+    .action(async (name: string) => runner.print((await import('../machine/complete.ts')).completionScript(name)));
+  program
+    .command('__complete', { hidden: true })
+    .argument('[words...]')
+    .action((words: string[]) =>
+      runner.withWorkbench(false, async (cli, verbs) => {
+        const found = await verbs.candidates(cli, verbs.verbsOf(program), words);
+        cli.write(found.map((word) => `${word}\n`).join(''));
+      }),
+    );
+}

@@ -1,0 +1,51 @@
+import type { Command } from 'commander';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+
+const remoteHelp = `
+An administrator of the cluster creates a project with networks for labs, and a token for it (docs/hosts.md). The key for the cluster is generated on this
+computer, in a file that only you can read.
+
+Examples:
+  quorate remote add lab eyJjbGllbnRfbmFtZSI6…
+  quorate deploy ovn-raft --on incus:lab`;
+
+/** Not among the other verbs, because it loads TLS. */
+const remoteVerbs = () => import('../machine/remote.ts');
+
+/** Adds `quorate remote` with its subcommands. */
+export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
+  const remote = program
+    .command('remote')
+    .description('run labs on the machines of an Incus cluster')
+    .addHelpText('after', remoteHelp);
+  remote
+    .command('add')
+    .description('get access to a cluster')
+    .argument('<name>', 'a name for it: labs use it as `--on incus:NAME`')
+    .argument('<token>', 'from `incus config trust add`')
+    .option('--project <project>', 'the project, if the token is valid for several')
+    .addOption(json())
+    .action((name: string, token: string, options: Options<{ project?: string }>) =>
+      runner.withWorkbench(wantsJson(options), async (cli) =>
+        (await remoteVerbs()).addRemoteVerb(cli, name, token, options),
+      ),
+    );
+  remote
+    .command('list')
+    .description('list the clusters and their states')
+    .addOption(json())
+    .action((options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), async (cli) => (await remoteVerbs()).listRemotes(cli)),
+    );
+  remote
+    .command('remove')
+    .description('remove access to a cluster; its labs are not changed')
+    .argument('<name>')
+    .addOption(yes())
+    .addOption(json())
+    .action((name: string, options: Options<{ yes?: true }>) =>
+      runner.withWorkbench(wantsJson(options), async (cli) =>
+        (await remoteVerbs()).removeRemoteVerb(cli, name, options),
+      ),
+    );
+}

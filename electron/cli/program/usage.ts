@@ -1,0 +1,59 @@
+import type { Command } from 'commander';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+
+/** What other programs call a command. Those that exist at that level are suggested. */
+const synonyms: readonly (readonly [words: string, meant: string])[] = [
+  ['status ps ls labs', 'list inspect'],
+  ['show describe info get', 'inspect list'],
+  ['rm remove delete del down', 'destroy remove'],
+  ['ssh console attach bash sh', 'shell'],
+  ['create new up launch save make', 'deploy take add'],
+  ['log tail', 'logs'],
+  ['check lint', 'validate'],
+  ['disconnect partition isolate', 'cut'],
+  ['connect heal', 'reconnect'],
+  ['ping traceroute path', 'trace'],
+  ['topology network', 'graph'],
+  ['unpause', 'resume'],
+  ['promote failover action', 'do'],
+];
+
+/** Gives mistakes in a command line the form of all other errors, in this command and those below it. */
+export function explainMistakes(command: Command, path = command.name()): void {
+  command.configureOutput({ outputError: (text, write) => write(errorText(text, command, path)) });
+  for (const one of command.commands) explainMistakes(one, `${path} ${one.name()}`);
+}
+
+function errorText(text: string, command: Command, path: string): string {
+  const [first = '', hint] = text
+    .replace(/^error: /, '')
+    .trim()
+    .split('\n');
+  const word = /^unknown command '(.*)'$/s.exec(first)?.[1];
+  const message = word === undefined ? first.charAt(0).toUpperCase() + first.slice(1) : `There is no command "${word}"`;
+  const meant = word === undefined ? [] : meantBy(word, command);
+  const near = meant.length > 0 ? `Did you mean ${meant.map((one) => `\`${path} ${one}\``).join(' or ')}? ` : '';
+  const option = word === undefined && hint !== undefined ? `${hint.replaceAll(/[()]/g, '')} ` : '';
+  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${near}${option}See \`${path} --help\`.\n`;
+}
+
+function meantBy(word: string, command: Command): readonly string[] {
+  if (word === 'version' && command.parent === null) return ['--version'];
+  const known = command.commands.map((one) => one.name()).filter((name) => !name.startsWith('__'));
+  const same = synonyms.find(([words]) => words.split(' ').includes(word))?.[1].split(' ') ?? [];
+  const found = same.filter((name) => known.includes(name));
+  return found.length > 0 ? found : [didYouMean(word, known) ?? []].flat();
+}
+
+/** The options of `deploy`, by the key that a lab file has for them. */
+const options: Readonly<Record<string, string>> = { nodes: '--nodes', memoryMiB: '--memory' };
+
+/** The backend names a value as lab files do. This names those of a command line as they were typed, e.g. `--set transport`. */
+export function withOptionNames(text: string, words: readonly string[]): string {
+  const typed = words.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
+  return text.replaceAll(/`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g, (all, setting?: string, key?: string) => {
+    const names = setting === undefined ? [options[key ?? '']] : [`--set ${setting}`, `--set-file ${setting}`];
+    const name = names.find((one) => typed.includes(`${one}${setting === undefined ? ' ' : '='}`));
+    return name === undefined ? all : `\`${name}\``;
+  });
+}

@@ -1,0 +1,33 @@
+import { Option } from 'commander';
+import type { Cli, EngineCli } from '../cli.ts';
+import type * as verbs from '../verbs.ts';
+
+/** A command that needs the whole backend. Returns its exit code, or nothing for 0. */
+export type WorkbenchVerb = (cli: Cli, all: typeof verbs) => Promise<number | void>;
+
+/** How the program runs its commands: with a workbench, with only the engines, or (`completion`, `serve`) with neither. */
+export interface Runner {
+  withWorkbench(json: boolean, verb: WorkbenchVerb): Promise<void>;
+  /** `verb` returns the exit code. */
+  withEngine(verb: (cli: EngineCli) => Promise<number>): Promise<void>;
+  print(text: string): void;
+  serve(port: string): Promise<void>;
+}
+
+/** The parsed options of a command that has `--json`. */
+export type Options<T> = T & { readonly json?: true };
+
+/** The option `--json`. */
+export const json = () => new Option('--json', 'print JSON');
+
+/** The option `--yes`. */
+export const yes = () => new Option('-y, --yes', 'do not ask for confirmation');
+
+/** The option `--keep`. */
+export const keep = () => new Option('--keep', 'if the command fails, keep what was created');
+
+/** Parses an option that can be repeated. */
+export const collect = (text: string, all: readonly string[]) => [...all, text];
+
+/** Whether `--json` was passed. */
+export const wantsJson = (options: Options<object>) => options.json === true;

@@ -1,0 +1,101 @@
+import { Option, type Command } from 'commander';
+import { logLevels } from '../../../shared/model/logs.ts';
+import type { DoOptions } from '../labs/do.ts';
+import { exec } from '../nodes/exec.ts';
+import type { LogsOptions } from '../nodes/logs.ts';
+import { collect, json, keep, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+
+const doHelp = `
+The output of the commands goes to stdout, progress to stderr. With --json, stdout is one JSON document with all steps. Actions that
+lose data ask first, unless you pass --yes. Lab files can run the same actions after a deploy:
+\`then: [{ do: ACTION, on: NODE, with: { key: value } }]\`. They also accept \`add-member\` and \`remove-member\`, which are
+\`quorate member add\` and \`quorate member remove\` on the command line.
+
+Examples:
+  quorate do lxd-1                                list the actions for this lab
+  quorate do lxd-1 max-voters --set value=5       change a setting
+  quorate do lxd-1 evacuate node-2                run an action on a node`;
+
+const logsHelp = `
+Times are in UTC. With --json, each line is one JSON object. Without --follow, the exit code is 1 if a log could not be read.
+
+Examples:
+  quorate logs demo --since 2m --level warning         what went wrong lately, on any node
+  quorate logs demo node-1 --file ovn-northd --follow  one log, as it is written`;
+
+/** Adds the commands for the work in a running lab. */
+export function addWorkVerbs(program: Command, runner: Runner): void {
+  program
+    .command('shell')
+    .description('open a shell on a node')
+    .argument('<lab>')
+    .argument('<node>')
+    .action((lab: string, node: string) => runner.withWorkbench(false, (cli, verbs) => verbs.shell(cli, lab, node)));
+  program
+    .command('exec')
+    .description('run a command on a node; returns its exit code')
+    .argument('<lab>')
+    .argument('<node>')
+    .argument('<command...>')
+    .passThroughOptions()
+    .action((lab: string, node: string, command: string[]) =>
+      runner.withEngine((cli) => exec(cli, lab, node, command)),
+    );
+  program
+    .command('logs')
+    .description('print the logs of all nodes or of one, merged by time')
+    .argument('<lab>')
+    .argument('[node]', 'default: all nodes')
+    .option('-f, --follow', 'also print new lines, until Ctrl-C')
+    .option('--since <when>', 'only lines from this age or time on, e.g. 10m or 2026-01-31T14:05:00Z')
+    .option('--file <name>', 'only this log, e.g. ovn-northd')
+    .addOption(new Option('--level <level>', 'only this level and more severe ones').choices([...logLevels]))
+    .addOption(json())
+    .addHelpText('after', logsHelp)
+    .action((lab: string, node: string | undefined, options: Options<LogsOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.logs(cli, lab, node, options)),
+    );
+  program
+    .command('events')
+    .description('print the events of a lab as they happen, until Ctrl-C')
+    .argument('<lab>')
+    .addOption(json())
+    .action((lab: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.events(cli, lab)),
+    );
+  program
+    .command('do')
+    .description('run an action of the recipe, e.g. promote a server or recover a lost quorum')
+    .argument('<lab>')
+    .argument('[action]', 'the action; without it, lists all actions with their settings')
+    .argument('[node]', 'the node, for actions that need one')
+    .option('--set <key=value>', 'a setting of the action; can be repeated', collect, [])
+    .addOption(new Option('--keep', 'if the action fails, do not undo its steps'))
+    .addOption(yes())
+    .addOption(json())
+    .addHelpText('after', doHelp)
+    .action((lab: string, action: string | undefined, node: string | undefined, options: Options<DoOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doAction(cli, lab, action, node, options)),
+    );
+  const member = program.command('member').description('add or remove nodes');
+  member
+    .command('add')
+    .description("add a node with the product's own commands")
+    .argument('<lab>')
+    .addOption(keep())
+    .addOption(json())
+    .action((lab: string, options: Options<{ keep?: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addMember(cli, lab, options)),
+    );
+  member
+    .command('remove')
+    .description('remove a node from the cluster and delete it')
+    .argument('<lab>')
+    .argument('<node>')
+    .option('--force', 'remove the node even if it does not respond, or has the only copy of something')
+    .addOption(yes())
+    .addOption(json())
+    .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeMember(cli, lab, node, options)),
+    );
+}

@@ -1,0 +1,33 @@
+import { rightsOf, type ExistingLab } from '../../../shared/walkthrough/rights.ts';
+import type { WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
+import { note, requireConsent, type Cli } from '../cli.ts';
+
+/**
+ * Shows what the file of somebody else gets, and asks. Rights over the host have a question of their own. With `--yes` or without a terminal,
+ * they are a warning. Returns whether it gets such rights.
+ * @param question null to ask only about rights over the host
+ * @throws LabError 'cancelled'
+ */
+export async function consentToFile(
+  cli: Cli,
+  { labs = [], commands }: Pick<WalkthroughFile, 'labs' | 'commands'>,
+  question: string | null,
+  options: { readonly yes?: true; readonly existing?: ExistingLab | null },
+): Promise<boolean> {
+  const rights = rightsOf(labs, options.existing);
+  const isOverHost = rights.overHost.length > 0;
+  note(cli, 'This walkthrough is not part of Quorate.');
+  if (question !== null || isOverHost) {
+    note(cli, 'It can run these commands in its lab:');
+    for (const { on, text } of commands) note(cli, `  ${on}: ${text.replaceAll('\n', '\n    ')}`);
+  }
+  for (const { text, privileges } of rights.labs) {
+    note(cli, `Lab: ${text.replaceAll('\n', '\n    ')}`);
+    if (privileges.length > 0) note(cli, '  Its nodes get:');
+    for (const privilege of privileges) note(cli, `    ${privilege}`);
+  }
+  for (const right of rights.overHost) note(cli, `\nWARNING: it gets rights over this machine.\n  ${right}.\n`);
+  if (question !== null) await requireConsent(cli, options, question, 'Nothing was started.');
+  if (isOverHost) await requireConsent(cli, options, 'Give it rights over this machine?', 'Nothing was started.');
+  return isOverHost;
+}

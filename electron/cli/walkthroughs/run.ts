@@ -1,0 +1,62 @@
+import { basename } from 'node:path';
+import { plural } from '../../../shared/text/sentences.ts';
+import { askedLabs } from '../../../shared/walkthrough/rights.ts';
+import { recipes } from '../../products/index.ts';
+import { problemLines } from '../../walkthroughs/problems.ts';
+import { notesOn, readWalkthrough } from '../../walkthroughs/read-walkthrough.ts';
+import { runWalkthrough, type StepReport } from '../../walkthroughs/run-walkthrough.ts';
+import { isFile, pathOf, textOf } from '../../walkthroughs/shipped.ts';
+import { commandsIn } from '../../walkthroughs/walkthrough-files.ts';
+import { needEngine, note, print, type Cli } from '../cli.ts';
+import { consentToFile } from './consent.ts';
+
+export interface RunOptions {
+  readonly name?: string;
+  readonly keep?: true;
+  readonly yes?: true;
+}
+
+/**
+ * Plays a walkthrough on a lab of its own, and prints a line for each step. Returns 1 if a command or check is not as it should be, 2 if the
+ * file has mistakes.
+ */
+export async function runWalkthroughFile(cli: Cli, name: string, options: RunOptions): Promise<number> {
+  const path = await pathOf(name);
+  const file = basename(path);
+  const { walkthrough, problems, warnings } = readWalkthrough(await textOf(path), recipes);
+  if (walkthrough === null) {
+    print(cli, { file: path, problems, warnings }, () => problemLines(file, problems, warnings));
+    return 2;
+  }
+  for (const line of problemLines(file, [], warnings)) note(cli, line);
+  for (const line of notesOn(walkthrough)) note(cli, `${file}: ${line}`);
+  if (isFile(name))
+    await consentToFile(
+      cli,
+      { labs: askedLabs(walkthrough, recipes), commands: commandsIn(walkthrough) },
+      null,
+      options,
+    );
+  await needEngine(cli);
+  const steps = await runWalkthrough(walkthrough, {
+    client: cli.client,
+    engine: cli.engine,
+    signal: cli.signal,
+    keep: options.keep === true,
+    ...(options.name === undefined ? {} : { lab: options.name }),
+    onProgress: (line) => note(cli, `  ${line}`),
+    onStep: (report) => {
+      if (!cli.json) cli.write(`${reportLines(file, report).join('\n')}\n`);
+    },
+  });
+  if (cli.json) print(cli, { file: path, steps }, () => []);
+  return steps.some(({ faults }) => faults.length > 0) ? 1 : 0;
+}
+
+function reportLines(file: string, { step, commands, checks, seconds, faults }: StepReport): readonly string[] {
+  const mark = faults.length === 0 ? '✓' : '✗';
+  return [
+    `${mark} ${step}: ${commands} ${plural(commands, 'command', 'commands')}, ${checks} ${plural(checks, 'check', 'checks')}, ${seconds.toFixed(1)} s`,
+    ...faults.map(({ line, message }) => `${file}:${line}: ${message}`),
+  ];
+}

@@ -1,0 +1,60 @@
+import { resolve } from 'node:path';
+import { fromWireError } from '../../../shared/errors.ts';
+import { isFile } from '../../walkthroughs/shipped.ts';
+import { needEngine, note, print, table, type Cli } from '../cli.ts';
+import { firstValue } from '../first-value.ts';
+import { followRun } from '../labs/follow-run.ts';
+import { consentToFile } from './consent.ts';
+
+/** Prints the walkthroughs that are part of Quorate, with the user's progress. */
+export async function listWalkthroughs(cli: Cli): Promise<void> {
+  await cli.client.call('engine.look', {});
+  const cards = await firstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
+  print(cli, cards, () =>
+    table([
+      ['NAME', 'MINUTES', 'RECIPE', 'DONE', 'LAB', 'TITLE'],
+      ...cards.map(({ name, title, minutes, needs, steps, progress }) => [
+        ...[name, String(minutes), needs.recipe, `${progress?.done ?? 0} of ${steps.length}`],
+        ...[progress?.lab ?? '', title],
+      ]),
+    ]),
+  );
+}
+
+/** Starts a walkthrough, or continues it, and prints the name of its lab. The app shows its steps. */
+export async function startWalkthrough(
+  cli: Cli,
+  target: string,
+  options: { readonly lab?: string; readonly yes?: true },
+): Promise<void> {
+  const name = isFile(target) ? resolve(target) : target;
+  const hostRights = isFile(name) && (await consent(cli, name, options));
+  await needEngine(cli);
+  const asked = { name, confirmed: true, hostRights, ...(options.lab === undefined ? {} : { lab: options.lab }) };
+  const { lab, runId } = await cli.client.call('walkthrough.start', asked);
+  if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
+  // It saves the start of the first step, which must not end with this process.
+  const view = await firstValue(
+    cli,
+    'walkthrough',
+    { lab },
+    {
+      what: 'the snapshot of the first step',
+      timeout: 900_000,
+      fits: (value) => value === null || value.work === null,
+    },
+  );
+  if (view?.error) throw fromWireError(view.error);
+  print(cli, { lab, step: view?.step.title ?? null }, () => [lab]);
+  if (!cli.json) note(cli, `Open ${lab} in the app to continue with "${view?.step.title ?? ''}".`);
+}
+
+/** Returns whether the file gets rights over the host. One with mistakes is refused when it is started. */
+async function consent(cli: Cli, name: string, options: { readonly lab?: string; readonly yes?: true }) {
+  const file = await firstValue(cli, 'walkthroughFile', { name }, { what: name });
+  if (file.walkthrough === null) return false;
+  const { lab } = options;
+  if (lab !== undefined) await needEngine(cli);
+  const existing = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
+  return consentToFile(cli, file, 'Start it?', { ...options, existing });
+}
