@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { Service } from '../api.ts';
 import { memberNameProblem } from '../names.ts';
 import { TransactionError } from './transaction.ts';
-import type { NodeMember } from './node-member.ts';
+import type { LocalMember } from './local-member.ts';
 import { centralAddresses, insertMember, placement, takeToken } from './operations.ts';
 import type { JoinAnswer, JoinRequest } from './peer-api.ts';
 import { Refusal } from './refusal.ts';
@@ -17,7 +17,7 @@ import { dnsNames } from './x509.ts';
  * @throws Refusal with MicroOVN's message, e.g. `CoreTokenRecord not found`, `Token expired`
  */
 export async function acceptJoin(
-  member: NodeMember,
+  member: LocalMember,
   request: JoinRequest,
   certificate: X509Certificate,
 ): Promise<JoinAnswer> {

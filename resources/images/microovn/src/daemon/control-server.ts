@@ -5,13 +5,14 @@ import {
   CONFIG_KEYS,
   type ApiHandlers,
   type ClusterMember,
+  type ControlRequest,
   type ExpectedSchema,
   type MemberStatus,
+  type Ready,
   type ReissueResult,
   type ServiceChange,
 } from '../api.ts';
 import { memberNameProblem } from '../names.ts';
-import type { Daemon } from './daemon.ts';
 import { TransactionError } from './transaction.ts';
 import type { NodeMember } from './node-member.ts';
 import { centralAddresses, deleteConfig, insertConfig, purgeTokens, replaceAuthority } from './operations.ts';
@@ -30,8 +31,17 @@ import { log } from './log.ts';
 const STATUS_LIMIT = 3000;
 const PEER_LIMIT = 30_000;
 
+/** What the handlers use of the `Daemon` that serves them. */
+interface Controlled {
+  member(): NodeMember;
+  formed(): NodeMember;
+  ready(): Ready;
+  form(request: ControlRequest): Promise<void>;
+  removed(): void;
+}
+
 /** The handlers for the `microovn` command on this node. */
-export function controlHandlers(daemon: Daemon): ApiHandlers {
+export function controlHandlers(daemon: Controlled): ApiHandlers {
   const member = () => daemon.member();
   return {
     'POST /core/control': async ({ body }) => {

@@ -1,6 +1,6 @@
 import { CLIENT_PORT } from './cluster-server.ts';
 import type { DatabaseSource } from './database-session.ts';
-import type { NodeMember } from './node-member.ts';
+import type { LocalMember } from './local-member.ts';
 import { bareAddress } from './ovn-env.ts';
 import { connectPinned, connectUnix } from './streams.ts';
 import { fingerprint } from './x509.ts';
@@ -9,7 +9,7 @@ import { fingerprint } from './x509.ts';
  * The servers of the cluster database in order of preference: the member's own, then the last known voters,
  * then the others.
  */
-export function databaseSources({ identity, paths, server, trusted }: NodeMember): readonly DatabaseSource[] {
+export function databaseSources({ identity, paths, server, trusted }: LocalMember): readonly DatabaseSource[] {
   const cluster = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };
   const rank = (role: string) => ['voter', 'PENDING', 'spare', 'stand-by'].indexOf(role);
   const remote = trusted

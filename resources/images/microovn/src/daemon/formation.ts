@@ -11,7 +11,8 @@ import {
   saveIdentity,
   saveTruststore,
 } from './identity.ts';
-import { NodeMember, type MemberSettings } from './node-member.ts';
+import type { MemberSettings } from './local-member.ts';
+import { NodeMember } from './node-member.ts';
 import { foundCluster, set, updateMember } from './operations.ts';
 import { bareAddress } from './ovn-env.ts';
 import type { Paths } from './paths.ts';

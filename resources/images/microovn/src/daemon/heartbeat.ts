@@ -1,6 +1,6 @@
 import { raftAddress } from './cluster-server.ts';
 import type { Operation } from './transaction.ts';
-import type { NodeMember } from './node-member.ts';
+import type { LocalMember } from './local-member.ts';
 import { deleteMember, purgeTokens, updateMember } from './operations.ts';
 import { wordsOf } from './refusal.ts';
 import { type Assignment, assignRoles, type Candidate } from './roles.ts';
@@ -31,7 +31,7 @@ export class Heartbeat {
   #retry: NodeJS.Timeout | null = null;
   readonly #tick: NodeJS.Timeout;
 
-  constructor(private readonly member: NodeMember) {
+  constructor(private readonly member: LocalMember) {
     member.database.onChange(() => this.#look());
     this.#tick = setInterval(() => void this.#run(true), EVERY);
     this.#tick.unref();

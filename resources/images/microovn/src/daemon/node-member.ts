@@ -5,6 +5,7 @@ import { ClusterDatabase } from './database.ts';
 import { databaseSources } from './database-sources.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { type Identity, loadTruststore, saveTruststore, type Trusted } from './identity.ts';
+import type { LocalMember, MemberSettings } from './local-member.ts';
 import { centralAddresses, deleteMember, set, updateMember } from './operations.ts';
 import { bareAddress } from './ovn-env.ts';
 import { OvnServices } from './ovn-services.ts';
@@ -23,15 +24,8 @@ import { log } from './log.ts';
 
 const RENEW_DAYS = 10;
 
-/** Settings of a member from its bootstrap or join, and from the node's environment. */
-export interface MemberSettings {
-  readonly electionTimer: number;
-  /** Called when the node is not a member any more. Ends this process; runit starts a new one. */
-  readonly onRemoved: () => void;
-}
-
 /** This node as a member of the cluster, with its background tasks. */
-export class NodeMember {
+export class NodeMember implements LocalMember {
   readonly server: ClusterServer;
   readonly services: OvnServices;
   readonly pki: Pki;

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { OvnDatabase, Service } from '../api.ts';
 import { acceptJoin } from './acceptance.ts';
-import type { NodeMember } from './node-member.ts';
+import type { LocalMember } from './local-member.ts';
 import { deleteMember } from './operations.ts';
 import { expectedSchema } from './ovn-services.ts';
 import type { JoinRequest, Reissued } from './peer-api.ts';
@@ -14,7 +14,7 @@ import { configKey } from './snapshot.ts';
 import { fingerprint } from './x509.ts';
 
 /** The handlers for HTTPS requests from other nodes. */
-export function peerRoutes(member: NodeMember): Readonly<Record<string, RestHandler>> {
+export function peerRoutes(member: LocalMember): Readonly<Record<string, RestHandler>> {
   /** Accepts only members, which are identified by their certificate. */
   const trusted =
     (handler: RestHandler): RestHandler =>
@@ -58,7 +58,7 @@ export function peerRoutes(member: NodeMember): Readonly<Record<string, RestHand
  * Reissues all certificates of this member with a new CA.
  * @param authority certificate of the new CA. Waits until the database of this member has it
  */
-export async function reissueAll(member: NodeMember, authority: string): Promise<Reissued> {
+export async function reissueAll(member: LocalMember, authority: string): Promise<Reissued> {
   const snapshot = await member.database.when(
     (now) => (now.config.get(configKey.caCertificate) === authority ? now : null),
     5000,

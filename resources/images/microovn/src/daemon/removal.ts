@@ -1,4 +1,4 @@
-import type { NodeMember } from './node-member.ts';
+import type { LocalMember } from './local-member.ts';
 import { deleteMember, updateMember } from './operations.ts';
 import { forgotten, Refusal, wordsOf } from './refusal.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -15,7 +15,7 @@ const PROBE_LIMIT = 2000;
  * @throws Refusal `Found no voters to transfer leadership to` if no other member can take over. Then this
  * member stays
  */
-export async function handOver(member: NodeMember): Promise<void> {
+export async function handOver(member: LocalMember): Promise<void> {
   if (member.server.mode !== 'raft') return;
   const { name } = member.identity;
   const { database } = member;
@@ -59,7 +59,7 @@ function isHandedOver({ members }: Snapshot, name: string, before: number): bool
  * servers and its chassis
  * @returns whether this node has left
  */
-export async function removeMember(member: NodeMember, name: string, force: boolean): Promise<boolean> {
+export async function removeMember(member: LocalMember, name: string, force: boolean): Promise<boolean> {
   const snapshot = await member.database.ready();
   if (member.isForgotten) {
     if (name !== member.identity.name) throw forgotten(member.identity.name);

@@ -1,4 +1,4 @@
-import type { NodeMember } from './node-member.ts';
+import type { LocalMember } from './local-member.ts';
 import { updateMember } from './operations.ts';
 import { wordsOf } from './refusal.ts';
 import type { Assignment } from './roles.ts';
@@ -18,7 +18,7 @@ export class RoleKeeper {
   #retry: NodeJS.Timeout | null = null;
   readonly #look: NodeJS.Timeout;
 
-  constructor(private readonly member: NodeMember) {
+  constructor(private readonly member: LocalMember) {
     member.database.onChange(() => void this.#run());
     // The node's own server can become ready later than another one, without an event. Only the own server
     // shows whether this node leads.
