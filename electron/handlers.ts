@@ -4,7 +4,7 @@ import type { RecipeCard, TopicValue } from '../shared/rpc/rpc.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/kept-drills.ts';
 import type { JoinedEngine } from './engines/engine.ts';
-import type { EnginePlaces } from './engines/engine-places.ts';
+import type { EnginePlaces } from './engines/routing/engine-places.ts';
 import type { Images } from './images/images.ts';
 import { watchImages } from './recipes/node-images.ts';
 import { readText } from './files/read-text-file.ts';

@@ -5,7 +5,7 @@ import type { LabSummary } from '../shared/model/lab.ts';
 import { FakeEngine } from '../test/fakes/engines/fake-engine.ts';
 import { deferred } from './lib/deferred.ts';
 import type { Detected } from './engines/place.ts';
-import { EngineWatch } from './engines/engine-watch.ts';
+import { EngineWatch } from './engines/routing/engine-watch.ts';
 import { memoryTransports } from './rpc/memory-transport.ts';
 import { serveClient } from './rpc/rpc-server.ts';
 import { createWorkbench, type Workbench } from './workbench.ts';

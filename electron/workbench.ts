@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { drillsFile, DrillHistory } from './drills/kept-drills.ts';
 import type { JoinedEngine } from './engines/engine.ts';
-import { EnginePlaces } from './engines/engine-places.ts';
-import type { EngineWatch } from './engines/engine-watch.ts';
+import { EnginePlaces } from './engines/routing/engine-places.ts';
+import type { EngineWatch } from './engines/routing/engine-watch.ts';
 import { thisHost } from './lib/host.ts';
-import { joinEngines } from './engines/joined-engine.ts';
-import { KeptLabs } from './engines/kept-labs.ts';
+import { joinEngines } from './engines/routing/joined-engine.ts';
+import { KeptLabs } from './engines/routing/kept-labs.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';

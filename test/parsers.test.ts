@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { Demux } from '../electron/engines/docker-demux.ts';
-import { frameOf, FrameReader } from '../electron/engines/frames.ts';
+import { Demux } from '../electron/engines/commands/demux.ts';
+import { frameOf, FrameReader } from '../electron/engines/commands/frames.ts';
 import { decodeText } from '../electron/files/decode-text.ts';
 import { readShowStat } from '../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
 import { readClusterStatus } from '../electron/products/ovn/observe/raft/cluster-status.ts';

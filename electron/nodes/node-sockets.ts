@@ -3,8 +3,8 @@ import { LabError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { TextStream } from '../../shared/ovsdb/session.ts';
 import type { Attached, Engine } from '../engines/engine.ts';
-import { FrameReader, frameOf } from '../engines/frames.ts';
-import { nodeProgram } from '../engines/node-program.ts';
+import { FrameReader, frameOf } from '../engines/commands/frames.ts';
+import { nodeProgram } from '../engines/commands/program.ts';
 import { byteStream } from './byte-stream.ts';
 
 /** A unix socket in a node. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { localNode, type LocalNode } from '../../test/fakes/engines/local-node.ts';
-import { nodeProgram } from '../engines/node-program.ts';
+import { nodeProgram } from '../engines/commands/program.ts';
 import { NodeSockets } from './node-sockets.ts';
 
 let node: LocalNode;

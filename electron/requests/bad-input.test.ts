@@ -4,7 +4,7 @@ import type { EngineHealth } from '../../shared/model/engine.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { CallInput, CallName } from '../../shared/rpc/rpc.ts';
 import { labLabels } from '../engines/labels.ts';
-import { EngineWatch } from '../engines/engine-watch.ts';
+import { EngineWatch } from '../engines/routing/engine-watch.ts';
 import { recipes } from '../products/index.ts';
 import { memoryTransports } from '../rpc/memory-transport.ts';
 import { serveClient } from '../rpc/rpc-server.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import { currentEngine } from '../engines/current-engine.ts';
+import { currentEngine } from '../engines/routing/current-engine.ts';
 import type { Detected } from '../engines/place.ts';
-import { EngineWatch } from '../engines/engine-watch.ts';
+import { EngineWatch } from '../engines/routing/engine-watch.ts';
 import { engineNames } from './engine-names.ts';
 
 const denied: EngineHealth = {

@@ -16,7 +16,7 @@ export const dockerLog = () => (hasSystemd() ? 'journalctl -u docker' : log);
 /** What it means to {@link joinDockerGroup}, for questions. */
 export const joining = () => `add ${userInfo().username} to the group docker, whose members have root access`;
 
-/** Files and folders of which every engine in `engines/known-sockets.ts`, and every Docker context, has one. */
+/** Files and folders of which every engine in `engines/discovery/known-sockets.ts`, and every Docker context, has one. */
 export function engineTraces() {
   const runtime = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
   const atHome = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { thisHost } from '../lib/host.ts';
-import { knownSockets } from '../engines/known-sockets.ts';
+import { knownSockets } from '../engines/discovery/known-sockets.ts';
 
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
 const { ensureEngine } = (await import(join(import.meta.dirname, 'engine.mjs'))) as {

@@ -1,4 +1,4 @@
-# Runs commands in a node (electron/engines/node-agent.ts). Starting a process through a container engine takes some 100 ms of
+# Runs commands in a node (electron/engines/commands/agent.ts). Starting a process through a container engine takes some 100 ms of
 # processor time, most of it in the engine. This program is started that way once, and starts all other commands itself.
 #
 # Frames from Quorate, with the id of a command:

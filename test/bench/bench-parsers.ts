@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Demux } from '../../electron/engines/docker-demux.ts';
+import { Demux } from '../../electron/engines/commands/demux.ts';
 import { readShowStat } from '../../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
 import { readClusterStatus } from '../../electron/products/ovn/observe/raft/cluster-status.ts';
 import { readCrmMon } from '../../electron/products/ovn/pacemaker/observe/crm-mon.ts';

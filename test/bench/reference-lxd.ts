@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { nodeBody } from '../../electron/engines/docker-nodes.ts';
+import { nodeBody } from '../../electron/engines/docker/nodes.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { lxdNode } from '../../electron/products/lxd/nodes.ts';
 import { bootstrapTemplate, fill, joinTemplate } from '../../electron/products/lxd/preseed.ts';

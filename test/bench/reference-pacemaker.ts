@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { dirname } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { nodeBody } from '../../electron/engines/docker-nodes.ts';
+import { nodeBody } from '../../electron/engines/docker/nodes.ts';
 import { pacemakerNode } from '../../electron/products/ovn/pacemaker/nodes.ts';
 
 /** Names and addresses of one reference lab of three nodes, e.g. `bench-raw` on `172.27.104` and `172.27.105`. */

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { currentEngine } from '../../electron/engines/current-engine.ts';
-import { EngineWatch } from '../../electron/engines/engine-watch.ts';
+import { currentEngine } from '../../electron/engines/routing/current-engine.ts';
+import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { detectEngine } from '../../electron/engines/detect.ts';
+import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';
 import type { LabView } from '../../shared/model/lab.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
-import { EnginePlaces } from '../../electron/engines/engine-places.ts';
+import { EnginePlaces } from '../../electron/engines/routing/engine-places.ts';
 import type { Engine, ExecResult } from '../../electron/engines/engine.ts';
-import { joinEngines } from '../../electron/engines/joined-engine.ts';
+import { joinEngines } from '../../electron/engines/routing/joined-engine.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
 import { detachedAddresses, labelledAddresses } from '../../electron/nodes/addresses.ts';

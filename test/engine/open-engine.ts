@@ -1,4 +1,4 @@
-import { detectEngine, notReady } from '../../electron/engines/detect.ts';
+import { detectEngine, notReady } from '../../electron/engines/discovery/detect.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 
 /** The container engine of this machine. @throws LabError 'engine/unreachable' | 'engine/denied' with the fix */

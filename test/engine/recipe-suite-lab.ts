@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { detectEngine } from '../../electron/engines/detect.ts';
+import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import type { Engine, ExecResult } from '../../electron/engines/engine.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';

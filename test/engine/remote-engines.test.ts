@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { detectEngine } from '../../electron/engines/detect.ts';
+import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import type { Detected } from '../../electron/engines/place.ts';
 import { startSshServer, startTlsServer, type RemoteServer } from './remote-servers.ts';

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { accepts } from '../../electron/engines/accepts.ts';
+import { accepts } from '../../electron/lib/accepts.ts';
 import type { OtherEngineName } from './catalog.ts';
 import { cache } from './debian-tree.ts';
 

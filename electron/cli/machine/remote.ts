@@ -5,7 +5,7 @@ import { thisHost } from '../../lib/host.ts';
 import { createIncusEngine } from '../../engines/incus/incus.ts';
 import { Remotes, type Remote } from '../../engines/incus/remotes.ts';
 import { addRemote, fingerprintOf, removeRemote } from '../../engines/incus/trust.ts';
-import { KeptLabs } from '../../engines/kept-labs.ts';
+import { KeptLabs } from '../../engines/routing/kept-labs.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import { note, print, requireConsent, table, type Cli } from '../cli.ts';

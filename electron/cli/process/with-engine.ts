@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { EnginePlaces } from '../../engines/engine-places.ts';
+import { EnginePlaces } from '../../engines/routing/engine-places.ts';
 import { thisHost } from '../../lib/host.ts';
-import { joinEngines } from '../../engines/joined-engine.ts';
-import { KeptLabs } from '../../engines/kept-labs.ts';
+import { joinEngines } from '../../engines/routing/joined-engine.ts';
+import { KeptLabs } from '../../engines/routing/kept-labs.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import type { EngineCli } from '../cli.ts';
 

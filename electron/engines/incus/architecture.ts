@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 
 /** Incus uses the names of the kernel (shared/osarch/architectures.go), images those of Go. The others are the same. */
 const kernelNames: Readonly<Record<string, string>> = { amd64: 'x86_64', arm64: 'aarch64', arm: 'armv7l', 386: 'i686' };

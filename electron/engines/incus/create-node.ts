@@ -4,7 +4,7 @@ import { label } from '../labels.ts';
 import { savedVolume } from '../snapshot-names.ts';
 import { listHosts } from './hosts.ts';
 import { aliasOf, type ClusterImages } from './images.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { instanceBody, type Attachment } from './instance-body.ts';
 import { newId } from './instance.ts';
 import { hostsForMachines } from './machines.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { FoundNode } from '../engine.ts';
 import { EventReader } from './events.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import type { ObjectRecord } from './records.ts';
 
 const node: ObjectRecord = {

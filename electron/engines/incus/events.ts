@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { EngineEvent, FoundNode } from '../engine.ts';
 import { label } from '../labels.ts';
 import type { HostWatch } from './host-watch.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
 import { findRecord, listRecords, type ObjectRecord } from './records.ts';
 

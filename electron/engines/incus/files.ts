@@ -3,7 +3,7 @@ import { dirname } from 'node:path/posix';
 import { LabError } from '../../../shared/errors.ts';
 import type { ClusterImages } from './images.ts';
 import { aliasOf } from './images.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { instanceType } from './instance-body.ts';
 import { findInstance, instancePath, isMachine, type InstanceAnswer } from './instance.ts';
 import { machineConfig, volumePaths, whenBooted } from './machines.ts';

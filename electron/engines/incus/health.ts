@@ -2,7 +2,7 @@ import type { EngineHealth, EngineNote } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import { listHosts, type ClusterHost } from './hosts.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 
 /** Part of `Server` of Incus (shared/api/server.go). */
 interface ServerAnswer {

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { listHosts } from './hosts.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 
 /** Milliseconds between two looks at the hosts. Incus has no event for a host that is lost. */
 const defaultInterval = 5000;

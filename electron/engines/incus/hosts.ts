@@ -1,6 +1,6 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 
 /** A member of the cluster. */
 export interface ClusterHost {

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
 import type { Engine, FoundImage, ImageSource } from '../engine.ts';
 import { refuseForeign } from './architecture.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { filesOf, packImage, type ImageProperties, type Upload } from './image-files.ts';
 import { diskVersion, withMachineImage } from './machine-image.ts';
 import { ignoreMissing, listRecords } from './records.ts';

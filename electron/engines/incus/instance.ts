@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { NodeState } from '../../../shared/model/lab.ts';
 import type { FoundNode, NodeSpec } from '../engine.ts';
 import { label } from '../labels.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { ignoreMissing, type ObjectRecord } from './records.ts';
 
 /** Part of `Instance` of Incus (shared/api/instance.go). Has no configuration while its host does not respond. */

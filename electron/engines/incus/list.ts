@@ -2,7 +2,7 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Found, FoundNode } from '../engine.ts';
 import { label } from '../labels.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { findInstance, foundNode, type InstanceAnswer } from './instance.ts';
 import { listNetworks } from './networks.ts';
 import { isCode, listRecords, type ObjectRecord } from './records.ts';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import type { IncusApi, IncusCall } from './incus-api.ts';
+import type { IncusApi, IncusCall } from './api.ts';
 import { hostsForMachines, machineConfig, whenBooted } from './machines.ts';
 
 it('uses only hosts that respond and have QEMU', async () => {

@@ -3,7 +3,7 @@ import { shellLine } from '../../../shared/text/shell-line.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import type { ClusterHost } from './hosts.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import type { InstanceAnswer } from './instance.ts';
 
 /** MiB that a machine has in addition to the memory limit of its node: for its kernel and the agent of Incus. */

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import type { IncusApi, IncusCall } from './incus-api.ts';
+import type { IncusApi, IncusCall } from './api.ts';
 import { createNetwork, listNetworks, removeNetwork } from './networks.ts';
 import { listRecords } from './records.ts';
 

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { overlaps } from '../subnets.ts';
 import type { FoundNetwork, NetworkSpec } from '../engine.ts';
 import { label } from '../labels.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
 import { createRecord, isCode, listRecords, removeRecord, type ObjectRecord } from './records.ts';
 

@@ -5,7 +5,7 @@ import type { ExecResult, FoundNode } from '../engine.ts';
 import { label } from '../labels.ts';
 import { networkOf } from './create-node.ts';
 import { hostAway, listHosts } from './hosts.ts';
-import type { IncusApi, IncusCall } from './incus-api.ts';
+import type { IncusApi, IncusCall } from './api.ts';
 import { nic } from './instance-body.ts';
 import {
   findInstance,

@@ -1,4 +1,4 @@
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 
 /**
  * What Quorate knows about a node, a network or a snapshot. Incus forgets the configuration of instances while their host is away, and users of a

@@ -4,7 +4,7 @@ import { label } from '../labels.ts';
 import { recordVolume, savedVolume, snapshotNote } from '../snapshot-names.ts';
 import { hostAway } from './hosts.ts';
 import type { ClusterImages } from './images.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { instanceType } from './instance-body.ts';
 import { findInstance, isMachine, nameOf, readAddresses } from './instance.ts';
 import { volumeDevice } from './machines.ts';

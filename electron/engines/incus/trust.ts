@@ -5,7 +5,7 @@ import { invalidNameReason } from '../../lib/names.ts';
 import { makeCertificate } from './certificate.ts';
 import { readHealth } from './health.ts';
 import { listHosts } from './hosts.ts';
-import { IncusApi } from './incus-api.ts';
+import { IncusApi } from './api.ts';
 import type { Remote, Remotes } from './remotes.ts';
 import { readTrustToken } from './trust-token.ts';
 

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { instancePath } from './instance.ts';
 
 /** Part of `InstanceState` of Incus (shared/api/instance_state.go). */

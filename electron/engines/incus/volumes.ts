@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../engine.ts';
 import { label } from '../labels.ts';
-import type { IncusApi } from './incus-api.ts';
+import type { IncusApi } from './api.ts';
 import { ignoreMissing } from './records.ts';
 
 /** Milliseconds to copy the data of one node. */

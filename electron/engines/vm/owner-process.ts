@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../package-root.ts';
-import { accepts } from '../accepts.ts';
-import { DockerApi } from '../docker-api.ts';
+import { accepts } from '../../lib/accepts.ts';
+import { DockerApi } from '../docker/api.ts';
 import { kitFolder, socketName, type VmFolders } from './folders.ts';
 import { isOutdated, ownerCommand, readVersion, type OwnerVersion } from './owner-program.ts';
 

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
 import { StateFile } from '../../state/state-file.ts';
-import { DockerApi } from '../docker-api.ts';
-import { listImages } from '../docker-images.ts';
-import { saveDisk } from '../docker-snapshots.ts';
-import { createDockerEngine } from '../docker.ts';
+import { DockerApi } from '../docker/api.ts';
+import { listImages } from '../docker/images.ts';
+import { saveDisk } from '../docker/snapshots.ts';
+import { createDockerEngine } from '../docker/docker.ts';
 import type { Engine, FoundImage } from '../engine.ts';
 import type { Host } from '../../lib/host.ts';
 import { hostsWithoutDns } from '../node-names.ts';
@@ -16,7 +16,7 @@ import { imageFolder, socketName, vmFolders, type VmFolders } from './folders.ts
 import { ensureImageDisk } from './image-disk.ts';
 import { ensureKit } from './kit.ts';
 import { ensureOwner } from './owner-process.ts';
-import { lookForQemu } from './vm-health.ts';
+import { lookForQemu } from './health.ts';
 
 export interface VmEngineOptions {
   readonly host: Host;

@@ -3,7 +3,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { DockerApi } from '../../docker-api.ts';
+import { DockerApi } from '../../docker/api.ts';
 import { serveApi } from './http-server.ts';
 import { Refusal } from './refusal.ts';
 

@@ -1,0 +1,95 @@
+import { once } from 'node:events';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { startLocally, type LocalProgram } from '../../../test/fakes/engines/local-program.ts';
+import { Demux } from './demux.ts';
+import { nodeProgram } from './program.ts';
+import { NodeAgent } from './agent.ts';
+
+let local: LocalProgram;
+let agent: NodeAgent;
+
+beforeEach(() => {
+  local = startLocally(nodeProgram('agent'));
+  agent = new NodeAgent(local.stream, () => {});
+});
+
+afterEach(async () => {
+  agent.close();
+  await local.exited;
+});
+
+/** Runs a shell command, and collects its output. */
+function shell(line: string, environment: Readonly<Record<string, string>> = {}, reads = false) {
+  const { stream, exitCode } = agent.start({ words: ['sh', '-c', line], environment, reads });
+  const printed = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+  const demux = new Demux((name, bytes) => (printed[name] = Buffer.concat([printed[name], bytes])));
+  stream.on('data', (chunk: Buffer) => demux.feed(chunk));
+  const ended = once(stream, 'close').then(async () => ({
+    stdout: printed.stdout.toString(),
+    stderr: printed.stderr.toString(),
+    code: (await exitCode()).code,
+  }));
+  return { stream, ended };
+}
+
+test('runs several commands at once, each with its own output, environment and exit code', async () => {
+  expect(await agent.works).toBe(true);
+  const slow = shell('sleep 0.3; echo "$WHO"; exit 3', { WHO: 'slow = one' });
+  const fast = shell('echo out; echo err >&2; kill -9 $$');
+  expect(await fast.ended).toEqual({ stdout: 'out\n', stderr: 'err\n', code: 137 });
+  expect(await slow.ended).toEqual({ stdout: 'slow = one\n', stderr: '', code: 3 });
+  expect(agent.idle).toBe(true);
+});
+
+test('does not block a command that writes a lot while it still reads', async () => {
+  const text = 'ä\n'.repeat(400_000);
+  const cat = shell('cat', {}, true);
+  cat.stream.end(text);
+  const { stdout, code } = await cat.ended;
+  expect([stdout.length, stdout === text, code]).toEqual([text.length, true, 0]);
+});
+
+test('closes the input of a command that does not need it', async () => {
+  expect(await shell('cat; echo done').ended).toMatchObject({ stdout: 'done\n', code: 0 });
+});
+
+test('blocks a command while its output is not read', async () => {
+  const { stream, exitCode } = agent.start({
+    words: ['sh', '-c', 'yes | head -c 3000000'],
+    environment: {},
+    reads: false,
+  });
+  await shell('sleep 0.3').ended;
+  expect(await exitCode()).toEqual({ running: true, code: null });
+  let length = 0;
+  const demux = new Demux((_, bytes) => (length += bytes.length));
+  stream.on('data', (chunk: Buffer) => demux.feed(chunk));
+  await once(stream, 'close');
+  expect(length).toBe(3_000_000);
+});
+
+test('ends a command although a daemon that it started still writes', async () => {
+  const { ended } = shell('(sleep 0.2; echo late; echo "$?" >&2; sleep 0.1) & echo started');
+  expect(await ended).toEqual({ stdout: 'started\n', stderr: '', code: 0 });
+});
+
+test('reports a missing program with the exit code of a shell', async () => {
+  const { stream, exitCode } = agent.start({ words: ['/no such program'], environment: {}, reads: false });
+  let text = '';
+  const demux = new Demux((name, bytes) => (text += `${name}: ${bytes.toString()}`));
+  stream.on('data', (chunk: Buffer) => demux.feed(chunk));
+  await once(stream, 'close');
+  expect([text, (await exitCode()).code]).toEqual([
+    'stderr: exec: "/no such program": No such file or directory\n',
+    127,
+  ]);
+});
+
+test('ends with its input, but not before its commands', async () => {
+  const { ended } = shell('sleep 0.3; echo whole');
+  expect(await agent.works).toBe(true);
+  agent.close();
+  expect(await local.exited).toBe(0);
+  // After the end of its input, the agent sends no more output.
+  expect(await ended).toMatchObject({ stdout: '', code: null });
+});

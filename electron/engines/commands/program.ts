@@ -1,0 +1,22 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../package-root.ts';
+
+/** A file in `resources/node-programs/`. */
+export type NodeProgram = 'agent' | 'relay';
+
+const commands = new Map<NodeProgram, readonly string[]>();
+
+/** The command that starts one of our Perl programs in a node. The program is an argument, so nothing has to be installed there. */
+export function nodeProgram(name: NodeProgram): readonly string[] {
+  const known = commands.get(name);
+  if (known !== undefined) return known;
+  const source = (file: string) => {
+    const text = readFileSync(join(packageRoot, 'resources', 'node-programs', file), 'utf8');
+    // Error messages then contain this file name and the right line.
+    return `#line 1 "${file}"\n${text}`;
+  };
+  const command = ['perl', '-e', source('frames.pl') + source(`${name}.pl`)];
+  commands.set(name, command);
+  return command;
+}

@@ -1,0 +1,68 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { DockerAddress, DockerTls } from '../docker/address.ts';
+
+/** Where an engine listens: on this machine, on a port of another one, or behind SSH. */
+export type Endpoint = DockerAddress | { readonly ssh: SshTarget };
+
+/** An engine on a machine that is reached with the program `ssh`, whose configuration can complete it. */
+export interface SshTarget {
+  readonly host: string;
+  readonly user?: string;
+  readonly port?: number;
+  /** The engine's Unix socket there; by default Docker's usual one. */
+  readonly socketPath?: string;
+  /** File with the private key. */
+  readonly key?: string;
+}
+
+/** What an address does not say. */
+export interface EndpointOptions {
+  /** Folder with `ca.pem`, `cert.pem` and `key.pem`; undefined without TLS. */
+  readonly certificates?: string | undefined;
+  readonly skipVerify?: boolean;
+  readonly sshKey?: string | undefined;
+}
+
+/**
+ * Reads the value of DOCKER_HOST, CONTAINER_HOST or of a Docker context, e.g. `unix:///var/run/docker.sock`, `tcp://far:2376` or
+ * `ssh://me@far`. Returns null for anything else.
+ */
+export async function readEndpoint(url: string, options: EndpointOptions = {}): Promise<Endpoint | null> {
+  const socketPath = /^(?:unix|npipe):\/\/(.+)$/.exec(url)?.[1];
+  if (socketPath !== undefined) return { socketPath };
+  // For `http`, the parser would drop the port 80.
+  const plain = url.replace(/^https?:/, 'tcp:');
+  if (!URL.canParse(plain)) return null;
+  const parsed = new URL(plain);
+  if (parsed.hostname === '') return null;
+  const host = parsed.hostname.replace(/^\[|\]$/g, '');
+  const port = parsed.port === '' ? {} : { port: Number(parsed.port) };
+  if (/^(tcp|https?):/.test(url)) {
+    const tls = url.startsWith('https:') || options.certificates !== undefined || options.skipVerify === true;
+    return { host, port: tls ? 2376 : 2375, ...port, ...(tls ? { tls: await readTls(options) } : {}) };
+  }
+  if (parsed.protocol !== 'ssh:') return null;
+  return {
+    ssh: {
+      host,
+      ...port,
+      ...(parsed.username === '' ? {} : { user: decodeURIComponent(parsed.username) }),
+      ...(parsed.pathname === '' || parsed.pathname === '/' ? {} : { socketPath: parsed.pathname }),
+      ...(options.sshKey === undefined ? {} : { key: options.sshKey }),
+    },
+  };
+}
+
+/** For messages, without a password. */
+export const withoutPassword = (url: string): string => url.replace(/\/\/([^@/:]*):[^@/]*@/, '//$1@');
+
+async function readTls({ certificates, skipVerify }: EndpointOptions): Promise<DockerTls> {
+  const read = async (name: keyof DockerTls) => {
+    if (certificates === undefined) return {};
+    const text = await readFile(join(certificates, `${name}.pem`), 'utf8').catch(() => null);
+    return text === null ? {} : { [name]: text };
+  };
+  const files = await Promise.all([read('ca'), read('cert'), read('key')]);
+  return { ...Object.assign({}, ...files), ...(skipVerify === true ? { skipVerify } : {}) } as DockerTls;
+}

@@ -1,0 +1,64 @@
+import { tmpdir } from 'node:os';
+import type { Host } from '../../lib/host.ts';
+
+/** Where an engine listens by default. */
+export interface KnownSocket {
+  readonly kind: 'docker' | 'podman';
+  /** `Place.name`. Those of desktop programs are the names of the contexts that they create. */
+  readonly place: string;
+  /** Unix socket, or named pipe as `//./pipe/docker_engine`. */
+  readonly path: string;
+}
+
+type Row = readonly [kind: KnownSocket['kind'], place: string, path: string];
+
+/** Colima has moved its folder. */
+const colima: readonly Row[] = [
+  ['docker', 'colima', '$HOME/.colima/default/docker.sock'],
+  ['docker', 'colima', '$HOME/.config/colima/default/docker.sock'],
+];
+const rancher: Row = ['docker', 'rancher-desktop', '$HOME/.rd/docker.sock'];
+
+/** Best first: Docker of the system, Docker of the user, Docker in a virtual machine, Podman. */
+const linux: readonly Row[] = [
+  ['docker', 'docker', '/var/run/docker.sock'],
+  ['docker', 'rootless', '$XDG_RUNTIME_DIR/docker.sock'],
+  ['docker', 'desktop-linux', '$HOME/.docker/desktop/docker.sock'],
+  ['docker', 'desktop-linux', '$HOME/.docker/run/docker.sock'],
+  rancher,
+  ...colima,
+  ['podman', 'podman', '/run/podman/podman.sock'],
+  ['podman', 'podman', '$XDG_RUNTIME_DIR/podman/podman.sock'],
+];
+
+const darwin: readonly Row[] = [
+  ['docker', 'desktop-linux', '$HOME/.docker/run/docker.sock'],
+  // A link to the socket of whichever program was set up last.
+  ['docker', 'docker', '/var/run/docker.sock'],
+  ['docker', 'orbstack', '$HOME/.orbstack/run/docker.sock'],
+  rancher,
+  ...colima,
+  ['podman', 'podman', '$TMPDIR/podman/podman-machine-default-api.sock'],
+  ['podman', 'podman', '$HOME/.local/share/containers/podman/machine/podman.sock'],
+];
+
+const win32: readonly Row[] = [
+  ['docker', 'docker', '//./pipe/docker_engine'],
+  ['docker', 'desktop-linux', '//./pipe/dockerDesktopLinuxEngine'],
+  ['podman', 'podman', '//./pipe/podman-machine-default'],
+];
+
+/** The sockets of this platform, best first. */
+export function knownSockets({ platform, env, home, uid }: Host): readonly KnownSocket[] {
+  const folders: Readonly<Record<string, string>> = {
+    $HOME: home,
+    $XDG_RUNTIME_DIR: env['XDG_RUNTIME_DIR'] ?? `/run/user/${uid}`,
+    $TMPDIR: (env['TMPDIR'] ?? tmpdir()).replace(/\/$/, ''),
+  };
+  const rows = platform === 'win32' ? win32 : platform === 'darwin' ? darwin : linux;
+  return rows.map(([kind, place, path]) => ({
+    kind,
+    place,
+    path: path.replace(/^\$\w+/, (name) => folders[name] ?? name),
+  }));
+}

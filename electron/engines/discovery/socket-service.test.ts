@@ -1,0 +1,28 @@
+import { linkSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { accepts } from '../../lib/accepts.ts';
+import { serveSocket } from './socket-service.ts';
+
+it.skipIf(process.platform === 'win32')(
+  'also ends a child that the program passes no signal to',
+  async ({ onTestFinished }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'quorate-test-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const listen = 'require("net").createServer().listen(process.argv[1]); setTimeout(process.exit, 20_000)';
+    const service = await serveSocket({
+      name: 'test',
+      command: (socketPath) => ['sh', '-c', '"$@" & wait', 'sh', process.execPath, '-e', listen, socketPath],
+      env: { ...process.env, XDG_RUNTIME_DIR: folder },
+      timeout: 30_000,
+      failure: { message: 'It does not listen.', fix: '' },
+    });
+    // Closing removes the socket's first name.
+    const kept = join(folder, 'kept');
+    linkSync(service.socketPath, kept);
+    expect(await accepts(kept)).toBe(true);
+    await service.close();
+    await expect.poll(() => accepts(kept), { timeout: 5000 }).toBe(false);
+  },
+);

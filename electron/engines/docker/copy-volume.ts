@@ -1,0 +1,87 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { DockerApi } from './api.ts';
+import { Demux } from '../commands/demux.ts';
+import { limit } from './needs.ts';
+import type { SnapshotId } from '../engine.ts';
+import { label } from '../labels.ts';
+
+/** Milliseconds to copy the data of one node. LXD has about 25 MB without instances. */
+const copyTimeout = 600_000;
+
+export interface VolumeCopy {
+  /** An image that has `cp` and no labels of a lab. */
+  readonly image: string;
+  readonly from: string;
+  readonly to: string;
+  readonly snapshot: SnapshotId;
+}
+
+/**
+ * Copies all files of a volume to another one, with owners, modes, times, links, sockets and attributes. Runs `cp` in a container without
+ * network, since on some engines only containers can access volumes.
+ * @throws LabError 'engine/refused' with the output of `cp`
+ */
+export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+  const what = `copy the volume ${copy.from}`;
+  const mount = (name: string, path: string, isReadOnly: boolean) => ({
+    Type: 'volume',
+    Source: name,
+    Target: path,
+    ReadOnly: isReadOnly,
+  });
+  const { Id: id } = await api.json<{ readonly Id: string }>({
+    method: 'POST',
+    path: '/containers/create',
+    body: {
+      Image: copy.image,
+      Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
+      Cmd: [],
+      Labels: { [label.snapshotOf]: copy.snapshot.lab, [label.snapshot]: copy.snapshot.name },
+      HostConfig: {
+        NetworkMode: 'none',
+        CapDrop: ['ALL'],
+        CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'],
+        SecurityOpt: ['no-new-privileges'],
+        Ulimits: [limit('nofile'), limit('nproc')],
+        Mounts: [mount(copy.from, '/from', true), mount(copy.to, '/to', false)],
+      },
+    },
+    what,
+    signal,
+  });
+  try {
+    await api.json({ method: 'POST', path: `/containers/${id}/start`, what, signal });
+    const { StatusCode: code } = await api.json<{ readonly StatusCode: number }>({
+      method: 'POST',
+      path: `/containers/${id}/wait`,
+      what,
+      timeout: copyTimeout,
+      signal,
+    });
+    if (code !== 0)
+      throw new LabError('engine/refused', `The data in ${copy.from} could not be copied.`, {
+        detail: await logsOf(api, id),
+      });
+  } finally {
+    await api.json({
+      method: 'DELETE',
+      path: `/containers/${id}`,
+      query: { force: true },
+      accept: [404],
+      what,
+    });
+  }
+}
+
+async function logsOf(api: DockerApi, id: string): Promise<string> {
+  const stream = await api.stream({
+    method: 'GET',
+    path: `/containers/${id}/logs`,
+    query: { stdout: true, stderr: true, tail: 20 },
+    what: 'read why a copy failed',
+  });
+  const pieces: Buffer[] = [];
+  const demux = new Demux((_stream, bytes) => pieces.push(bytes));
+  for await (const chunk of stream) demux.feed(chunk as Buffer);
+  return Buffer.concat(pieces).toString('utf8').trim();
+}

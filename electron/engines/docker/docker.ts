@@ -1,0 +1,151 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { Engine, EngineTraits } from '../engine.ts';
+import type { DockerAddress } from './address.ts';
+import { DockerApi, type EngineService } from './api.ts';
+import { DockerEvents } from './events.ts';
+import { imageFiles } from './export.ts';
+import { copyFrom, copyInto } from './files.ts';
+import { readEngine, type EngineFacts } from './health.ts';
+import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
+import { inspectNode, list } from './list.ts';
+import { connect, createNetwork, disconnect, removeNetwork, subnets } from './networks.ts';
+import { createNode, kill, pause, removeNode, start, stop, unpause } from './nodes.ts';
+import { Pauses } from './pauses.ts';
+import { dockerSessions } from './sessions.ts';
+import { lackOf, refuseLacking, type Ability, type Lack } from '../lacks.ts';
+import { NodeAgents } from '../commands/agents.ts';
+import { attach } from '../commands/attach.ts';
+import { exec } from '../commands/exec.ts';
+import { Stats } from './stats.ts';
+import { beginSnapshot, listSnapshots, noteSnapshot, removeSnapshot, saveNode } from './snapshots.ts';
+import { removeVolume, volumes } from './volumes.ts';
+
+export interface DockerEngineOptions {
+  readonly address: DockerAddress;
+  /** The address for messages. */
+  readonly text?: string;
+  readonly kind: 'docker' | 'podman';
+  /** `EngineTraits.cli`. Default: its kind. */
+  readonly cli?: string;
+  /** False for an engine on another machine. */
+  readonly isLocal?: boolean;
+  readonly service?: EngineService;
+  /** As the search found them. Each health check reads them again. */
+  readonly lacks?: readonly Lack[];
+  /** Reads the arguments for image builds, e.g. the proxies. */
+  readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
+}
+
+/** An engine with Docker's API. Podman's service has the same API (v1.41). Does not connect before the first call. */
+export function createDockerEngine(options: DockerEngineOptions): Engine {
+  const { kind, buildArguments = () => Promise.resolve({}) } = options;
+  const api = new DockerApi(options.address, options.service);
+  const pauses = new Pauses(api);
+  const sessions = dockerSessions(api, pauses);
+  const agents = new NodeAgents(sessions);
+  const events = new DockerEvents(api);
+  const stats = new Stats(api);
+  let traits = traitsOf(options, options.lacks);
+  const refuse = (...wanted: readonly Ability[]) => refuseLacking({ traits }, wanted);
+  const can = (ability: Ability) => lackOf({ traits }, [ability]) === undefined;
+  return {
+    get traits() {
+      return traits;
+    },
+    health: async () => {
+      const found = await checkHealth(api, options);
+      traits = traitsOf(options, found.lacks);
+      return found.health;
+    },
+
+    hasImage: (tag) => hasImage(api, tag),
+    pullImage: (tag, onLine, signal) => pullImage(api, tag, onLine, signal),
+    importImage: (source, signal) => importImage(api, source, signal),
+    buildImage: async (source, onLine, signal) => buildImage(api, await buildArguments(), source, onLine, signal),
+    removeImage: (tag) => removeImage(api, tag),
+    listImages: () => listImages(api),
+    imageFiles: (tag) => imageFiles(api, tag),
+
+    createNetwork: async (spec, signal) => {
+      refuse('networks');
+      return createNetwork(api, kind, spec, signal);
+    },
+    removeNetwork: (name) => removeNetwork(api, name),
+    subnets: () => subnets(api),
+
+    createNode: async (spec, signal) => {
+      refuse(...spec.needs);
+      const limits = {
+        memoryMiB: can('memory-limit') ? spec.memoryMiB : 0,
+        pids: can('process-limit') ? spec.pids : 0,
+      };
+      return createNode(api, kind, { ...spec, ...limits }, signal);
+    },
+    start: (id) => start(api, id),
+    stop: (id, graceSeconds) => stop(api, id, graceSeconds),
+    kill: (id) => kill(api, id),
+    pause: async (id) => {
+      refuse('pause');
+      return pauses.pause(id, () => pause(api, id));
+    },
+    unpause: (id) => unpause(api, id),
+    removeNode: (id, options) => removeNode(api, id, options),
+    connect: (id, network, address) => connect(api, id, network, address),
+    disconnect: (id, network) => disconnect(api, id, network),
+
+    exec: (id, command, execOptions) => exec({ sessions, agents }, id, command, execOptions),
+    attach: (id, command, attachOptions) => attach({ sessions, agents }, id, command, attachOptions),
+    copyInto: (id, files) => copyInto(api, id, files),
+    copyFrom: (id, path) => copyFrom(api, id, path),
+
+    list: (lab) => list(api, kind, lab),
+    look: (id) => inspectNode(api, id),
+    events: (onEvent, onEnd, signal) => events.follow(onEvent, onEnd, signal),
+    stats: async (id) => {
+      // The same controller measures it. Without it, the engine would report 0.
+      refuse('memory-limit');
+      return stats.read(id);
+    },
+    volumes: (lab) => volumes(api, lab),
+    removeVolume: (name) => removeVolume(api, name),
+
+    beginSnapshot: (snapshot, record) => beginSnapshot(api, snapshot, record),
+    saveNode: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
+    listSnapshots: (lab, listOptions) => listSnapshots(api, lab, listOptions),
+    removeSnapshot: (snapshot) => removeSnapshot(api, kind, snapshot),
+    noteSnapshot: (snapshot, work) => noteSnapshot(api, snapshot, work),
+    close: () => {
+      agents.close();
+      api.close();
+    },
+  };
+}
+
+function traitsOf({ kind, cli = kind }: DockerEngineOptions, lacks: readonly Lack[] = []): EngineTraits {
+  if (lacks.length === 0) return { kind, cli };
+  const isUnlimited = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
+  return { kind, cli, lacks, ...(isUnlimited ? { note: 'no memory limit' } : {}) };
+}
+
+async function checkHealth(
+  api: DockerApi,
+  { kind, text = kind, isLocal = true }: DockerEngineOptions,
+): Promise<Pick<EngineFacts, 'health' | 'lacks'>> {
+  try {
+    return await readEngine(api, { tried: [`${text}: responds`], isLocal });
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    const health: EngineFacts['health'] = {
+      state: error.code === 'engine/denied' ? 'denied' : 'stopped',
+      engine: kind,
+      version: null,
+      apiVersion: null,
+      cores: null,
+      memoryMiB: null,
+      tried: [`${text}: ${error.message}`],
+      message: error.message,
+      fix: error.fix ?? '',
+    };
+    return { health, lacks: [] };
+  }
+}

@@ -1,0 +1,71 @@
+import { LabError } from '../../../shared/errors.ts';
+
+/** A response whose HTTP status is not a success. */
+export class EngineFailure extends Error {
+  /** @param body e.g. `{"message":"Conflict. …"}` */
+  constructor(
+    readonly status: number,
+    body: string,
+  ) {
+    super(messageOf(body));
+  }
+}
+
+/** A request that got no response in time. */
+export class EngineTimeout extends LabError {
+  /** @param what what the request does @param timeout in milliseconds */
+  constructor(what: string, timeout: number) {
+    super('engine/unreachable', `The container engine did not respond within ${timeout / 1000} s (${what}).`);
+  }
+}
+
+const notRunning = /is not running|is paused|not running|container state improper|can only create exec sessions/i;
+const subnetTaken = /pool overlaps|subnet .*(already|is) (being )?used|overlaps with other/i;
+
+/**
+ * Turns the error of a request into a LabError, with the engine's own message as `detail`.
+ * @param what what the request does, e.g. `start the node`
+ * @param subnet for the message if the subnet is already used
+ */
+export function toEngineError(thrown: unknown, what: string, subnet?: string): LabError {
+  if (thrown instanceof LabError) return thrown;
+  const error: NodeJS.ErrnoException = thrown instanceof Error ? thrown : new Error(String(thrown));
+  const detail = error.message;
+  const options = { cause: thrown, detail };
+  if (!(error instanceof EngineFailure)) {
+    const { code } = error;
+    if (code === 'EACCES' || code === 'EPERM') {
+      return new LabError('engine/denied', 'You do not have permission to use the container engine.', options);
+    }
+    return new LabError('engine/unreachable', `The container engine is not responding (${code ?? detail}).`, options);
+  }
+  const { status } = error;
+  if (subnetTaken.test(detail)) {
+    const name = subnet === undefined ? 'The subnet' : `Subnet ${subnet}`;
+    const message = `${name} is already used by another network. Nothing was created.`;
+    return new LabError('engine/subnet-taken', message, options);
+  }
+  if (status === 404 && /image/i.test(detail)) {
+    return new LabError('image/unavailable', `Image not found: ${detail}`, options);
+  }
+  if (status === 404) return new LabError('engine/not-found', `The engine could not ${what}: ${detail}`, options);
+  if (notRunning.test(detail)) {
+    const state = /paused/i.test(detail) ? 'The node is paused' : 'The node is not running';
+    return new LabError('node/not-running', `${state}: the engine could not ${what}.`, options);
+  }
+  if (status === 409 || /already in use|already exists/i.test(detail)) {
+    return new LabError('engine/conflict', `The engine could not ${what}: ${detail}`, options);
+  }
+  return new LabError('engine/refused', `The engine could not ${what}: ${detail}`, options);
+}
+
+function messageOf(body: string): string {
+  try {
+    const answer: unknown = JSON.parse(body);
+    if (typeof answer === 'object' && answer !== null && 'message' in answer && typeof answer.message === 'string')
+      return answer.message.trim();
+  } catch {
+    // Old engines, and proxies in front of an engine, respond in plain text.
+  }
+  return body.trim();
+}

@@ -1,0 +1,58 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { DockerApi } from './api.ts';
+import { firstTarFile, packTar } from '../../lib/tar.ts';
+
+/**
+ * Writes files owned by root, and creates missing folders. Also works while the node is stopped.
+ * @throws LabError 'input/invalid' for paths below `/run`, which is a tmpfs that the engine's archive call
+ * cannot write to
+ */
+export async function copyInto(
+  api: DockerApi,
+  id: string,
+  files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
+): Promise<void> {
+  for (const { path } of files) {
+    if (!path.startsWith('/') || /^\/(var\/)?run\//.test(path)) {
+      throw new LabError('input/invalid', `Files cannot be copied to ${path}.`, { field: 'path' });
+    }
+  }
+  const archive = await packTar(
+    files.map(({ path, content, mode }) => ({
+      path: path.slice(1),
+      content: typeof content === 'string' ? Buffer.from(content) : content,
+      mode,
+    })),
+  );
+  await api.json({
+    method: 'PUT',
+    path: `/containers/${id}/archive`,
+    query: { path: '/' },
+    file: archive,
+    what: 'write files into the node',
+  });
+}
+
+/** Contents of one file; null if there is no regular file at that path. */
+export async function copyFrom(api: DockerApi, id: string, path: string): Promise<Uint8Array | null> {
+  try {
+    const stream = await api.stream({
+      method: 'GET',
+      path: `/containers/${id}/archive`,
+      query: { path },
+      what: 'read a file of the node',
+    });
+    const chunks: Buffer[] = [];
+    for await (const chunk of stream) chunks.push(chunk as Buffer);
+    return await firstTarFile(Buffer.concat(chunks));
+  } catch (error) {
+    if (
+      error instanceof LabError &&
+      error.code === 'engine/not-found' &&
+      !/no such container/i.test(error.detail ?? '')
+    ) {
+      return null;
+    }
+    throw error;
+  }
+}

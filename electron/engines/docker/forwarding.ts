@@ -1,0 +1,74 @@
+import { execFile } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
+import { promisify } from 'node:util';
+import type { EngineNote } from '../../../shared/model/engine.ts';
+
+/** Reads the packet filter of this machine. Tests pass their own. */
+export interface PacketFilter {
+  /** `1` if iptables also filters packets between ports of the same bridge; null if the kernel does not have this setting. */
+  bridged(): Promise<string | null>;
+  /** Output of `iptables -S FORWARD`; null without permission or without iptables. */
+  forward(): Promise<string | null>;
+  /** Whether Podman has its rules in a table of nftables. It creates them with its first network. */
+  usesNftables(): Promise<boolean>;
+}
+
+/** The output of a program; null if it fails. */
+async function run(program: string, ...words: readonly string[]): Promise<string | null> {
+  const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
+  return promisify(execFile)(program, words, { env, timeout: 2000 }).then(
+    ({ stdout }) => stdout,
+    () => null,
+  );
+}
+
+const thisMachine: PacketFilter = {
+  bridged: () => readFile('/proc/sys/net/bridge/bridge-nf-call-iptables', 'utf8').catch(() => null),
+  forward: () => run('iptables', '-S', 'FORWARD'),
+  usesNftables: async () => (await run('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
+};
+
+/** Rules that accept traffic between all Podman bridges, and traffic that leaves them. */
+const acceptsBetween = /^-A FORWARD( -i podman\+)?( -o podman\+)? -j ACCEPT$/m;
+const acceptsOut = /^-A FORWARD( -i podman\+)? -j ACCEPT$/m;
+
+/**
+ * Docker sets the policy of FORWARD to DROP. That hits rootful Podman in two ways; rootless Podman has its bridges in a network namespace.
+ * - With iptables, netavark adds rules that accept traffic of its networks, but not of internal ones: the underlay of OVN labs, and the only
+ *   network of LXD labs. If iptables also filters bridged packets, these networks do not work.
+ * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. What that accepts is still dropped by FORWARD, so nodes also have no way out
+ *   (github.com/containers/netavark issue 977).
+ * @returns at most one note; its fix is empty if the filter could not be read
+ */
+export async function forwardingNotes(filter: PacketFilter = thisMachine): Promise<readonly EngineNote[]> {
+  const [bridged, usesNftables] = await Promise.all([filter.bridged(), filter.usesNftables()]);
+  const filtersBridges = bridged?.trim() === '1';
+  if (!filtersBridges && !usesNftables) return [];
+  const chain = await filter.forward();
+  if (chain === null) {
+    const message = 'The packet filter of this machine might drop traffic of Podman nodes.';
+    return [{ message, why: 'Only root can read its rules.', fix: '' }];
+  }
+  if (!/^-P FORWARD DROP$/m.test(chain)) return [];
+  const isCutOff = usesNftables && !acceptsOut.test(chain);
+  if (!isCutOff && (!filtersBridges || acceptsBetween.test(chain))) return [];
+  const policy = 'Docker sets the policy of the FORWARD chain to DROP, which also affects Podman.';
+  const sudo = userInfo().uid === 0 ? '' : 'sudo ';
+  const accept = (rule: string) => `${sudo}iptables -I FORWARD ${rule} -j ACCEPT`;
+  if (isCutOff)
+    return [
+      {
+        message: 'The packet filter of this machine drops traffic of Podman nodes.',
+        why: `${policy} Nodes cannot reach other networks, e.g. to download packages or images.`,
+        fix: `${accept('-i podman+')} && ${accept('-o podman+ -m conntrack --ctstate RELATED,ESTABLISHED')}`,
+      },
+    ];
+  return [
+    {
+      message: 'The packet filter of this machine drops traffic between Podman nodes.',
+      why: `${policy} OVN clusters form, but their tunnels carry no traffic. In LXD and Incus clusters, no second node can join.`,
+      fix: accept('-i podman+ -o podman+'),
+    },
+  ];
+}

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import type { DockerApi } from './api.ts';
+import { readEngine } from './health.ts';
+
+/** Security options as reported by Docker 26.1 on Debian 13 and by Docker 20.10 without AppArmor. */
+const answers = (options: readonly string[] | null): DockerApi =>
+  ({
+    json: ({ path }: { readonly path: string }) =>
+      Promise.resolve(
+        path === '/version'
+          ? { Version: '26.1.5', ApiVersion: '1.45', Components: [{ Name: 'Engine' }] }
+          : { NCPU: 2, MemTotal: 3_122_659_328, SecurityOptions: options },
+      ),
+  }) as unknown as DockerApi;
+
+it.each([
+  [['name=apparmor', 'name=seccomp,profile=builtin', 'name=cgroupns'], true],
+  [['name=seccomp,profile=default'], undefined],
+  [null, undefined],
+])('reports whether the engine uses AppArmor, given the options %o', async (options, appArmor) => {
+  const { health } = await readEngine(answers(options), { tried: [], isLocal: false });
+  expect(health).toMatchObject({ state: 'ready', engine: 'docker', cores: 2, memoryMiB: 2978 });
+  expect(health.appArmor).toBe(appArmor);
+});
+
+it.each([
+  [{ ApiVersion: '1.41', MinAPIVersion: '1.12' }, '1.41'],
+  [{ ApiVersion: '1.52', MinAPIVersion: '1.44' }, '1.44'],
+  [{ ApiVersion: '1.60', MinAPIVersion: '1.48' }, '1.48'],
+])('agrees on an API version with an engine that says %o', async (version, expected) => {
+  const asked: string[] = [];
+  const json = <T>({ path }: { readonly path: string }) => {
+    asked.push(path);
+    return Promise.resolve((path === '/version' ? { Version: '1', ...version } : { NCPU: 1, MemTotal: 0 }) as T);
+  };
+  expect((await readEngine({ json }, { tried: [], isLocal: false })).apiVersion).toBe(expected);
+  expect(asked).toEqual(['/version', `/v${expected}/info`]);
+});

@@ -1,0 +1,62 @@
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { expect, onTestFinished, test } from 'vitest';
+import { LabError } from '../../../shared/errors.ts';
+import { allImages } from './images.ts';
+import { createDockerEngine } from './docker.ts';
+
+/** An engine that fails to list images so many times. */
+function engine(failures: number, code: LabError['code'] = 'image/unavailable') {
+  let left = failures;
+  return {
+    json: <T>(): Promise<T> =>
+      left-- > 0 ? Promise.reject(new LabError(code, 'No such image: sha256:e1fe')) : Promise.resolve(['ovn'] as T),
+  };
+}
+
+test('lists images again if one was removed meanwhile, and gives up in the end', async () => {
+  expect(await allImages(engine(2))).toEqual(['ovn']);
+  await expect(allImages(engine(99))).rejects.toMatchObject({ code: 'image/unavailable' });
+  await expect(allImages(engine(1, 'engine/unreachable'))).rejects.toMatchObject({ code: 'engine/unreachable' });
+});
+
+const { signal } = new AbortController();
+const ignore = () => undefined;
+
+/** An engine that responds to every request with one line of progress, and the queries that it got. */
+async function responding(line: object, proxies: Readonly<Record<string, string>> = {}) {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-images-'));
+  const socketPath = join(folder, 'engine.sock');
+  const queries: URLSearchParams[] = [];
+  const server = createServer((request, response) => {
+    queries.push(new URLSearchParams(request.url?.split('?')[1]));
+    request.resume().on('end', () => response.end(`${JSON.stringify(line)}\n`));
+  });
+  await once(server.listen(socketPath), 'listening');
+  onTestFinished(async () => {
+    server.closeAllConnections();
+    server.close();
+    await rm(folder, { recursive: true });
+  });
+  const buildArguments = () => Promise.resolve(proxies);
+  return { queries, podman: createDockerEngine({ address: { socketPath }, kind: 'podman', buildArguments }) };
+}
+
+test('sees a failed pull that Podman 6 reports in errorDetail alone', async () => {
+  const { podman } = await responding({ errorDetail: { message: 'manifest unknown' } });
+  await expect(podman.pullImage('debian:99', ignore, signal)).rejects.toMatchObject({
+    code: 'image/unavailable',
+    detail: 'manifest unknown',
+  });
+});
+
+test('gives the proxies to a build as its arguments', async () => {
+  const proxies = { HTTP_PROXY: 'http://proxy.example:3128', no_proxy: 'a,b' };
+  const { podman, queries } = await responding({ stream: 'Done' }, proxies);
+  await podman.buildImage({ tag: 'quorate/ovn:1', tar: Readable.from([Buffer.alloc(1024)]) }, ignore, signal);
+  expect(queries.at(-1)?.get('buildargs')).toBe(JSON.stringify(proxies));
+});

@@ -1,0 +1,221 @@
+import { stripVTControlCharacters } from 'node:util';
+import { LabError } from '../../../shared/errors.ts';
+import type { FoundImage, ImageSource } from '../engine.ts';
+import type { DockerApi } from './api.ts';
+import { label } from '../labels.ts';
+import type { IncomingMessage } from 'node:http';
+
+/** One JSON line of the response to a pull, import or build. */
+interface ProgressLine {
+  readonly stream?: string;
+  readonly status?: string;
+  readonly id?: string;
+  readonly error?: string;
+  /** The same. Podman 6 sends only this. */
+  readonly errorDetail?: { readonly message?: string };
+}
+
+/** Last lines of the log that are part of the error when a build fails. */
+const logLines = 40;
+
+export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
+  const answer = await api.json<{ readonly Id?: string }>({
+    method: 'GET',
+    path: `/images/${tag}/json`,
+    what: `inspect the image ${tag}`,
+    accept: [404],
+  });
+  return answer.Id !== undefined;
+}
+
+/** @throws LabError 'image/unavailable' when no registry has it or none can be reached */
+export async function pullImage(
+  api: DockerApi,
+  tag: string,
+  onLine: (line: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const [fromImage, version] = splitTag(tag);
+  try {
+    const stream = await api.stream({
+      method: 'POST',
+      path: '/images/create',
+      query: { fromImage, tag: version },
+      what: `pull the image ${tag}`,
+      timeout: 30_000,
+      signal,
+    });
+    await follow(stream, signal, (line) => {
+      // Progress bars would be hundreds of lines, so only the stages of a layer are passed on.
+      if (line.status !== undefined && !/^(Downloading|Extracting|Waiting|Verifying)/.test(line.status)) {
+        onLine(line.id === undefined ? line.status : `${line.id}: ${line.status}`);
+      }
+    });
+  } catch (error) {
+    if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
+    throw new LabError('image/unavailable', `The image ${tag} could not be pulled.`, {
+      cause: error,
+      detail: error.detail ?? error.message,
+    });
+  }
+}
+
+/** Creates an image with one layer from the tar of a root file system. */
+export async function importImage(api: DockerApi, source: ImageSource, signal: AbortSignal): Promise<void> {
+  const stream = await api.stream({
+    method: 'POST',
+    path: '/images/create',
+    // Podman 4.3 ignores the parameter `tag` and uses `latest`. Both engines accept the tag as part of the name.
+    query: { fromSrc: '-', repo: source.tag },
+    file: source.tar,
+    what: `import the image ${source.tag}`,
+    timeout: 600_000,
+    signal,
+  });
+  await follow(stream, signal, () => undefined);
+}
+
+/**
+ * Builds with the classic builder.
+ * @param buildargs e.g. the proxies
+ * @throws LabError 'image/build-failed' with the end of the log
+ */
+export async function buildImage(
+  api: DockerApi,
+  buildargs: Readonly<Record<string, string>>,
+  source: ImageSource,
+  onLine: (line: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const log: string[] = [];
+  const keep = (line: string) => {
+    log.push(line);
+    if (log.length > logLines) log.shift();
+    onLine(line);
+  };
+  try {
+    const stream = await api.stream({
+      method: 'POST',
+      path: '/build',
+      query: { t: source.tag, rm: true, forcerm: true, ...(Object.keys(buildargs).length === 0 ? {} : { buildargs }) },
+      file: source.tar,
+      what: `build the image ${source.tag}`,
+      timeout: 120_000,
+      signal,
+    });
+    await follow(stream, signal, (line) => {
+      // The engine colours the stderr of a build step red.
+      const text = stripVTControlCharacters(line.stream ?? '');
+      for (const each of text.split('\n')) if (each.trim() !== '') keep(each.trimEnd());
+    });
+  } catch (error) {
+    if (!(error instanceof LabError) || error.code === 'cancelled' || error.code === 'engine/unreachable') throw error;
+    throw new LabError('image/build-failed', `The image ${source.tag} could not be built.`, {
+      cause: error,
+      detail: [...log, error.detail ?? error.message].join('\n'),
+    });
+  }
+}
+
+/** Succeeds if there is no such image. @throws LabError 'engine/conflict' while a node uses it */
+export async function removeImage(api: DockerApi, tag: string): Promise<void> {
+  await api.json({ method: 'DELETE', path: `/images/${tag}`, what: `remove the image ${tag}`, accept: [404] });
+}
+
+/** Tries of a list of images. */
+const tries = 5;
+
+/** Lists images. Docker 20.10 fails with `No such image` if one is removed while it lists them. */
+export async function allImages<T>(
+  api: Pick<DockerApi, 'json'>,
+  filters?: Readonly<Record<string, readonly string[]>>,
+): Promise<readonly T[]> {
+  const query = filters === undefined ? {} : { query: { filters } };
+  for (let left = tries - 1; ; left--) {
+    try {
+      return await api.json<readonly T[]>({ method: 'GET', path: '/images/json', ...query, what: 'list images' });
+    } catch (error) {
+      if (left === 0 || !(error instanceof LabError) || error.code !== 'image/unavailable') throw error;
+    }
+  }
+}
+
+/** All images named `quorate/…`, with the containers and snapshots based on them. Podman adds a registry to image names. */
+export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
+  type Labels = Readonly<Record<string, string>> | null;
+  const [images, containers] = await Promise.all([
+    allImages<{ readonly Id: string; readonly RepoTags: readonly string[] | null; readonly Labels: Labels }>(api),
+    api.json<readonly { readonly ImageID: string; readonly Names: readonly string[]; readonly Labels: Labels }[]>({
+      method: 'GET',
+      path: '/containers/json',
+      query: { all: true },
+      what: 'list containers',
+    }),
+  ]);
+  const bare = (id: string) => id.replace(/^sha256:/, '');
+  const nodeImage = (tag: string | undefined) =>
+    /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? '';
+  const snapshots = images.flatMap(({ RepoTags: tags, Labels: labels }) =>
+    labels?.[label.snapshot] === undefined || (tags ?? []).length === 0
+      ? []
+      : [
+          {
+            of: nodeImage(labels[label.image]),
+            name: `snapshot ${labels[label.snapshot]} of ${labels[label.snapshotOf]}`,
+          },
+        ],
+  );
+  return images
+    .flatMap(({ Id: id, RepoTags: tags }) => {
+      const ours = (tags ?? []).map(nodeImage).filter((tag) => tag !== '');
+      return ours.map((tag) => {
+        // A restored node runs on its saved disk, whose layers build on the original node image.
+        const users = containers.filter(
+          ({ ImageID: of, Labels: labels }) => bare(of) === bare(id) || nodeImage(labels?.[label.image]) === tag,
+        );
+        const names = users.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
+        const saved = snapshots.filter(({ of }) => of === tag).map(({ name }) => name);
+        return { tag, usedBy: [...new Set([...names, ...saved])].toSorted() };
+      });
+    })
+    .toSorted((a, b) => a.tag.localeCompare(b.tag, 'en'));
+}
+
+/** Reads JSON lines to the end. @throws LabError 'engine/refused' if a line reports an error, 'cancelled' */
+async function follow(
+  stream: IncomingMessage,
+  signal: AbortSignal,
+  onLine: (line: ProgressLine) => void,
+): Promise<void> {
+  const stop = () => stream.destroy();
+  signal.addEventListener('abort', stop, { once: true });
+  let rest = '';
+  try {
+    for await (const text of stream.setEncoding('utf8')) {
+      const lines = (rest + String(text)).split('\n');
+      rest = lines.pop() ?? '';
+      for (const line of lines) takeLine(line, onLine);
+    }
+    takeLine(rest, onLine);
+  } catch (error) {
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    if (error instanceof LabError) throw error;
+    throw new LabError('engine/unreachable', 'The container engine closed the connection.', { cause: error });
+  } finally {
+    signal.removeEventListener('abort', stop);
+  }
+  if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+}
+
+function takeLine(text: string, onLine: (line: ProgressLine) => void): void {
+  if (text.trim() === '') return;
+  const line = JSON.parse(text) as ProgressLine;
+  const error = line.error ?? line.errorDetail?.message;
+  if (error !== undefined) throw new LabError('engine/refused', error, { detail: error });
+  onLine(line);
+}
+
+function splitTag(tag: string): readonly [string, string] {
+  const at = tag.lastIndexOf(':');
+  return at > tag.lastIndexOf('/') ? [tag.slice(0, at), tag.slice(at + 1)] : [tag, 'latest'];
+}

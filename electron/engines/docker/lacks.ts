@@ -1,0 +1,95 @@
+import { access, constants } from 'node:fs/promises';
+import type { Ability, Lack } from '../lacks.ts';
+
+/** How a container engine is set up. */
+export interface EngineSetUp {
+  readonly title: 'Docker' | 'Podman';
+  readonly rootless: boolean;
+  /** False for a rootless engine on cgroup v1, whose containers get no cgroups of their own. */
+  readonly hasCgroups: boolean;
+  readonly limitsMemory: boolean;
+  readonly limitsProcesses: boolean;
+  /** Output of `--version` of Podman's OCI runtime, e.g. `runc version 1.4.0`. Empty for Docker. */
+  readonly runtime: string;
+  /** Why this user cannot open /dev/net/tun; null if they can, or if that does not matter. */
+  readonly tun: 'missing' | 'denied' | null;
+}
+
+/** What an engine cannot do. */
+export function lacksOf(setUp: EngineSetUp): readonly Lack[] {
+  return [...withoutTun(setUp), ...withoutCgroups(setUp), ...withNewRunc(setUp), ...withoutRoot(setUp)];
+}
+
+/** See `EngineSetUp.tun`. */
+export const tunProblem = (path = '/dev/net/tun'): Promise<EngineSetUp['tun']> =>
+  access(path, constants.R_OK | constants.W_OK).then(
+    () => null,
+    ({ code }: NodeJS.ErrnoException) => (code === 'ENOENT' ? 'missing' : 'denied'),
+  );
+
+/** pasta and slirp4netns, which connect the networks of a rootless engine, use a tap device. */
+function withoutTun({ title, tun }: EngineSetUp): readonly Lack[] {
+  if (tun === null) return [];
+  return [
+    {
+      abilities: ['networks', 'tun'],
+      message: `Rootless ${title} cannot run labs on this machine.`,
+      why: `Their networks need /dev/net/tun, which ${tun === 'missing' ? 'does not exist' : 'you may not open'}.`,
+      fix: tun === 'missing' ? 'sudo modprobe tun' : 'sudo chmod 666 /dev/net/tun',
+    },
+  ];
+}
+
+function withoutCgroups({ title, rootless, hasCgroups, limitsMemory, limitsProcesses }: EngineSetUp): readonly Lack[] {
+  if (!hasCgroups)
+    return [
+      {
+        abilities: ['pause', 'memory-limit', 'process-limit'],
+        message: `${title} cannot pause nodes, take snapshots of running labs, or limit and measure memory.`,
+        why: 'A rootless engine needs cgroup v2 for that. Start this machine with `systemd.unified_cgroup_hierarchy=1`, or use an engine that runs as root.',
+        fix: '',
+      },
+    ];
+  const missing = [
+    ...(limitsMemory ? [] : [{ ability: 'memory-limit' as Ability, noun: 'memory', controller: 'memory' }]),
+    ...(limitsProcesses ? [] : [{ ability: 'process-limit' as Ability, noun: 'processes', controller: 'pids' }]),
+  ];
+  if (missing.length === 0) return [];
+  const controllers = missing.map(({ controller }) => controller).join(' and ');
+  return [
+    {
+      abilities: missing.map(({ ability }) => ability),
+      message: `${title} runs nodes without limits on ${missing.map(({ noun }) => noun).join(' and ')}.`,
+      why: rootless
+        ? `Your user has no cgroup controller for ${controllers}. systemd passes them on with \`Delegate=\` in user@.service.`
+        : `The kernel has no cgroup controller for ${controllers}.`,
+      fix: '',
+    },
+  ];
+}
+
+/** Podman can only protect the host's settings by hiding them (`docker-needs.ts`), and runc 1.3 and later read /proc/sys/kernel/cap_last_cap after that. */
+function withNewRunc({ runtime }: EngineSetUp): readonly Lack[] {
+  const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtime) ?? [];
+  if (Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3)) return [];
+  return [
+    {
+      abilities: ['net-settings'],
+      message: `Podman with runc ${major}.${minor} cannot start the nodes of LXD and Incus.`,
+      why: 'That runc fails if /proc/sys/kernel is hidden from a node. Install crun, and set `runtime = "crun"` in containers.conf.',
+      fix: '',
+    },
+  ];
+}
+
+function withoutRoot({ title, rootless }: EngineSetUp): readonly Lack[] {
+  if (!rootless) return [];
+  return [
+    {
+      abilities: ['containers'],
+      message: `Rootless ${title} cannot run instances in the nodes of LXD and Incus (instances=true).`,
+      why: 'Instances need loop devices and user ids that only root can give them. Clusters without instances work.',
+      fix: '',
+    },
+  ];
+}

@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import type { DockerApi, EngineCall } from './api.ts';
+import { EngineTimeout } from './errors.ts';
+import { list } from './list.ts';
+import { label } from '../labels.ts';
+
+it('lists a node as unreachable if Docker hangs for its container', async () => {
+  const Labels = { [label.lab]: 'a', [label.node]: 'node-1' };
+  const json = async ({ path, what }: EngineCall) => {
+    if (path === '/containers/hung/json') throw new EngineTimeout(what, 30_000);
+    const listed = { Id: 'hung', Names: ['/a-node-1'], Created: 5, Labels, NetworkSettings: { Networks: {} } };
+    return path === '/containers/json' ? [listed] : [];
+  };
+  expect(await list({ json } as unknown as DockerApi, 'docker')).toMatchObject({
+    nodes: [{ name: 'a-node-1', lab: 'a', node: 'node-1', state: 'unreachable', createdAt: 5000 }],
+    missing: [],
+  });
+});

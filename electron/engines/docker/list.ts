@@ -1,0 +1,159 @@
+import { compareNames } from '../../../shared/text/name-order.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { NodeState } from '../../../shared/model/lab.ts';
+import type { Found, FoundNode } from '../engine.ts';
+import type { DockerApi } from './api.ts';
+import { EngineTimeout } from './errors.ts';
+import { listNetworks } from './networks.ts';
+import { label } from '../labels.ts';
+
+/** Response to `GET /containers/{id}/json` (Engine API v1.41 ContainerInspect). */
+export interface ContainerAnswer {
+  readonly Id: string;
+  /** With a leading slash, e.g. `/microovn-1-node-1`. */
+  readonly Name: string;
+  readonly Created: string;
+  readonly State: {
+    readonly Status: string;
+    readonly ExitCode: number;
+    /** `0001-01-01T00:00:00Z` if it was never started. */
+    readonly StartedAt: string;
+    readonly FinishedAt: string;
+  };
+  readonly Config: { readonly Labels: Readonly<Record<string, string>> | null };
+  /** In bytes. */
+  readonly HostConfig: { readonly Memory: number };
+  readonly NetworkSettings: {
+    readonly Networks: Readonly<
+      Record<
+        string,
+        { readonly IPAddress: string; readonly IPAMConfig: { readonly IPv4Address?: string } | null } | undefined
+      >
+    > | null;
+  };
+}
+
+/** Nodes in any state and networks, of one lab or of all. An engine that fails is named in `missing`. */
+export async function list(api: DockerApi, engine: string, lab?: string): Promise<Found> {
+  try {
+    const [nodes, networks] = await Promise.all([listNodes(api, lab), listNetworks(api, lab)]);
+    return { nodes, networks, missing: [] };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return { nodes: [], networks: [], missing: [`${engine}: ${error.message}`] };
+  }
+}
+
+/** Part of an entry of `GET /containers/json` (Engine API v1.41 ContainerList). */
+interface ListedContainer extends Pick<ContainerAnswer, 'Id' | 'NetworkSettings'> {
+  readonly Names: readonly string[];
+  /** Seconds since 1970. */
+  readonly Created: number;
+  readonly Labels: ContainerAnswer['Config']['Labels'];
+}
+
+async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
+  const listed = await api.json<readonly ListedContainer[]>({
+    method: 'GET',
+    path: '/containers/json',
+    query: { all: true, filters: { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] } },
+    what: 'list nodes',
+  });
+  const nodes = await Promise.all(listed.map((one) => inspectListed(api, one)));
+  return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
+}
+
+/** Docker can hang for a single container. That node is unreachable then, and does not hide all others. */
+async function inspectListed(api: DockerApi, listed: ListedContainer): Promise<FoundNode | null> {
+  try {
+    return await inspectNode(api, listed.Id);
+  } catch (error) {
+    if (!(error instanceof EngineTimeout)) throw error;
+    return readNode({
+      ...listed,
+      Name: listed.Names[0] ?? '',
+      Created: new Date(listed.Created * 1000).toISOString(),
+      State: { Status: 'unreachable', ExitCode: 0, StartedAt: '', FinishedAt: '' },
+      Config: { Labels: listed.Labels },
+      HostConfig: { Memory: 0 },
+    });
+  }
+}
+
+/** One node; null if it is gone or is not a node of Quorate. */
+export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode | null> {
+  try {
+    return readNode(
+      await api.json<ContainerAnswer>({ method: 'GET', path: `/containers/${id}/json`, what: 'inspect the node' }),
+    );
+  } catch (error) {
+    if (error instanceof LabError && error.code === 'engine/not-found') return null;
+    throw error;
+  }
+}
+
+/** Null for a container without the label `lab`, and for one with an empty label: somebody started it from a saved disk. */
+function readNode(answer: ContainerAnswer): FoundNode | null {
+  const labels = answer.Config.Labels ?? {};
+  const lab = labels[label.lab];
+  if (lab === undefined || lab === '') return null;
+  const now = nodeState(answer.State.Status);
+  // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new container never ran.
+  const state = now === 'created' && labels[label.idle] !== undefined ? 'stopped' : now;
+  const name = answer.Name.replace(/^\//, '');
+  const addresses = labelledAddresses(labels);
+  const networks = Object.entries(answer.NetworkSettings.Networks ?? {});
+  const since = { created: answer.Created, running: answer.State.StartedAt, stopped: answer.State.FinishedAt };
+  return {
+    id: answer.Id,
+    name,
+    lab,
+    node: labels[label.node] ?? name,
+    state,
+    since: now === 'created' || now === 'running' || now === 'stopped' ? time(since[now]) : null,
+    exitCode: now === 'stopped' ? answer.State.ExitCode : null,
+    createdAt: time(answer.Created) ?? 0,
+    memoryMiB: Math.round(answer.HostConfig.Memory / (1024 * 1024)),
+    labels,
+    attached: networks
+      .filter(([network]) => network !== 'none')
+      .map(([network, endpoint]) => ({
+        network,
+        // A stopped node has no current address. Docker still reports the static one. Podman does not, so it is read from the label.
+        address: endpoint?.IPAMConfig?.IPv4Address || endpoint?.IPAddress || addresses[network] || '',
+      }))
+      .sort((a, b) => compareNames(a.network, b.network)),
+  };
+}
+
+function nodeState(status: string): NodeState {
+  switch (status) {
+    case 'created':
+    case 'configured':
+    case 'initialized':
+      return 'created';
+    case 'running':
+    case 'restarting':
+    case 'stopping':
+      return 'running';
+    case 'paused':
+    case 'unreachable':
+      return status;
+    default:
+      return 'stopped';
+  }
+}
+
+function labelledAddresses(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  try {
+    const value: unknown = JSON.parse(labels[label.addresses] ?? '{}');
+    return typeof value === 'object' && value !== null ? (value as Record<string, string>) : {};
+  } catch {
+    return {};
+  }
+}
+
+function time(iso: string): number | null {
+  const millis = Date.parse(iso);
+  return Number.isNaN(millis) || millis <= 0 ? null : millis;
+}

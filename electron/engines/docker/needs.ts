@@ -1,0 +1,141 @@
+import type { Need } from '../engine.ts';
+
+/** What an engine grants a node for one need. */
+interface Grant {
+  readonly capabilities: readonly string[];
+  readonly device?: string;
+  /** Devices that the node may use if it finds them, as rules of the kernel: type, major and minor number, access. */
+  readonly rules?: readonly string[];
+  /** Which part of `/proc` is writable: the settings of the node's own network, or all of it. */
+  readonly proc?: 'network' | 'all';
+  /**
+   * Runs without AppArmor profile. The engines' default profile has `deny @{PROC}/sys/[^k]** w`, which contradicts `proc`, and `deny mount`
+   * (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if the kernel does not use AppArmor.
+   */
+  readonly withoutProfile?: true;
+  /** Runs without seccomp filter. */
+  readonly withoutFilter?: true;
+  /** MiB of /dev/shm. The engines' default is 64. */
+  readonly sharedMemory?: number;
+}
+
+/** `resources/images/lxd/README.md` lists what fails without each of these, with the error. */
+const grants: Readonly<Record<Need, Grant>> = {
+  'net-admin': { capabilities: ['NET_ADMIN'] },
+  'net-raw': { capabilities: ['NET_RAW'] },
+  tun: { capabilities: [], device: '/dev/net/tun' },
+  'net-settings': { capabilities: [], proc: 'network', withoutProfile: true },
+  'low-ports': { capabilities: ['NET_BIND_SERVICE'] },
+  'all-files': { capabilities: ['CHOWN', 'DAC_OVERRIDE'] },
+  'become-users': { capabilities: ['SETUID', 'SETGID'] },
+  'other-users': { capabilities: ['SETUID', 'SETGID', 'KILL'] },
+  'file-modes': { capabilities: ['FOWNER'] },
+  'shared-memory': { capabilities: [], sharedMemory: 256 },
+  containers: {
+    capabilities: ['SYS_ADMIN', 'FOWNER', 'SYS_CHROOT'],
+    // Loop devices, for storage pools with a file system of their own (linux/Documentation/admin-guide/devices.txt).
+    rules: ['b 7:* rw', 'c 10:237 rw'],
+    proc: 'all',
+    withoutProfile: true,
+    withoutFilter: true,
+  },
+  // Since Linux 5.12 (user_namespaces(7), CAP_SETFCAP).
+  'other-roots': { capabilities: ['SETFCAP'] },
+};
+
+/** Paths that both engines make read-only by default, besides /proc/sys (moby oci/defaults.go, `ReadonlyPaths`). */
+const protectedPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sysrq-trigger'];
+
+/**
+ * All folders of /proc/sys except `net`. They belong to the host, and with write access root in a node could become root on the host
+ * without any capability (/proc/sys/kernel/core_pattern names a program that the host runs). So they stay read-only when `net` is writable.
+ */
+const hostFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 'user', 'vm', 'xen'].map(
+  (folder) => `/proc/sys/${folder}`,
+);
+
+/**
+ * The part of `HostConfig` that results from the needs. Podman 4.3 ignores `ReadonlyPaths` and has its own options. It cannot make
+ * /proc/sys writable and a part of it read-only, so there the folders of the host are hidden.
+ */
+export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): object {
+  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = combine(needs);
+  const security = ['no-new-privileges', ...unconfined];
+  return {
+    CapDrop: ['ALL'],
+    CapAdd: capabilities,
+    Devices: devices.map((path) => ({ PathOnHost: path, PathInContainer: path, CgroupPermissions: 'rwm' })),
+    ...(rules.length === 0 ? {} : { DeviceCgroupRules: rules }),
+    SecurityOpt: kind === 'podman' ? [...security, ...podmanPaths(proc)] : security,
+    ...(kind === 'docker' && proc === 'network' ? { ReadonlyPaths: [...protectedPaths, ...hostFolders] } : {}),
+    ...(kind === 'docker' && proc === 'all' ? { ReadonlyPaths: [], MaskedPaths: [] } : {}),
+    // The cgroups of containers in the node are then below its own. Without this, LXD finds no cgroup v1 controllers.
+    ...(withoutFilter ? { CgroupnsMode: 'private' } : {}),
+    ...(sharedMemory === 0 ? {} : { ShmSize: sharedMemory * 1024 * 1024 }),
+  };
+}
+
+/**
+ * The same as arguments of `docker create` or `podman create`. Docker's command line has no option for single paths, so it makes all of
+ * /proc writable where Quorate only does so for the network settings.
+ */
+export function needsWords(needs: readonly Need[], cli: string): readonly string[] {
+  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = combine(needs);
+  const paths = cli === 'podman' ? podmanPaths(proc) : proc === undefined ? [] : ['systempaths=unconfined'];
+  const security = [...unconfined, ...paths];
+  return [
+    ...['--cap-drop', 'ALL'],
+    ...capabilities.flatMap((name) => ['--cap-add', name]),
+    ...devices.flatMap((path) => ['--device', path]),
+    ...rules.flatMap((rule) => ['--device-cgroup-rule', rule]),
+    ...['no-new-privileges', ...security].flatMap((option) => ['--security-opt', option]),
+    ...(withoutFilter ? ['--cgroupns', 'private'] : []),
+    ...(sharedMemory === 0 ? [] : ['--shm-size', `${sharedMemory}m`]),
+    ...(namesRoot(needs, cli) ? ['--user', 'root'] : []),
+    ...lockLimits(needs).flatMap(({ Name: name, Hard: bytes }) => ['--ulimit', `${name}=${bytes}`]),
+  ];
+}
+
+/**
+ * Whether a node has to be created with the user `root`, though that is the default. Podman only gives commands the groups of their user if
+ * the container names one. Through these, root uses the files of the users that it becomes.
+ */
+export const namesRoot = (needs: readonly Need[], cli: string): boolean =>
+  cli === 'podman' && combine(needs).capabilities.includes('SETGID');
+
+/**
+ * Corosync locks all that it maps, including its shared memory, if the engine passes on an unlimited `memlock`. 64 KiB is the kernel's oldest
+ * default, so setting it always works.
+ */
+export const lockLimits = (needs: readonly Need[]) =>
+  needs.includes('shared-memory') ? [{ Name: 'memlock', Soft: 65_536, Hard: 65_536 }] : [];
+
+function podmanPaths(proc: Grant['proc']): readonly string[] {
+  if (proc === undefined) return [];
+  return proc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostFolders.join(':')}`];
+}
+
+function combine(needs: readonly Need[]) {
+  const all = needs.map((need) => grants[need]);
+  const withoutFilter = all.some((grant) => grant.withoutFilter);
+  return {
+    capabilities: all.flatMap(({ capabilities }) => capabilities),
+    devices: all.flatMap(({ device }) => device ?? []),
+    rules: all.flatMap(({ rules }) => rules ?? []),
+    proc: all.some(({ proc }) => proc === 'all') ? ('all' as const) : all.find(({ proc }) => proc)?.proc,
+    withoutFilter,
+    unconfined: [
+      ...(withoutFilter ? ['seccomp=unconfined'] : []),
+      ...(all.some(({ withoutProfile }) => withoutProfile) ? ['apparmor=unconfined'] : []),
+    ],
+    sharedMemory: Math.max(0, ...all.map(({ sharedMemory: mebibytes }) => mebibytes ?? 0)),
+  };
+}
+
+/**
+ * 4096 is the kernel's default hard limit for open files. It is lower than that of any engine, so setting it always works. Podman needs an
+ * explicit limit for processes: its default is higher than a service without CAP_SYS_RESOURCE can set.
+ */
+export function limit(name: 'nofile' | 'nproc'): object {
+  return { Name: name, Soft: 4096, Hard: 4096 };
+}

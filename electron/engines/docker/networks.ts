@@ -1,0 +1,193 @@
+import { setTimeout } from 'node:timers/promises';
+import type { LinkState } from '../../../shared/model/lab.ts';
+import type { FoundNetwork, NetworkSpec } from '../engine.ts';
+import type { DockerApi } from './api.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
+import { networkOptions } from './network-options.ts';
+import { label } from '../labels.ts';
+
+/** A network in the response to `GET /networks` (Engine API v1.41 NetworkList). */
+interface NetworkAnswer {
+  readonly Id: string;
+  readonly Name: string;
+  readonly Labels: Readonly<Record<string, string>> | null;
+  readonly IPAM: { readonly Config: readonly { readonly Subnet?: string }[] | null } | null;
+  /** Only for virtual machines. */
+  readonly Links?: readonly LinkState[];
+}
+
+/** Milliseconds to wait until a duplicate network is removed by the process that created it. */
+const duplicateTimeout = 3_000;
+/** Milliseconds to retry a call that is refused because two networks have the same name. */
+const ambiguityTimeout = 6_000;
+/** Milliseconds to wait until programs in a node have removed the address of a network that it was just detached from. */
+const routeTimeout = 10_000;
+/** Milliseconds between two attempts. */
+const pause = 50;
+
+/** @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
+export async function createNetwork(
+  api: DockerApi,
+  kind: 'docker' | 'podman',
+  spec: NetworkSpec,
+  signal: AbortSignal,
+): Promise<FoundNetwork> {
+  const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
+  const answer = await api.json<{ readonly Id: string }>({
+    method: 'POST',
+    path: '/networks/create',
+    body: {
+      Name: spec.name,
+      // Without this, Docker 20.10 creates a second network with the same name.
+      CheckDuplicate: true,
+      Driver: 'bridge',
+      Internal: spec.internal,
+      IPAM: { Driver: 'default', Config: [{ Subnet: spec.subnet }] },
+      Options: networkOptions(spec, kind),
+      Labels: labels,
+    },
+    what: `create the network ${spec.name}`,
+    subnet: spec.subnet,
+    signal,
+  });
+  const made = { id: answer.Id, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
+  await removeIfDuplicate(api, made);
+  return made;
+}
+
+/**
+ * Two simultaneous calls make Docker 20.10 create two networks with the same name, despite CheckDuplicate. Each caller then lists them, and
+ * the one with the higher id removes its own. The one with the lower id waits for that, and if the other stays, removes its own instead.
+ * @throws LabError 'engine/conflict'
+ */
+async function removeIfDuplicate(api: DockerApi, { id, lab, name }: FoundNetwork): Promise<void> {
+  const until = Date.now() + duplicateTimeout;
+  for (;;) {
+    const duplicates = (await listNetworks(api, lab)).filter((one) => one.name === name && one.id !== id);
+    if (duplicates.length === 0) return;
+    if (duplicates.some((duplicate) => duplicate.id < id) || Date.now() > until) break;
+    await setTimeout(pause);
+  }
+  await remove(api, id);
+  throw new LabError('engine/conflict', `Another network named ${name} was created at the same time.`);
+}
+
+/** Retries while Docker refuses because two networks have the same name: one of them is about to be removed. */
+export const retryWhileAmbiguous = <T>(ask: () => Promise<T>): Promise<T> =>
+  retryWhile(/ambiguous/i, ambiguityTimeout, ask);
+
+/** Retries for `limit` milliseconds while the engine's message matches. */
+export async function retryWhile<T>(words: RegExp, limit: number, ask: () => Promise<T>): Promise<T> {
+  const until = Date.now() + limit;
+  for (;;) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (!hasDetail(error, words) || Date.now() > until) throw error;
+    }
+    await setTimeout(pause);
+  }
+}
+
+/** @throws LabError 'engine/conflict' while nodes are attached to it */
+export async function removeNetwork(api: DockerApi, name: string): Promise<void> {
+  try {
+    await remove(api, name);
+  } catch (error) {
+    if (!hasDetail(error, /ambiguous/i)) throw error;
+    // The process that created the second one was killed before it could remove it.
+    const duplicates = (await listNetworks(api)).filter((network) => network.name === name);
+    await Promise.all(duplicates.map(({ id }) => remove(api, id)));
+  }
+}
+
+async function remove(api: DockerApi, name: string): Promise<void> {
+  try {
+    await api.json({
+      method: 'DELETE',
+      path: `/networks/${encodeURIComponent(name)}`,
+      what: `remove the network ${name}`,
+      accept: [404],
+    });
+  } catch (error) {
+    // For a network with endpoints, Docker responds with 403 and Podman with 500.
+    if (error instanceof LabError && /active endpoints|being used|in use/i.test(error.detail ?? '')) {
+      throw new LabError('engine/conflict', `Nodes are still attached to the network ${name}.`, {
+        cause: error,
+        // Seen with Docker 20.10 after fifty containers had started at once.
+        fix: 'Remove the containers that use it. If there are none, Docker has miscounted them: restart Docker, then repeat this.',
+        ...(error.detail === undefined ? {} : { detail: error.detail }),
+      });
+    }
+    throw error;
+  }
+}
+
+/** All subnets of all networks, IPv4 and IPv6. */
+export async function subnets(api: DockerApi): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
+  const networks = await api.json<NetworkAnswer[]>({ method: 'GET', path: '/networks', what: 'list networks' });
+  return networks.flatMap((network) =>
+    (network.IPAM?.Config ?? []).flatMap(({ Subnet: subnet }) =>
+      subnet === undefined || subnet === '' ? [] : [{ subnet, name: network.Name }],
+    ),
+  );
+}
+
+/** Networks with Quorate's label, sorted by name, of one lab or of all. */
+export async function listNetworks(api: DockerApi, lab?: string): Promise<readonly FoundNetwork[]> {
+  const networks = await api.json<NetworkAnswer[]>({
+    method: 'GET',
+    path: '/networks',
+    query: { filters: { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] } },
+    what: 'list networks',
+  });
+  // Docker returns them in random order.
+  return networks
+    .map((network) => ({
+      id: network.Id,
+      name: network.Name,
+      lab: network.Labels?.[label.lab] ?? '',
+      subnet: network.IPAM?.Config?.[0]?.Subnet ?? '',
+      labels: network.Labels ?? {},
+      ...((network.Links ?? []).length === 0 ? {} : { links: network.Links ?? [] }),
+    }))
+    .toSorted((a, b) => compareNames(a.name, b.name) || compareNames(a.id, b.id));
+}
+
+/**
+ * Attaches a node to a network with a static address. Succeeds if it is already attached. Retries while the node still has a route to this
+ * network from before it was detached.
+ */
+export async function connect(api: DockerApi, id: string, network: string, address: string): Promise<void> {
+  try {
+    const attach = () =>
+      api.json({
+        method: 'POST',
+        path: `/networks/${encodeURIComponent(network)}/connect`,
+        body: { Container: id, EndpointConfig: { IPAMConfig: { IPv4Address: address } } },
+        what: `attach the node to ${network}`,
+      });
+    await retryWhile(/conflicts with existing route/i, routeTimeout, () => retryWhileAmbiguous(attach));
+  } catch (error) {
+    if (!hasDetail(error, /already exists in network|already (connected|attached)|is already/i)) throw error;
+  }
+}
+
+/** Detaches a node. Succeeds if it is not attached. */
+export async function disconnect(api: DockerApi, id: string, network: string): Promise<void> {
+  try {
+    await api.json({
+      method: 'POST',
+      path: `/networks/${encodeURIComponent(network)}/disconnect`,
+      body: { Container: id, Force: false },
+      what: `detach the node from ${network}`,
+    });
+  } catch (error) {
+    if (!hasDetail(error, /is not connected to/i)) throw error;
+  }
+}
+
+function hasDetail(error: unknown, words: RegExp): boolean {
+  return error instanceof LabError && words.test(error.detail ?? '');
+}

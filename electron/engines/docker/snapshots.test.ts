@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import type { DockerApi, EngineCall } from './api.ts';
+import { EngineTimeout } from './errors.ts';
+import { listSnapshots } from './snapshots.ts';
+import { label } from '../labels.ts';
+
+const labels = { [label.snapshotOf]: 'a', [label.snapshot]: 'first' };
+const copy = { Name: 'copy', Labels: { ...labels, [label.node]: 'node-1', [label.copyOf]: 'data' } };
+
+/** An engine with a saved node of 10 bytes, and a copy of its volume. */
+function engineThat(measures: (call: EngineCall) => object): DockerApi {
+  const json = async (call: EngineCall) => {
+    if (call.path === '/system/df') return measures(call);
+    if (call.path === '/volumes') return { Volumes: [copy] };
+    if (call.path.endsWith('/history')) return [{ Size: 10 }];
+    return [{ Id: 'disk', RepoTags: ['quorate-snapshot/a/node-1:first'], Labels: labels }];
+  };
+  return { json } as unknown as DockerApi;
+}
+
+const unmeasured = [{ saved: [{ node: 'node-1', bytes: 10, unmeasured: true }] }];
+
+it('measures volumes, and nothing else, only if it is asked to', async () => {
+  const queries: unknown[] = [];
+  const api = engineThat(({ query }) => {
+    queries.push(query);
+    return { Volumes: [{ Name: 'copy', UsageData: { Size: 5 } }] };
+  });
+  expect(await listSnapshots(api)).toMatchObject(unmeasured);
+  expect((await listSnapshots(api, 'a', { measure: true }))[0]?.saved).toEqual([{ node: 'node-1', bytes: 15 }]);
+  expect(queries).toEqual([{ type: 'volume' }]);
+});
+
+it('lists a snapshot that cannot be measured', async () => {
+  const api = engineThat(({ what }) => {
+    throw new EngineTimeout(what, 10_000);
+  });
+  expect(await listSnapshots(api, 'a', { measure: true })).toMatchObject(unmeasured);
+});

@@ -1,0 +1,245 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { DockerApi } from './api.ts';
+import { copyVolume } from './copy-volume.ts';
+import { allImages } from './images.ts';
+import { volumeSizes } from './volume-sizes.ts';
+import { removeVolume, volumes, volumesOf } from './volumes.ts';
+import type { FoundSnapshot, NodeSpec, SnapshotId, SnapshotWork } from '../engine.ts';
+import { label } from '../labels.ts';
+import { recordVolume, savedImage, savedVolume, snapshotNote } from '../snapshot-names.ts';
+
+/**
+ * A snapshot consists of an empty volume whose label is the record, an image committed from the container of each node, and a copy of each
+ * of its volumes. The image is created last, so a node is completely saved if its image exists.
+ */
+
+/** Milliseconds to save the disk of a node. Most nodes have changed about 0.3 MB. */
+const commitTimeout = 120_000;
+
+const labelsOf = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
+
+interface VolumeAnswer {
+  readonly Name: string;
+  readonly Labels: Readonly<Record<string, string>> | null;
+}
+
+interface ImageAnswer {
+  readonly Id: string;
+  readonly RepoTags: readonly string[] | null;
+  readonly Labels: Readonly<Record<string, string>> | null;
+}
+
+/** @throws LabError 'engine/conflict' if the lab already has a snapshot with that name */
+export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record: string): Promise<void> {
+  const found = await listSnapshots(api, snapshot.lab);
+  if (found.some(({ name }) => name === snapshot.name))
+    throw new LabError('engine/conflict', `${snapshot.lab} already has a snapshot named ${snapshot.name}.`);
+  await createVolume(api, recordVolume(snapshot), { ...labelsOf(snapshot), [label.record]: record });
+}
+
+/** Saves the volumes of a node, then its disk. */
+export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
+  const { node, image } = await imageOf(api, id, signal);
+  for (const volume of await volumesOf(api, id)) {
+    const copy = savedVolume(volume, snapshot);
+    await createVolume(api, copy, { ...labelsOf(snapshot), [label.node]: node, [label.copyOf]: volume });
+    await copyVolume(api, { image, from: volume, to: copy, snapshot }, signal);
+  }
+  signal.throwIfAborted();
+  await saveDisk(api, id, snapshot, signal);
+}
+
+/** The short name of a node, and its original image. */
+async function imageOf(
+  api: DockerApi,
+  id: string,
+  signal: AbortSignal,
+): Promise<{ readonly node: string; readonly image: string }> {
+  const { Config: config } = await api.json<{
+    readonly Config: { readonly Image: string; readonly Labels: Readonly<Record<string, string>> | null };
+  }>({ method: 'GET', path: `/containers/${id}/json`, what: 'inspect the node', signal });
+  return { node: config.Labels?.[label.node] ?? '', image: config.Labels?.[label.image] ?? config.Image };
+}
+
+/** Saves the disk of a node as an image. For virtual machines, this includes their volumes and their memory. */
+export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
+  const { node, image } = await imageOf(api, id, signal);
+  // The image inherits the labels of the container. Without a lab, a container started from it by hand is not a node of that lab.
+  const labels = { ...labelsOf(snapshot), [label.image]: image, [label.lab]: '' };
+  const tag = savedImage(snapshot, node);
+  const at = tag.lastIndexOf(':');
+  // Takes no signal: the engine would finish a cancelled commit and leave its image behind.
+  await api.json({
+    method: 'POST',
+    path: '/commit',
+    query: {
+      container: id,
+      repo: tag.slice(0, at),
+      tag: tag.slice(at + 1),
+      // The caller has paused all nodes together. Docker also accepts `0` here, Podman only `false`.
+      pause: false,
+      // One instruction per label: Podman ignores a second label in an instruction.
+      changes: Object.entries(labels)
+        .map(([key, value]) => `LABEL ${key}="${value}"`)
+        .join('\n'),
+    },
+    // Podman refuses a call without a body.
+    body: {},
+    what: `save the disk of ${node}`,
+    timeout: commitTimeout,
+  });
+}
+
+export async function listSnapshots(
+  api: DockerApi,
+  lab?: string,
+  { measure = false }: { readonly measure?: boolean } = {},
+): Promise<readonly FoundSnapshot[]> {
+  const { volumes: ownVolumes, images } = await partsOf(api, lab);
+  const isCopy = ({ Labels: labels }: VolumeAnswer) => labels?.[label.copyOf] !== undefined;
+  const sizes = measure && ownVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
+  const snapshots = new Map(
+    [...ownVolumes, ...images].map((part) => [JSON.stringify(snapshotOf(part)), snapshotOf(part)]),
+  );
+  const found = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
+    const own = ownVolumes.filter((volume) => isPart(volume, snapshot));
+    const saved = images
+      .filter((image) => isPart(image, snapshot))
+      .map(async (image) => {
+        const node = nodeOf(image) ?? '';
+        const data = own.filter((volume) => isCopy(volume) && volume.Labels?.[label.node] === node);
+        const bytes = data.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
+        const unmeasured = data.some(({ Name: name }) => !sizes.has(name));
+        return { node, bytes: bytes + (await ownBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
+      });
+    const record = own.map(({ Labels: labels }) => labels?.[label.record]).find((one) => one !== undefined);
+    const note = own.find(({ Name: name }) => name === snapshotNote(snapshot.lab))?.Labels?.[label.underWay];
+    const underWay = note === 'take' || note === 'restore' ? note : null;
+    return { ...snapshot, record: record ?? null, saved: await Promise.all(saved), underWay };
+  });
+  return Promise.all(found);
+}
+
+/**
+ * Removes the record last, so that an interrupted removal can be repeated. An image that a node still runs on only loses its name. It is
+ * removed with the last such node (`removeUnusedDisk`).
+ */
+export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
+  const { volumes: ownVolumes, images } = await partsOf(api, snapshot.lab);
+  for (const image of images.filter((one) => isPart(one, snapshot))) {
+    await removeName(api, kind, savedImage(snapshot, nodeOf(image) ?? ''));
+    await removeUnusedDisk(api, image.Id);
+  }
+  const names = ownVolumes.filter((volume) => isPart(volume, snapshot)).map(({ Name: name }) => name);
+  const record = recordVolume(snapshot);
+  for (const name of [...names.filter((one) => one !== record), record]) await removeVolume(api, name);
+}
+
+/** Volumes and named images that belong to snapshots, of one lab or of all. Filters by one label, since Podman finds nothing by two. */
+async function partsOf(
+  api: DockerApi,
+  lab?: string,
+): Promise<{ readonly volumes: readonly VolumeAnswer[]; readonly images: readonly ImageAnswer[] }> {
+  const filters = { label: [lab === undefined ? label.snapshotOf : `${label.snapshotOf}=${lab}`] };
+  const query = { filters };
+  const [{ Volumes: found }, images] = await Promise.all([
+    api.json<{ readonly Volumes: readonly VolumeAnswer[] | null }>({
+      method: 'GET',
+      path: '/volumes',
+      query,
+      what: 'list snapshots',
+    }),
+    allImages<ImageAnswer>(api, filters),
+  ]);
+  return { volumes: found ?? [], images: images.filter((image) => nodeOf(image) !== null) };
+}
+
+const snapshotOf = ({ Labels: labels }: Pick<VolumeAnswer, 'Labels'>): SnapshotId => ({
+  lab: labels?.[label.snapshotOf] ?? '',
+  name: labels?.[label.snapshot] ?? '',
+});
+
+function isPart(part: Pick<VolumeAnswer, 'Labels'>, { lab, name }: SnapshotId): boolean {
+  const of = snapshotOf(part);
+  return of.lab === lab && of.name === name;
+}
+
+export async function noteSnapshot(api: DockerApi, snapshot: SnapshotId, work: SnapshotWork | null): Promise<void> {
+  const note = snapshotNote(snapshot.lab);
+  if ((await volumes(api, snapshot.lab)).includes(note)) await removeVolume(api, note);
+  if (work === null) return;
+  await createVolume(api, note, { ...labelsOf(snapshot), [label.lab]: snapshot.lab, [label.underWay]: work });
+}
+
+/** Copies the saved data into the new volumes of a node. @throws LabError 'engine/not-found' if the snapshot does not have this node */
+export async function fillVolumes(
+  api: DockerApi,
+  { lab, node, volumes: own = [], snapshot: name = '' }: NodeSpec,
+  signal: AbortSignal,
+): Promise<void> {
+  if (own.length === 0) return;
+  const snapshot = { lab, name };
+  const { Config: config } = await api.json<{ readonly Config: Pick<ImageAnswer, 'Labels'> }>({
+    method: 'GET',
+    path: `/images/${savedImage(snapshot, node)}/json`,
+    what: 'inspect a saved disk',
+    signal,
+  });
+  // The original node image, since a container of the saved disk would inherit the labels of a node.
+  const image = config.Labels?.[label.image] ?? '';
+  const copies = own.map((volume) => ({ image, from: savedVolume(volume.name, snapshot), to: volume.name, snapshot }));
+  await Promise.all(copies.map((copy) => copyVolume(api, copy, signal)));
+}
+
+/** Removes the image of a saved disk if it has no name and no node runs on it. */
+export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise<void> {
+  const path = `/images/${imageId}`;
+  const image = await api.json<Partial<ImageAnswer>>({
+    method: 'GET',
+    path: `${path}/json`,
+    what: 'inspect a saved disk',
+    accept: [404],
+  });
+  if (image.Id === undefined || (image.RepoTags ?? []).length > 0) return;
+  // 409: another node runs on it, or a later snapshot is based on it.
+  await api.json({ method: 'DELETE', path, what: 'remove a saved disk', accept: [404, 409] });
+}
+
+/** Removes the name of an image, even while a node runs on it. In Podman, a forced removal would also remove the node. */
+async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string): Promise<void> {
+  const what = `remove ${tag}`;
+  if (kind === 'docker')
+    await api.json({ method: 'DELETE', path: `/images/${tag}`, query: { force: true }, what, accept: [404] });
+  else
+    await api.json({
+      method: 'POST',
+      path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`,
+      what,
+      accept: [404],
+    });
+}
+
+async function createVolume(api: DockerApi, name: string, labels: Readonly<Record<string, string>>): Promise<void> {
+  await api.json({
+    method: 'POST',
+    path: '/volumes/create',
+    body: { Name: name, Labels: labels },
+    what: `create the volume ${name}`,
+  });
+}
+
+/** The node whose disk is saved in an image; null if the image has no name any more. Podman adds a registry to image names. */
+function nodeOf({ RepoTags: tags }: ImageAnswer): string | null {
+  const named = (tags ?? []).map((tag) => /(?:^|\/)quorate-snapshot\/[^/]+\/([^/:]+):/.exec(tag)?.[1]);
+  return named.find((node) => node !== undefined) ?? null;
+}
+
+/** Size of the top layer of an image: what the node changed on its disk. */
+async function ownBytes(api: DockerApi, id: string): Promise<number> {
+  const layers = await api.json<readonly { readonly Size: number }[]>({
+    method: 'GET',
+    path: `/images/${id}/history`,
+    what: 'measure a saved disk',
+  });
+  return layers[0]?.Size ?? 0;
+}

@@ -1,0 +1,294 @@
+import { setTimeout } from 'node:timers/promises';
+import type { EngineHealth, EngineNote, PlaceInfo } from '../../../shared/model/engine.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+import { notReady } from '../discovery/detect.ts';
+import type { Engine, EngineTraits, Found } from '../engine.ts';
+import { EngineWatch } from './engine-watch.ts';
+import { looking } from '../discovery/explain-failure.ts';
+import { thisHost, type Host } from '../../lib/host.ts';
+import type { KeptLabs } from './kept-labs.ts';
+import { Member } from './connected-engine.ts';
+import type { Detected, Place } from '../place.ts';
+import { allPlaces } from '../discovery/places.ts';
+
+/** Milliseconds that a search waits for engines which had labs before. Later their labs are shown as unreachable until they respond. */
+const keptTimeout = 10_000;
+
+const containerEngines: readonly EngineTraits['kind'][] = ['docker', 'podman', 'fake'];
+
+/**
+ * The engines in use: the main one, which is the first that a search found, and those that responded to the same search, have labs, or were
+ * chosen since. Usually there is one.
+ */
+export class EnginePlaces {
+  readonly #main: Member;
+  readonly #host: Host;
+  readonly #kept: KeptLabs | null;
+  #others: readonly Member[] = [];
+  /** The members at the last change, and whether they responded. */
+  #before: ReadonlyMap<Member, boolean> = new Map();
+  #opening: Promise<void> | null = null;
+  readonly #healthListeners = new Set<(health: EngineHealth) => void>();
+  readonly #moreListeners = new Set<() => void>();
+  readonly #connecting = new Map<string, Promise<Member>>();
+
+  /**
+   * @param options `main`: how the main engine is found. `kept`: the labs of earlier processes, whose engines are asked, too
+   */
+  constructor(
+    options: {
+      readonly main?: EngineWatch | undefined;
+      readonly kept?: KeptLabs | undefined;
+      readonly host?: Host;
+    } = {},
+  ) {
+    const { main = new EngineWatch(), kept = null, host = thisHost() } = options;
+    this.#host = host;
+    this.#kept = kept;
+    this.#main = new Member(main, kept);
+    let before: Detected | null = null;
+    main.onChange(() => {
+      const { found } = main;
+      if (found !== before) for (const other of found?.others ?? []) this.#add(other);
+      before = found;
+      this.#changed();
+    });
+  }
+
+  /** The engine that was found first. */
+  get main(): Engine {
+    return this.#main.engine;
+  }
+
+  /** The main one first. */
+  get members(): readonly Member[] {
+    return [this.#main, ...this.#others];
+  }
+
+  /** The engine for new labs if nothing else is chosen: the main one, or while it does not respond, the first other container engine. */
+  get preferred(): Member {
+    return (
+      this.members.find(({ isReady, engine }) => isReady && containerEngines.includes(engine.traits.kind)) ?? this.#main
+    );
+  }
+
+  /** The health of the preferred engine, with notes about labs that are hidden. */
+  current(): EngineHealth {
+    const health = this.preferred.watch.current();
+    const notes = [...(health.notes ?? []), ...this.members.flatMap(hiddenLabs)];
+    return notes.length === 0 ? health : { ...health, notes };
+  }
+
+  /** Checks all engines, or searches for one. Returns the health of the preferred one. */
+  async look(): Promise<EngineHealth> {
+    await Promise.all(this.members.map(({ watch }) => watch.look()));
+    await (this.#opening ??= this.#openKept());
+    return this.current();
+  }
+
+  /** Resolves when the engines that had labs before were asked. Immediately if no search has begun. */
+  async opened(): Promise<void> {
+    await this.#opening;
+  }
+
+  /** Calls the listener at each change of the health of an engine, with that of the preferred one. Returns a function that removes it. */
+  onChange(listener: (health: EngineHealth) => void): () => void {
+    this.#healthListeners.add(listener);
+    return () => this.#healthListeners.delete(listener);
+  }
+
+  /** Calls the listener when there is another engine, or one responds again. Returns a function that removes it. */
+  onMore(listener: () => void): () => void {
+    this.#moreListeners.add(listener);
+    return () => this.#moreListeners.delete(listener);
+  }
+
+  /** Resolves as soon as an engine responds. Rejects when the signal fires. */
+  async whenReady(signal: AbortSignal): Promise<void> {
+    const isReady = () => this.members.some((member) => member.isReady);
+    if (isReady()) return;
+    await new Promise<void>((resolve, reject) => {
+      const undo = this.onMore(() => {
+        if (!isReady()) return;
+        undo();
+        signal.removeEventListener('abort', stop);
+        resolve();
+      });
+      const stop = () => {
+        undo();
+        reject(new LabError('cancelled', 'Cancelled.'));
+      };
+      signal.addEventListener('abort', stop, { once: true });
+      if (signal.aborted) stop();
+    });
+  }
+
+  /** The engine at a place. Connects to it if it is not in use yet. @throws LabError 'input/unknown' | 'engine/*' with the field `on` */
+  async at(name: string): Promise<Member> {
+    await this.#mainFound();
+    const known = this.members.find(({ place }) => place?.name === name);
+    if (known !== undefined) {
+      if (!known.isReady) throwUnlessReady(await known.watch.look());
+      return known;
+    }
+    const connecting = this.#connecting.get(name) ?? this.#connect(name).finally(() => this.#connecting.delete(name));
+    this.#connecting.set(name, connecting);
+    return connecting;
+  }
+
+  /**
+   * The places that users can choose, those in use first.
+   * @param check whether to connect to each, to report its health
+   */
+  async list(check: boolean): Promise<readonly PlaceInfo[]> {
+    await this.#mainFound();
+    const used = this.members.flatMap(({ place }) => place ?? []);
+    const unused = (await allPlaces(this.#host)).filter(({ name }) => used.every((one) => one.name !== name));
+    const offered = await Promise.all(unused.map(async (place) => (await place.isOffered?.()) ?? true));
+    const all = [...used, ...unused.filter((_place, index) => offered[index])];
+    return Promise.all(
+      all.map(async ({ name, title }) => ({
+        name,
+        title,
+        isDefault: name === this.preferred.place?.name,
+        ...(check ? { health: await this.#healthOf(name) } : {}),
+      })),
+    );
+  }
+
+  /** Forgets the engines that were removed from this machine, e.g. their Docker context. Returns the names of the labs that they had. */
+  async forgetRemoved(): Promise<readonly string[]> {
+    const places = await allPlaces(this.#host);
+    const isThere = await Promise.all(
+      this.#others.map(async ({ isReady, place }) => {
+        const known = places.find(({ name }) => name === place?.name);
+        return isReady || (known !== undefined && ((await known.isOffered?.()) ?? true));
+      }),
+    );
+    const removed = this.#others.filter((_member, index) => isThere[index] === false);
+    const labs = removed.flatMap(({ last }) => [...last.nodes, ...last.networks].map(({ lab }) => lab));
+    for (const member of removed) member.forget();
+    this.#others = this.#others.filter((member) => !removed.includes(member));
+    await Promise.all(removed.map(({ watch }) => watch.close()));
+    return [...new Set(labs)];
+  }
+
+  async close(): Promise<void> {
+    this.#moreListeners.clear();
+    await this.#kept?.written();
+    await Promise.all(this.members.map(({ watch }) => watch.close()));
+  }
+
+  /** Until then, it is not known at which place the main engine is. */
+  async #mainFound(): Promise<void> {
+    if (this.#main.watch.current().state === 'looking') await this.#main.watch.look();
+  }
+
+  /** Asks the engines that had labs when another process last used them. */
+  async #openKept(): Promise<void> {
+    const kept = (await this.#kept?.read()) ?? new Map<string, Found>();
+    const unused = [...kept].filter(([name]) => this.members.every(({ place }) => place?.name !== name));
+    if (unused.length === 0) return;
+    const places = await allPlaces(this.#host);
+    const searches = unused.map(async ([name, last]) => {
+      const place = places.find((one) => one.name === name) ?? removedPlace(name);
+      const connect = () => this.#connectTo(place);
+      const unknown = { health: looking, engine: null, place, again: connect, close: () => Promise.resolve() };
+      const member = new Member(new EngineWatch(connect, unknown), this.#kept, last);
+      await Promise.race([member.watch.keepLooking(), setTimeout(keptTimeout, undefined, { ref: false })]);
+      this.#use(member);
+    });
+    await Promise.all(searches);
+  }
+
+  async #connect(name: string): Promise<Member> {
+    const places = await allPlaces(this.#host);
+    const place = places.find((one) => one.name === name);
+    if (place === undefined) throw unknownPlace(name, [...new Set(places.map((one) => one.name))]);
+    const detected = await this.#connectTo(place);
+    throwUnlessReady(detected.health);
+    return this.#add(detected);
+  }
+
+  async #connectTo(place: Place): Promise<Detected> {
+    const detected = await place.connect(this.#main.engine);
+    return { ...detected, place, again: detected.again ?? (() => this.#connectTo(place)) };
+  }
+
+  /** Does not keep the connection to an engine that is not in use. */
+  async #healthOf(name: string): Promise<EngineHealth> {
+    const member = this.members.find(({ place }) => place?.name === name);
+    if (member !== undefined) return member.watch.look();
+    const place = (await allPlaces(this.#host)).find((one) => one.name === name) ?? removedPlace(name);
+    if (place.look !== undefined) return place.look();
+    const { health, close } = await place.connect(this.#main.engine);
+    await close();
+    return health;
+  }
+
+  /** Returns the existing member if this is another way to the same engine. */
+  #add(detected: Detected): Member {
+    const member = new Member(new EngineWatch(() => Promise.resolve(detected), detected), this.#kept);
+    const same = this.members.find((one) => one.isSame(member));
+    if (same === undefined) this.#use(member);
+    else void member.watch.close();
+    return same ?? member;
+  }
+
+  #use(member: Member): void {
+    this.#others = [...this.#others, member];
+    member.watch.onChange(() => this.#changed());
+    this.#changed();
+  }
+
+  #changed(): void {
+    const doubles = this.#others.filter((one) => this.members.find((member) => member.isSame(one)) !== one);
+    this.#others = this.#others.filter((one) => !doubles.includes(one));
+    for (const { watch } of doubles) void watch.close();
+    const before = this.#before;
+    this.#before = new Map(this.members.map((member) => [member, member.isReady]));
+    const hasMore = this.members.some((member) => !before.has(member) || (member.isReady && !before.get(member)));
+    // First, so that a listener that asks for all labs gets those of the new engine.
+    if (hasMore) for (const listener of [...this.#moreListeners]) listener();
+    for (const listener of [...this.#healthListeners]) listener(this.current());
+  }
+}
+
+function hiddenLabs({ hidden, place }: Member): readonly EngineNote[] {
+  if (hidden.length === 0 || place === null) return [];
+  const message = `${place.title} has another lab named ${hidden.join(', ')}, which is not shown.`;
+  const variable = ['docker', 'podman'].includes(place.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';
+  return [
+    { message, why: 'An engine before it has a lab of the same name.', fix: `${variable}=${place.name} quorate list` },
+  ];
+}
+
+/** E.g. a Docker context that was removed, but had labs. */
+function removedPlace(name: string): Place {
+  const message = `There is no engine named ${name} any more.`;
+  const health: EngineHealth = { ...looking, state: 'missing', message };
+  return {
+    name,
+    title: name,
+    connect: () => Promise.resolve({ health, engine: null, close: () => Promise.resolve() }),
+  };
+}
+
+function throwUnlessReady(health: EngineHealth): void {
+  if (health.state === 'ready') return;
+  const { code, message, fix, detail } = notReady(health);
+  throw new LabError(code, message, {
+    field: 'on',
+    ...(fix === undefined ? {} : { fix }),
+    ...(detail === undefined ? {} : { detail }),
+  });
+}
+
+function unknownPlace(name: string, names: readonly string[]): LabError {
+  const near = didYouMean(name, names);
+  return new LabError('input/unknown', `There is no engine named "${name}".`, {
+    field: 'on',
+    fix: near === null ? `Available engines: ${names.join(', ')}.` : `Did you mean ${near}?`,
+  });
+}

@@ -1,0 +1,102 @@
+import { beforeEach, expect, it } from 'vitest';
+import type { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
+import { deferred } from '../../lib/deferred.ts';
+import { EnginePlaces } from './engine-places.ts';
+import { EngineWatch } from './engine-watch.ts';
+import type { EngineEvent, JoinedEngine } from '../engine.ts';
+import { addNode, found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
+import { joinEngines } from './joined-engine.ts';
+
+const { signal } = new AbortController();
+
+let docker: FakeEngine;
+let podman: FakeEngine;
+let places: EnginePlaces;
+let engine: JoinedEngine;
+let ids: { a: string; b: string };
+
+beforeEach(async () => {
+  docker = runningEngine('docker');
+  podman = runningEngine('podman');
+  ids = { a: await addNode(docker, 'a'), b: await addNode(podman, 'b') };
+  const other = await found(podman, 'podman');
+  places = new EnginePlaces({ main: new EngineWatch(() => found(docker, 'docker', [other])) });
+  engine = joinEngines(places);
+  await places.look();
+});
+
+it('lists the labs of all engines with their places, and passes each call to the engine that has the lab or node', async () => {
+  const { nodes, missing } = await engine.list();
+  expect(nodes.map(({ name, place }) => [name, place?.name])).toEqual([
+    ['a-node-1', 'docker'],
+    ['b-node-1', 'podman'],
+  ]);
+  expect(missing).toEqual([]);
+  await engine.pause(ids.b);
+  expect((await engine.look(ids.b))?.state).toBe('paused');
+  expect(docker.calls).not.toContain('pause b-node-1');
+  expect((await engine.of('b')).traits.cli).toBe('podman');
+  expect((await engine.of('new')).traits.cli).toBe('docker');
+  expect((await engine.at('podman')).traits.cli).toBe('podman');
+  expect((await engine.subnets()).map(({ name }) => name)).toEqual(['a-mgmt', 'b-mgmt']);
+});
+
+it('shows the nodes of an engine that went away as unreachable, and those of the others as they are', async () => {
+  await engine.list();
+  podman.goAway();
+  await places.look();
+  const { nodes, missing } = await engine.list();
+  expect(nodes.map(({ name, state }) => [name, state])).toEqual([
+    ['a-node-1', 'running'],
+    ['b-node-1', 'unreachable'],
+  ]);
+  expect(missing).toEqual([]);
+  expect((await engine.list('b')).missing).toEqual(['The engine is away.']);
+  await expect(engine.start(ids.b)).rejects.toMatchObject({ code: 'engine/unreachable' });
+  docker.goAway();
+  await places.look();
+  expect((await engine.list()).missing).toHaveLength(2);
+});
+
+it('uses the next container engine for new labs while the main one does not respond', async () => {
+  docker.goAway();
+  expect((await places.look()).state).toBe('ready');
+  expect((await engine.at()).traits.cli).toBe('podman');
+  docker.comeBack();
+  await places.look();
+  expect((await engine.at()).traits.cli).toBe('docker');
+});
+
+it('follows the events of all engines, and ends them when another engine responds', async () => {
+  podman.goAway();
+  await places.look();
+  const seen: string[] = [];
+  const ended = deferred();
+  const see = (event: EngineEvent) => seen.push(`${event.action} ${event.lab}`);
+  await engine.events(see, ended.resolve, signal);
+  await docker.pause(ids.a);
+  podman.comeBack();
+  await places.look();
+  await ended.promise;
+  await engine.events(see, () => undefined, signal);
+  await podman.pause(ids.b);
+  expect(seen).toEqual(['pause a', 'pause b']);
+});
+
+it('leaves out a lab whose name another engine already has, and says so', async () => {
+  await addNode(podman, 'a');
+  const { nodes } = await engine.list();
+  expect(nodes.map(({ name, place }) => [name, place?.name])).toEqual([
+    ['a-node-1', 'docker'],
+    ['b-node-1', 'podman'],
+  ]);
+  expect(places.current().notes).toMatchObject([{ fix: 'QUORATE_ENGINE=podman quorate list' }]);
+});
+
+it('names the engines that there are if one is unknown', async () => {
+  await expect(engine.at('pdman')).rejects.toMatchObject({
+    code: 'input/unknown',
+    field: 'on',
+    fix: 'Did you mean podman?',
+  });
+});

@@ -1,0 +1,23 @@
+import type { Host } from '../../lib/host.ts';
+import type { Place } from '../place.ts';
+import { lookForQemu } from './health.ts';
+import { openVmEngine } from './vm.ts';
+
+/** The place for labs whose nodes are virtual machines on this computer. It is always offered, since its health says what is missing. */
+export function vmPlace(host: Host): Place {
+  const place = { name: 'vm', title: 'Virtual machines' };
+  return {
+    ...place,
+    look: async () => (await lookForQemu(host)).health,
+    connect: async (containers) => {
+      const { health, accelerator } = await lookForQemu(host);
+      if (accelerator === null) return { health, engine: null, close: () => Promise.resolve() };
+      const engine = await openVmEngine({ host, accelerator, containers });
+      const close = () => {
+        engine.close();
+        return Promise.resolve();
+      };
+      return { health, engine, close, place };
+    },
+  };
+}
