@@ -2,7 +2,7 @@ import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import type { RecipeCard, TopicValue } from '../shared/rpc/rpc.ts';
 import { labDocuments } from './labs/documents.ts';
-import type { DrillHistory } from './drills/kept-drills.ts';
+import type { DrillHistory } from './drills/drill-history.ts';
 import type { JoinedEngine } from './engines/engine.ts';
 import type { EnginePlaces } from './engines/routing/engine-places.ts';
 import type { Images } from './images/images.ts';

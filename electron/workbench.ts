@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { drillsFile, DrillHistory } from './drills/kept-drills.ts';
+import { drillsFile, DrillHistory } from './drills/drill-history.ts';
 import type { JoinedEngine } from './engines/engine.ts';
 import { EnginePlaces } from './engines/routing/engine-places.ts';
 import type { EngineWatch } from './engines/routing/engine-watch.ts';

@@ -1,5 +1,5 @@
 import type { Millis } from '../../shared/model/lab.ts';
-import type { Remote } from './canary-link.ts';
+import type { Remote } from '../products/ovn/client/connection.ts';
 import type { CanaryProtocol, Connection } from './canary-protocol.ts';
 
 /** Time between two writes, in ms. */

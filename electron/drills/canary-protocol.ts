@@ -1,8 +1,8 @@
 import type { Millis } from '../../shared/model/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
-import { CanaryLink, type Answer, type Remote } from './canary-link.ts';
-import * as ovsdbRows from './canary-rows.ts';
-import type { TimedStream } from './timed-stream.ts';
+import { CanaryLink, type Answer, type Remote } from '../products/ovn/client/connection.ts';
+import * as ovsdbRows from '../products/ovn/client/rows.ts';
+import type { TimedStream } from '../products/ovn/client/timed-stream.ts';
 
 /** One connection of the canary to a server. */
 export interface Connection {

@@ -4,7 +4,7 @@ import type { Millis } from '../../shared/model/lab.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
 import { CanaryConnections, canaryPace } from './canary-connections.ts';
-import type { Answer, Remote } from './canary-link.ts';
+import type { Answer, Remote } from '../products/ovn/client/connection.ts';
 import type { CanaryProtocol, Connection } from './canary-protocol.ts';
 import type { Attempt } from './measure.ts';
 

@@ -1,7 +1,7 @@
 import type { PathView, Tick } from '../../shared/model/drill.ts';
 import type { LabView, LogicalPortView, Millis } from '../../shared/model/lab.ts';
 import type { NodeSockets } from '../nodes/node-sockets.ts';
-import { gatewaysOn } from './gateways.ts';
+import { gatewaysOn } from '../products/ovn/client/workloads.ts';
 
 /** Two logical ports on two surviving nodes. */
 export interface PingEndpoints {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
-import { deleteRows, insertMark } from './canary-rows.ts';
+import { deleteRows, insertMark } from '../products/ovn/client/rows.ts';
 import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../test/fakes/drills/drill.ts';
 import { TestServers } from '../../test/fakes/drills/servers.ts';
 

@@ -6,7 +6,7 @@ import { canaryPace } from './canary-connections.ts';
 import type { Canary } from './canary.ts';
 import { Changes } from './changes.ts';
 import { isInterrupted, type DataPath } from './data-path.ts';
-import { gatewayLeft } from './gateways.ts';
+import { gatewayLeft } from '../products/ovn/client/workloads.ts';
 import { Laps } from './laps.ts';
 import { refuseOthers } from './leftovers.ts';
 import { writesContinue, ticksOf, wasInterrupted } from './measure.ts';

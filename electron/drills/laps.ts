@@ -2,7 +2,7 @@ import { lapOf, type Lap } from '../../shared/model/drill.ts';
 import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
 import { holdersOf } from '../../shared/model/holders.ts';
 import type { LabView, Millis } from '../../shared/model/lab.ts';
-import { gatewaysOn } from './gateways.ts';
+import { gatewaysOn } from '../products/ovn/client/workloads.ts';
 import { leaderOf } from './roles.ts';
 
 /**

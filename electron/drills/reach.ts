@@ -6,9 +6,9 @@ import type { Engine, FoundNode } from '../engines/engine.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { NodeSockets } from '../nodes/node-sockets.ts';
 import type { Canary as CanaryPlan, LabNow } from '../recipes/recipe.ts';
-import type { Remote } from './canary-link.ts';
+import type { Remote } from '../products/ovn/client/connection.ts';
 import { ovsdbProtocol, type CanaryProtocol } from './canary-protocol.ts';
-import { postgresProtocol } from './postgres-protocol.ts';
+import { postgresProtocol } from '../products/postgres/test-client.ts';
 
 /** Finds a node's container. @throws LabError 'engine/not-found' */
 export function foundNode(lab: LabNow, node: string): FoundNode {

@@ -2,7 +2,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
-import type { Remote } from '../drills/canary-link.ts';
+import type { Remote } from '../products/ovn/client/connection.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';

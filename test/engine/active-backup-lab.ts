@@ -1,6 +1,6 @@
-import { healthStep } from '../../electron/products/ovn/active-backup/health.ts';
+import { healthStep } from '../../electron/products/ovn/active-backup/health-step.ts';
 import { ovnActiveBackup } from '../../electron/products/ovn/active-backup/ovn-active-backup.ts';
-import { places } from '../../electron/products/ovn/active-backup/present.ts';
+import { places } from '../../electron/products/ovn/active-backup/server-state.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 
 export const kind = 'ovn-active-backup';

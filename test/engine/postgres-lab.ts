@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { healthStep } from '../../electron/products/postgres/health.ts';
+import { healthStep } from '../../electron/products/postgres/health-step.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
-import { databaseOf, replicaOn, responds } from '../../electron/products/postgres/present.ts';
+import { databaseOf, replicaOn, responds } from '../../electron/products/postgres/server-state.ts';
 import type { WireError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';

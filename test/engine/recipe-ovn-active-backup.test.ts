@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { missingRoles } from '../../electron/products/ovn/active-backup/health.ts';
+import { missingRoles } from '../../electron/products/ovn/active-backup/health-step.ts';
 import { followingOf } from '../../shared/verdict/activity.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';

@@ -5,7 +5,7 @@ import { commandsStep, on } from '../../recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes } from '../../recipes/lab-objects.ts';
 import type { Lab } from '../../recipes/recipe.ts';
 import { forms, steps } from '../postgres/deploy.ts';
-import { databaseOf, hostOf, placeAt, primaryOf } from '../postgres/present.ts';
+import { databaseOf, hostOf, placeAt, primaryOf } from '../postgres/server-state.ts';
 import {
   allowHosts,
   install,

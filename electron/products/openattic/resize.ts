@@ -4,7 +4,7 @@ import { commandsStep, on } from '../../recipes/commands.ts';
 import { nodesStep } from '../../recipes/lab-objects.ts';
 import { consentToRemove, giveUpStored } from '../../recipes/losses.ts';
 import type { Lab } from '../../recipes/recipe.ts';
-import { databaseOf, placeAt, primaryOf } from '../postgres/present.ts';
+import { databaseOf, placeAt, primaryOf } from '../postgres/server-state.ts';
 import { removeSteps as removeServer } from '../postgres/resize.ts';
 import { healthStep, joinSteps } from './deploy.ts';
 import { hostNameOf, nodeKind, registered } from './hosts.ts';

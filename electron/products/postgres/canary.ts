@@ -15,7 +15,7 @@ import {
   stopServer,
 } from './commands.ts';
 import { setSynchronous } from './actions/synchronous.ts';
-import { databaseOf, hostOf, replicaOn } from './present.ts';
+import { databaseOf, hostOf, replicaOn } from './server-state.ts';
 
 /**
  * Clients know all servers, and standbys refuse their writes. A drill promotes a standby with the commands of an operator.

@@ -23,8 +23,8 @@ import {
   writePasswords,
   writeSettings,
 } from './commands.ts';
-import { healthStep } from './health.ts';
-import { databaseOf, hostOf, namesOf, placeAt, replicaOn } from './present.ts';
+import { healthStep } from './health-step.ts';
+import { databaseOf, hostOf, namesOf, placeAt, replicaOn } from './server-state.ts';
 
 /** The role of clients, and the name of their database. */
 export const client = 'app';

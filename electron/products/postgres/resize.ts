@@ -11,8 +11,8 @@ import { dataFolder } from './commands.ts';
 import { lossOf, readCopy } from './copies/compare.ts';
 import { askServer } from './copies/read-copy.ts';
 import { copyStep, nodeKind, passwordStep } from './deploy.ts';
-import { healthStep } from './health.ts';
-import { databaseOf, placeAt, primaryOf, replicaOn, responds } from './present.ts';
+import { healthStep } from './health-step.ts';
+import { databaseOf, placeAt, primaryOf, replicaOn, responds } from './server-state.ts';
 
 /** A new node becomes another standby. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {

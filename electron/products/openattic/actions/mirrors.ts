@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { hasMachines } from '../../../../shared/model/request.ts';
 import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import { hostOf } from '../../postgres/present.ts';
+import { hostOf } from '../../postgres/server-state.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 

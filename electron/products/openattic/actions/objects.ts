@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import { nodeOf } from '../../postgres/actions/asked.ts';
+import { nodeOf } from '../../postgres/actions/guards.ts';
 import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { hostNameOf } from '../hosts.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';

@@ -11,10 +11,10 @@ import {
   reloadServer,
 } from '../../postgres/commands.ts';
 import { copyStep, passwordStep } from '../../postgres/deploy.ts';
-import { runningNode } from '../../postgres/actions/asked.ts';
+import { runningNode } from '../../postgres/actions/guards.ts';
 import { promoteAction } from '../../postgres/actions/promote.ts';
-import { missingStandby, status } from '../../postgres/health.ts';
-import { databaseOf, primaryOf, replicaOn } from '../../postgres/present.ts';
+import { missingStandby, status } from '../../postgres/health-step.ts';
+import { databaseOf, primaryOf, replicaOn } from '../../postgres/server-state.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { client } from '../commands.ts';
 import { healthStep, pointStep } from '../deploy.ts';

@@ -14,9 +14,9 @@ import {
   type OvnDatabase,
   type Server,
 } from './commands.ts';
-import { placeFor } from './actions/asked.ts';
+import { placeFor } from './actions/guards.ts';
 import { activeAfter, demote, saveRoles, promote, repoint, sourcesNow } from './actions/change.ts';
-import { activeNodes, reaches } from './present.ts';
+import { activeNodes, reaches } from './server-state.ts';
 
 /** Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an operator. */
 export const canary: Canary = {

@@ -18,8 +18,8 @@ import {
   type Server,
   type Sources,
 } from './commands.ts';
-import { healthStep } from './health.ts';
-import { activeNodes, places as placesOf, replicaOn } from './present.ts';
+import { healthStep } from './health-step.ts';
+import { activeNodes, places as placesOf, replicaOn } from './server-state.ts';
 
 /** A node without privileges. */
 export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: [], pids: 256 });

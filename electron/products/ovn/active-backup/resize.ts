@@ -10,8 +10,8 @@ import { acceptLosses, consentToRemove, fileIfReadable } from '../../../recipes/
 import { databases, optionsFile } from './commands.ts';
 import { formChain, nodeKind, type Active } from './deploy.ts';
 import { compareStep } from './actions/keep-rows.ts';
-import { healthStep } from './health.ts';
-import { activeNodes, activeOf, places as placesOf, replicaOn, runningNodes, viewOf } from './present.ts';
+import { healthStep } from './health-step.ts';
+import { activeNodes, activeOf, places as placesOf, replicaOn, runningNodes, viewOf } from './server-state.ts';
 
 /** A new node becomes another backup. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {

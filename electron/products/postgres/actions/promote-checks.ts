@@ -10,7 +10,7 @@ import { rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
 import { askServer, type ServedCopy } from '../copies/read-copy.ts';
-import { hostOf, responds } from '../present.ts';
+import { hostOf, responds } from '../server-state.ts';
 import { checkLogin, provideSlot } from './standby-steps.ts';
 
 /** Who takes part in a promotion. */

@@ -17,9 +17,9 @@ import {
   startServer,
 } from '../commands.ts';
 import { steps } from '../deploy.ts';
-import { missingStandby, status } from '../health.ts';
-import { hostOf, replicaOn, responds } from '../present.ts';
-import { nodeOf, refuseBlocked, respondingDatabase } from './asked.ts';
+import { missingStandby, status } from '../health-step.ts';
+import { hostOf, replicaOn, responds } from '../server-state.ts';
+import { nodeOf, refuseBlocked, respondingDatabase } from './guards.ts';
 import { compareAgainStep, compareStep, unblockStep, type Promotion } from './promote-checks.ts';
 import { stopStep } from './standby-steps.ts';
 

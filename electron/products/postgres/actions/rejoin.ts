@@ -9,9 +9,9 @@ import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import type { Copy } from '../copies/history.ts';
 import { askServer } from '../copies/read-copy.ts';
-import { missingStandby, status } from '../health.ts';
-import { databaseOf, hostOf, primaryOf, replicaOn } from '../present.ts';
-import { runningNode } from './asked.ts';
+import { missingStandby, status } from '../health-step.ts';
+import { databaseOf, hostOf, primaryOf, replicaOn } from '../server-state.ts';
+import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 

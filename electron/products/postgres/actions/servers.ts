@@ -2,8 +2,8 @@ import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { sql, startServer } from '../commands.ts';
-import { databaseOf, replicaOn, responds } from '../present.ts';
-import { nodeOf, refuseBlocked, respondingDatabase, runningNode } from './asked.ts';
+import { databaseOf, replicaOn, responds } from '../server-state.ts';
+import { nodeOf, refuseBlocked, respondingDatabase, runningNode } from './guards.ts';
 
 /** Nothing restarts a killed server automatically. */
 export const startServerAction: RecipeAction = {

@@ -3,7 +3,7 @@ import { listed } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { anyStandby, sql } from '../commands.ts';
-import { databaseOf, responds } from '../present.ts';
+import { databaseOf, responds } from '../server-state.ts';
 
 /** Changes whether commits wait for a standby. */
 export const synchronousAction: RecipeAction = {

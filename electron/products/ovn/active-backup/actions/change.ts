@@ -17,8 +17,8 @@ import {
   type Server,
   type Sources,
 } from '../commands.ts';
-import { activeNodes, replicaOn } from '../present.ts';
-import { placeFor } from './asked.ts';
+import { activeNodes, replicaOn } from '../server-state.ts';
+import { placeFor } from './guards.ts';
 
 /** Makes a server stop replicating and accept writes. It also forgets its source for the next start (ovn-ctl(8)). */
 export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(node, ovnCtl, `promote_ovn${id}`);

@@ -3,8 +3,8 @@ import type { Step } from '../../../../steps/step.ts';
 import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { appctl, databases } from '../commands.ts';
-import { activeNodes, replicaOn } from '../present.ts';
-import { answering, nodeOf } from './asked.ts';
+import { activeNodes, replicaOn } from '../server-state.ts';
+import { answering, nodeOf } from './guards.ts';
 
 /** The table with which the action shows the effect, because no other table refers to its rows. */
 const shown = 'Address_Set';

@@ -6,7 +6,7 @@ import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts
 import { acceptLosses, type Consent } from '../../../../recipes/losses.ts';
 import { backupWords, notCopied, onlyOn, rowsOn } from '../../ovsdb-copies.ts';
 import { appctl, ovnCtl, type OvnDatabase } from '../commands.ts';
-import { activeNodes, replicaOn } from '../present.ts';
+import { activeNodes, replicaOn } from '../server-state.ts';
 
 /** The server of one database on one node. */
 export interface Server {

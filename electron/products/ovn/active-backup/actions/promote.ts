@@ -7,9 +7,9 @@ import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts'
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
-import { statusOf, missingBackup } from '../health.ts';
-import { activeNodes, replicaOn } from '../present.ts';
-import { answering, chosen, databaseParameter, nodeOf, placeFor } from './asked.ts';
+import { statusOf, missingBackup } from '../health-step.ts';
+import { activeNodes, replicaOn } from '../server-state.ts';
+import { answering, chosen, databaseParameter, nodeOf, placeFor } from './guards.ts';
 import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow } from './change.ts';
 import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep-rows.ts';
 

@@ -7,9 +7,9 @@ import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts'
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
-import { statusOf, missingBackup } from '../health.ts';
-import { activeNodes, replicaOn } from '../present.ts';
-import { answering, chosen, databaseParameter, nodeOf, otherNode, placeFor } from './asked.ts';
+import { statusOf, missingBackup } from '../health-step.ts';
+import { activeNodes, replicaOn } from '../server-state.ts';
+import { answering, chosen, databaseParameter, nodeOf, otherNode, placeFor } from './guards.ts';
 import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter } from './change.ts';
 import { compareStep, holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 

@@ -5,8 +5,8 @@ import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts'
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { appctl, databases, keepFile, startWithSavedOptions, startNorthd } from '../commands.ts';
 import { activePlaces } from '../resize.ts';
-import { activeNodes, replicaOn, viewOf } from '../present.ts';
-import { answering, nodeOf } from './asked.ts';
+import { activeNodes, replicaOn, viewOf } from '../server-state.ts';
+import { answering, nodeOf } from './guards.ts';
 
 /** Nothing restarts a killed server automatically. */
 export const startServersAction: RecipeAction = {

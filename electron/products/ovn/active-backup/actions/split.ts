@@ -5,9 +5,9 @@ import type { Step, StepOf } from '../../../../steps/step.ts';
 import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { databases, insecure, ovnCtl, type OvnDatabase } from '../commands.ts';
-import { healthStep, statusOf } from '../health.ts';
-import { activeNodes, places, replicaOn, viewOf } from '../present.ts';
-import { answering, chosen, databaseParameter, nodeOf, placeFor } from './asked.ts';
+import { healthStep, statusOf } from '../health-step.ts';
+import { activeNodes, places, replicaOn, viewOf } from '../server-state.ts';
+import { answering, chosen, databaseParameter, nodeOf, placeFor } from './guards.ts';
 import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow } from './change.ts';
 import { holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 

@@ -18,7 +18,7 @@ import { masterIp, remotes } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import type { ServerCheck } from '../haproxy-config.ts';
 import { settingsOf } from '../settings.ts';
-import { settled, controlNode } from './asked.ts';
+import { settled, controlNode } from './members.ts';
 
 const where = { setting: 'address', is: 'haproxy' } as const;
 

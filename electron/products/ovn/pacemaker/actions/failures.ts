@@ -5,7 +5,7 @@ import { clone, pcs, resource } from '../commands.ts';
 import { promotedIn, missingHealth } from '../health.ts';
 import { settingsOf } from '../settings.ts';
 import { unmetResponse } from '../unresponsive.ts';
-import { nodeOf, settled, controlNode } from './asked.ts';
+import { nodeOf, settled, controlNode } from './members.ts';
 
 /** Typical failures of such a cluster, on purpose. */
 export const failureActions: readonly RecipeAction[] = [

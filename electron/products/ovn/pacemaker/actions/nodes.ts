@@ -5,7 +5,7 @@ import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { pcs } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
-import { nodeOf, nodeWords, settled, statusOf, controlNode } from './asked.ts';
+import { nodeOf, nodeWords, settled, statusOf, controlNode } from './members.ts';
 import { compareSteps } from '../keep-rows.ts';
 
 /** Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership. */

@@ -5,7 +5,7 @@ import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { clone, pcs, resource, virtualIp } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { unmetResponse } from '../unresponsive.ts';
-import { nodeOf, settled, statusOf, controlNode } from './asked.ts';
+import { nodeOf, settled, statusOf, controlNode } from './members.ts';
 import { compareSteps } from '../keep-rows.ts';
 
 /** Where resources run, why, and how an operator moves them. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Json } from '../../shared/ovsdb/session.ts';
-import { CanaryLink } from './canary-link.ts';
+import type { Json } from '../../../../shared/ovsdb/session.ts';
+import { CanaryLink } from './connection.ts';
 
 test('accepts the news of a new leader at any moment while the connection is set up', async () => {
   let send: (message: Json) => void = () => {};

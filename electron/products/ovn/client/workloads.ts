@@ -1,4 +1,4 @@
-import type { GatewayView, LabView } from '../../shared/model/lab.ts';
+import type { GatewayView, LabView } from '../../../../shared/model/lab.ts';
 
 /** The gateways on a node that another chassis can take over. */
 export const gatewaysOn = ({ logical }: LabView, node: string): readonly GatewayView[] =>

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/model/drill.ts';
 import { damagedFiles } from '../state/damaged-files.ts';
-import { drillsFile, DrillHistory } from './kept-drills.ts';
+import { drillsFile, DrillHistory } from './drill-history.ts';
 
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'quorate-kept-'))));

@@ -1,10 +1,10 @@
 import type { Duplex } from 'node:stream';
-import { LabError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/model/lab.ts';
-import type { Json } from '../../shared/ovsdb/session.ts';
-import { PostgresClient, type PostgresLogin } from '../products/postgres/observe/postgres-client.ts';
-import type { Answer, Remote } from './canary-link.ts';
-import type { CanaryProtocol, Connection, ConnectionHooks } from './canary-protocol.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
+import type { Json } from '../../../shared/ovsdb/session.ts';
+import { PostgresClient, type PostgresLogin } from './observe/postgres-client.ts';
+import type { Answer, Remote } from '../ovn/client/connection.ts';
+import type { CanaryProtocol, Connection, ConnectionHooks } from '../../drills/canary-protocol.ts';
 
 /**
  * The canary's own table. The first mark creates it, and it is dropped with its last row. As in OVSDB, a write is only accepted if the mark

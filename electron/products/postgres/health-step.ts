@@ -4,7 +4,7 @@ import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import type { StepOf } from '../../steps/step.ts';
 import { sql } from './commands.ts';
-import { replicaOn } from './present.ts';
+import { replicaOn } from './server-state.ts';
 
 /** What is missing until one of these nodes is the primary and all others replicate from it. Null if nothing is. */
 export function missingRoles(databases: readonly DatabaseView[], nodes: readonly string[]): string | null {

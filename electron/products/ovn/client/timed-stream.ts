@@ -1,5 +1,5 @@
-import type { Millis } from '../../shared/model/lab.ts';
-import type { TextStream } from '../../shared/ovsdb/session.ts';
+import type { Millis } from '../../../../shared/model/lab.ts';
+import type { TextStream } from '../../../../shared/ovsdb/session.ts';
 
 /** A stream that can know when its text arrived at the node. This process can read it later than that. */
 export interface TimedStream extends TextStream {

@@ -1,6 +1,6 @@
-import { LabError } from '../../shared/errors.ts';
-import { stringMap } from '../../shared/ovsdb/rows.ts';
-import type { Json } from '../../shared/ovsdb/session.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import { stringMap } from '../../../../shared/ovsdb/rows.ts';
+import type { Json } from '../../../../shared/ovsdb/session.ts';
 
 /**
  * The canary's rows are in table `DNS` of OVN_Northbound (ovn-nb(5)), and are found by their `external_ids`.

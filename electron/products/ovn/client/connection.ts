@@ -1,11 +1,11 @@
-import { LabError } from '../../shared/errors.ts';
-import type { Millis } from '../../shared/model/lab.ts';
-import type { Tables } from '../../shared/ovsdb/rows.ts';
-import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
-import { nodeTimers } from '../lib/node-timers.ts';
-import { Monitors } from '../products/ovn/observe/ovsdb/monitors.ts';
-import { readServerRow, serverRowRequest, type ServerRow } from '../products/ovn/observe/ovsdb/server-row.ts';
-import { resultsOf } from './canary-rows.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Tables } from '../../../../shared/ovsdb/rows.ts';
+import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
+import { nodeTimers } from '../../../lib/node-timers.ts';
+import { Monitors } from '../observe/ovsdb/monitors.ts';
+import { readServerRow, serverRowRequest, type ServerRow } from '../observe/ovsdb/server-row.ts';
+import { resultsOf } from './rows.ts';
 import { withArrivalTimes, type TimedStream } from './timed-stream.ts';
 
 /** An address that clients write to. `node` is null if the address moves between nodes. */

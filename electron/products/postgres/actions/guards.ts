@@ -2,7 +2,7 @@ import type { DatabaseView, Replica } from '../../../../shared/model/database.ts
 import { LabError } from '../../../../shared/errors.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import type { ActionRequest } from '../../../recipes/recipe.ts';
-import { databaseOf, replicaOn, responds } from '../present.ts';
+import { databaseOf, replicaOn, responds } from '../server-state.ts';
 
 /** The node of an action for one node. */
 export function nodeOf({ node }: ActionRequest): string {

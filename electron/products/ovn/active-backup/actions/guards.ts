@@ -3,7 +3,7 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { ActionRequest } from '../../../../recipes/recipe.ts';
 import { databases, type OvnDatabase, type Server } from '../commands.ts';
-import { places, replicaOn, viewOf } from '../present.ts';
+import { places, replicaOn, viewOf } from '../server-state.ts';
 
 /** The databases that an action changes. */
 export const databaseParameter: Parameter = {
