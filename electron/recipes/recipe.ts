@@ -38,7 +38,7 @@ export interface Recipe {
   /** @param lab `force`: also if the node does not respond, or its data would be lost */
   removeMember(lab: Lab & { readonly node: string; readonly force: boolean }): readonly Step[];
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
-  readonly flows: readonly RecipeAction[];
+  readonly actions: readonly RecipeAction[];
   /** What a drill writes to. Without it the recipe has no drills. */
   readonly canary?: Canary;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
@@ -58,9 +58,9 @@ export interface Recipe {
   formsCluster?(request: LabRequest): boolean;
 }
 
-/** A recipe as it is written: `info.flows` is derived from `flows`. */
+/** A recipe as it is written: `info.flows` is derived from `actions`. */
 export function defineRecipe(recipe: Omit<Recipe, 'info'> & { readonly info: Omit<RecipeInfo, 'flows'> }): Recipe {
-  return { ...recipe, info: { ...recipe.info, flows: recipe.flows.map(({ info }) => info) } };
+  return { ...recipe, info: { ...recipe.info, flows: recipe.actions.map(({ info }) => info) } };
 }
 
 /** Everything a plan is made from: what the user asked for, what exists, and what was observed. */

@@ -81,7 +81,7 @@ function unknownAction(recipe: RecipeInfo, asked: string, field: string): LabErr
 
 /** The parts of a recipe that are needed to validate a request before there is a lab. */
 export interface RecipeRules extends Pick<Recipe, 'info' | 'check' | 'settingsFrom'> {
-  readonly flows?: readonly Pick<RecipeAction, 'info' | 'check'>[];
+  readonly actions?: readonly Pick<RecipeAction, 'info' | 'check'>[];
 }
 
 /**
@@ -107,7 +107,7 @@ export function readFollowUps(
       throw new LabError('input/invalid', message, { field: fields.flow });
     }
     nodes = nodesAfter(nodes, found.id, node, fields.flow);
-    const check = recipe.flows?.find((one) => one.info.id === found.id)?.check;
+    const check = recipe.actions?.find((one) => one.info.id === found.id)?.check;
     try {
       check?.({ request, settings });
     } catch (error) {

@@ -225,7 +225,7 @@ export class Plans {
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
     const present = await this.#actionRequest(lab);
     const on = node === null ? 'lab' : 'node';
-    const flows = present.recipe.flows.filter(({ info }) => info.on === on);
+    const flows = present.recipe.actions.filter(({ info }) => info.on === on);
     return flows.filter((flow) => isPossible(flow, { ...present, node })).map(({ info }) => info.id);
   }
 

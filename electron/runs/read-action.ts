@@ -15,7 +15,7 @@ export function readAction(
 ): { readonly flow: RecipeAction; readonly node: string | null; readonly settings: Readonly<Record<string, Setting>> } {
   const nodes = found.nodes.map(({ node }) => node);
   const { info, node, settings } = readRequestedAction(recipe.info, nodes, asked);
-  const flow = recipe.flows.find((one) => one.info.id === info.id);
+  const flow = recipe.actions.find((one) => one.info.id === info.id);
   if (flow === undefined) throw new LabError('internal', `${recipe.info.title} has no plan for ${info.id}.`);
   return { flow, node, settings };
 }

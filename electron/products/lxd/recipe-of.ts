@@ -24,7 +24,7 @@ export function recipeOf(dialect: Dialect): Recipe {
     deploy: (lab) => deploySteps(dialect, lab),
     addMember: (lab) => addSteps(dialect, lab),
     removeMember: (lab) => removeSteps(dialect, lab),
-    flows: lxdActions(dialect),
+    actions: lxdActions(dialect),
     documents: (lab) => documentsOf(dialect, lab),
     observe: (context) => observeLxd(context, dialect.kind === 'lxd' ? lxdSources : incusSources),
     respondsUnformed: true,

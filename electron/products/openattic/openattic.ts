@@ -62,7 +62,7 @@ export const openattic = defineRecipe({
   addMember: addSteps,
   removeMember: removeSteps,
   waitUntilIdle: untilEnded('oaconfig', 90),
-  flows: [
+  actions: [
     ...needing('postgres', [
       createPoolAction,
       createVolumeAction,

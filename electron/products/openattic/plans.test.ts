@@ -56,7 +56,7 @@ it('removes a host from the shared list, but never the one with the only databas
 });
 
 it('refuses names that are no names before anything runs', () => {
-  const action = openattic.flows.find(({ info }) => info.id === 'create-volume') ?? expect.fail('no flow');
+  const action = openattic.actions.find(({ info }) => info.id === 'create-volume') ?? expect.fail('no action');
   const both = lab(['node-1', 'node-2'], primary('node-1', []), empty('node-2'));
   const plan = (name: string) => () => action.plan({ ...both, node: 'node-1', settings: { name, megs: 1, pool: 'p' } });
   expect(plan('--help')).toThrow('is not a valid name');

@@ -23,7 +23,7 @@ function lab(...all: readonly ServerFacts[]) {
 }
 
 function plan(id: string, present: ReturnType<typeof lab>, on: string | null, settings: Record<string, Setting> = {}) {
-  const action = postgres.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
+  const action = postgres.actions.find(({ info }) => info.id === id) ?? expect.fail(`no action ${id}`);
   const defaults = Object.fromEntries(action.info.parameters.map((one) => [one.key, one.default]));
   return typed(action.plan({ ...present, node: on, settings: { ...defaults, ...settings } }))
     .map((line) => line.replace('runuser -u postgres -- ', '').replace('/usr/lib/postgresql/17/bin/', ''))

@@ -5,7 +5,7 @@ import { defineRecipe } from '../../recipes/recipe.ts';
 import { canaryOf } from './canary.ts';
 import { networks } from './commands.ts';
 import { client, deploySteps, forms } from './deploy.ts';
-import { flows } from './actions/index.ts';
+import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { serverLog } from './logs.ts';
 
@@ -67,7 +67,7 @@ export const postgres = defineRecipe({
       '-c',
       `while pgrep -a 'initdb|pg_basebackup|pg_rewind|pg_ctl'; do sleep 0.25; done`,
     ),
-  flows,
+  actions,
   canary: canaryOf(client),
   observe: (context) => observePostgres(context, database),
 });

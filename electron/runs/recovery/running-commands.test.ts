@@ -52,7 +52,7 @@ const recipe = defineRecipe({
   addMember: plan,
   removeMember: plan,
   waitUntilIdle: (node) => ({ node, words: ['until-idle', node] }),
-  flows: [action],
+  actions: [action],
   observe: () => {
     throw new Error('Not used.');
   },

@@ -41,7 +41,7 @@ class ScriptedRecipe {
     },
     image: 'i',
     networks: () => [],
-    flows: [],
+    actions: [],
     deploy: () => [],
     addMember: () => [],
     removeMember: () => [],

@@ -110,7 +110,7 @@ export const toyRecipe = defineRecipe({
     commands('leave', ['leave', node, ...(force ? ['--force'] : [])]),
     { kind: 'remove-nodes', id: 'remove', title: 'Remove', timeout: 1000, nodes: [node] },
   ],
-  flows: [setAction, cutAction, switchAction],
+  actions: [setAction, cutAction, switchAction],
   observe: () => {
     throw new Error('Not used.');
   },

@@ -75,7 +75,7 @@ const recipe = defineRecipe({
   },
   addMember: ({ request, subnets, image, node }) => [nodesStep(request, [placeOf(node, subnets)], kindOf(image))],
   removeMember: () => [],
-  flows: [upgrade, note],
+  actions: [upgrade, note],
   observe: () => {
     throw new Error('Not used.');
   },

@@ -5,7 +5,7 @@ import { defineRecipe } from '../../../recipes/recipe.ts';
 import { canary } from './canary.ts';
 import { networks, northdPid } from './commands.ts';
 import { deploySteps } from './deploy.ts';
-import { flows } from './actions/index.ts';
+import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { centralLogs } from '../logs.ts';
 
@@ -80,7 +80,7 @@ export const ovnActiveBackup = defineRecipe({
   deploy: deploySteps,
   addMember: addSteps,
   removeMember: removeSteps,
-  flows,
+  actions,
   canary,
   observe: (context) => observeOvn(context, sources),
 });

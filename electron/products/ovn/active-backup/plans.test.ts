@@ -13,7 +13,7 @@ const typed = (steps: readonly Step[]) =>
     .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
 
 function plan(id: string, present: Lab, node: string | null, settings: Record<string, Setting> = {}): readonly Step[] {
-  const action = ovnActiveBackup.flows.find(({ info }) => info.id === id) ?? expect.fail(`no flow ${id}`);
+  const action = ovnActiveBackup.actions.find(({ info }) => info.id === id) ?? expect.fail(`no action ${id}`);
   const defaults = Object.fromEntries(action.info.parameters.map((one) => [one.key, one.default]));
   return action.plan({ request, subnets, image: 'tag', ...present, node, settings: { ...defaults, ...settings } });
 }

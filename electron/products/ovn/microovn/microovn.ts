@@ -108,7 +108,7 @@ export const microovn = defineRecipe({
   removeMember: removeSteps,
   // The command `microovn` runs for as long as a bootstrap or a join.
   waitUntilIdle: untilEnded('microovn', 90),
-  flows: [addWorkload('microovn.')],
+  actions: [addWorkload('microovn.')],
   canary,
   observe: (context) => withUnfinished(observeOvn(context, sources), context),
 });

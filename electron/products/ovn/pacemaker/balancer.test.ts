@@ -248,7 +248,7 @@ describe('a lab behind a balancer', () => {
 
 describe('the actions for the balancer', () => {
   const actionOf = (id: string) => {
-    const action = ovnPacemaker.flows.find(({ info }) => info.id === id);
+    const action = ovnPacemaker.actions.find(({ info }) => info.id === id);
     if (action === undefined) throw new Error(`No flow ${id}`);
     return action;
   };

@@ -92,7 +92,7 @@ export const ovnPacemaker = defineRecipe({
   removeMember: removeSteps,
   // The time limit for pcs to set up a cluster.
   waitUntilIdle: untilEnded('pcs', 180),
-  flows: pacemakerActions,
+  actions: pacemakerActions,
   canary,
   documents: ({ request, subnets, found }) =>
     balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),

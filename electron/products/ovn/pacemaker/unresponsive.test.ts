@@ -25,7 +25,7 @@ function asked(kind: ReplicaKind, services: readonly string[]): ActionRequest {
 }
 
 const plan = (id: string, request: ActionRequest) =>
-  ovnPacemaker.flows.find(({ info }) => info.id === id)?.plan(request) ?? expect.fail(`no flow ${id}`);
+  ovnPacemaker.actions.find(({ info }) => info.id === id)?.plan(request) ?? expect.fail(`no action ${id}`);
 
 it.each([
   ['runs', ['pacemaker']],

@@ -98,7 +98,7 @@ export const ovnRaft = defineRecipe({
   deploy: deploySteps,
   addMember: addSteps,
   removeMember: removeSteps,
-  flows: [addWorkload('')],
+  actions: [addWorkload('')],
   canary,
   observe: (context) =>
     withUnfinished(

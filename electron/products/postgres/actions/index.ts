@@ -5,7 +5,7 @@ import { replayAction, startServerAction } from './servers.ts';
 import { synchronousAction } from './synchronous.ts';
 
 /** In the order shown. */
-export const flows: readonly RecipeAction[] = [
+export const actions: readonly RecipeAction[] = [
   promoteAction,
   rejoinAction,
   synchronousAction,

@@ -6,7 +6,7 @@ import { startNorthdAction, startServersAction, statusAction } from './servers.t
 import { repairSplitAction, restartAloneAction, startActiveAction } from './split.ts';
 
 /** In the order shown. */
-export const flows: readonly RecipeAction[] = [
+export const actions: readonly RecipeAction[] = [
   promoteAction,
   demoteAction,
   repointAction,

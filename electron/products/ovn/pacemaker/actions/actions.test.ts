@@ -20,7 +20,7 @@ describe('the actions of Pacemaker', () => {
     settings: Readonly<Record<string, Setting>> = {},
     view = viewOf(names),
   ) => {
-    const action = ovnPacemaker.flows.find(({ info }) => info.id === id);
+    const action = ovnPacemaker.actions.find(({ info }) => info.id === id);
     if (action === undefined) throw new Error(`No flow ${id}`);
     const own = Object.fromEntries(action.info.parameters.map(({ key, default: value }) => [key, value]));
     return action.plan({
@@ -70,7 +70,7 @@ describe('the actions of Pacemaker', () => {
   });
 
   it('are all listed in the info of the recipe', () => {
-    expect(ovnPacemaker.info.flows).toEqual(ovnPacemaker.flows.map(({ info }) => info));
-    expect(new Set(ovnPacemaker.info.flows.map(({ id }) => id)).size).toBe(ovnPacemaker.flows.length);
+    expect(ovnPacemaker.info.flows).toEqual(ovnPacemaker.actions.map(({ info }) => info));
+    expect(new Set(ovnPacemaker.info.flows.map(({ id }) => id)).size).toBe(ovnPacemaker.actions.length);
   });
 });
