@@ -93,7 +93,7 @@ export class Laps {
       this.add('candidate', `${asking.node} asks for votes${term}`, at);
     }
     // In a cluster, the canary gets this earlier from the servers.
-    if (hasVotes(database.protocol)) return;
+    if (hasVotes(database)) return;
     const leader = leaderOf(database, this.ignored);
     if (leader === null) this.#wasLeaderless = true;
     else this.leads(leader, at, this.#wasLeaderless);

@@ -10,7 +10,7 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 export function leaderOf(database: DatabaseView, ignored: string | null = null): string | null {
   const byVote = quorumOf(database).leader;
   if (byVote !== null) return byVote;
-  if (hasVotes(database.protocol)) return null;
+  if (hasVotes(database)) return null;
   return (
     database.replicas.find(({ node, leads, answers }) => leads === true && answers && node !== ignored)?.node ?? null
   );

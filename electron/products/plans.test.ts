@@ -146,7 +146,7 @@ describe('removing a member', () => {
     expect(plan('ONLINE', true)).toThrow('would lose its quorum');
   });
 
-  const voting = [...recipes].filter(([, { info }]) => info.databases.some(({ protocol }) => hasVotes(protocol)));
+  const voting = [...recipes].filter(([, { info }]) => info.databases.some(hasVotes));
 
   it.each(voting.map(([kind]) => kind))('of %s is refused if a database would lose its quorum', (kind) => {
     const remove = (view: LabView, name: string) => () =>

@@ -4,6 +4,7 @@ import type { LabView, MemberView, NodeView } from '../../shared/model/lab.ts';
 import { askCommand, askView } from './ask-view.ts';
 import { allFields, type Fields } from './check-fields.ts';
 import { readCondition } from './conditions.ts';
+import { replicationOf } from '../../test/fakes/shared/traits.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
 const node = (name: string, facts: Partial<NodeView> = {}) => ({
@@ -136,7 +137,10 @@ it.each([
     { node: 'node-2', kind: 'standby', leads: false, term: 1, sync, ...observed },
   ];
   const short = protocol === 'ovsdb-sync' ? 'OVN NB' : 'PostgreSQL';
-  const of = { ...view, databases: [{ id: 'db', title: short, short, protocol, replicas }] } as unknown as LabView;
+  const of = {
+    ...view,
+    databases: [{ id: 'db', title: short, short, ...replicationOf(protocol), replicas }],
+  } as unknown as LabView;
   expect(ask(`databases.db.${condition}`, of)).toBe(`open: ${message}`);
 });
 

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { drawLab, picture } from './drawing.ts';
+import { replicationOf } from '../../test/fakes/shared/traits.ts';
 
-const database = (id: string, protocol: 'ovsdb-raft' | 'ovsdb-sync') => ({ id, title: id, short: id, protocol });
+const database = (id: string, protocol: 'ovsdb-raft' | 'ovsdb-sync') => ({
+  id,
+  title: id,
+  short: id,
+  ...replicationOf(protocol),
+});
 
 test('each database with elections has one leader, on different nodes, and all other nodes vote', () => {
   const drawing = drawLab({

@@ -1,4 +1,4 @@
-import { hasVotes, type Protocol } from '../../shared/model/database.ts';
+import { hasVotes, type DatabaseInfo } from '../../shared/model/database.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { GlyphKind } from '../parts/kinds.ts';
 
@@ -30,7 +30,7 @@ export function drawLab(recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 
     x: left + node * pitch,
     width: width * scale,
     glyphs: recipe.databases.map((database, index) =>
-      glyphOf(database.protocol, node === leaderOf(database.protocol, index, recipe.databases.length, count)),
+      glyphOf(database, node === leaderOf(database, index, recipe.databases.length, count)),
     ),
   }));
   const first = boxes[0]?.x ?? left;
@@ -43,14 +43,14 @@ export function drawLab(recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 
   };
 }
 
-function leaderOf(protocol: Protocol, index: number, databases: number, nodes: number): number {
+function leaderOf(database: DatabaseInfo, index: number, databases: number, nodes: number): number {
   // Each database elects its own leader, so the drawing shows different ones. Databases without elections are active on the first node.
-  if (!hasVotes(protocol)) return 0;
+  if (!hasVotes(database)) return 0;
   const order = databases >= 3 ? [1, 0, 2] : [0, nodes - 1];
   return (order[index] ?? index) % nodes;
 }
 
-function glyphOf(protocol: Protocol, leads: boolean): GlyphKind {
-  if (hasVotes(protocol)) return leads ? 'leader' : 'voter';
+function glyphOf(database: DatabaseInfo, leads: boolean): GlyphKind {
+  if (hasVotes(database)) return leads ? 'leader' : 'voter';
   return leads ? 'active' : 'standby';
 }

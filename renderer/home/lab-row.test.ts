@@ -100,7 +100,7 @@ test('the row of an incomplete lab offers to finish the deploy', () => {
 test('there is no number of nodes to lose while a voter has not responded, whether the lab is still watched or not', () => {
   const up = lab(['running', 'running', 'running']);
   const { replicas, ...facts } = northbound([true, true, true]);
-  const [first, second] = replicas.map((one) => ({ ...one, connections: one.connections.slice(0, 2) }));
+  const [first, second] = replicas.map((one) => ({ ...one, peers: one.peers?.slice(0, 1) ?? [] }));
   if (first === undefined || second === undefined) throw new Error('three replicas were made');
   const silent = {
     kind: 'unknown',

@@ -178,7 +178,7 @@ function meterOf(database: DatabaseView, isWatched: boolean): Meter {
 function marginOf(database: DatabaseView, quorum: Quorum, isWatched: boolean): string {
   if (quorum.asking && isWatched) return words.row.checking;
   if (quorum.asking || quorum.state === 'unknown') return words.row.unknown;
-  const copy = copyWords(database.protocol);
+  const copy = copyWords(database);
   if (!quorum.votes)
     return quorum.state === 'no-leader' ? copy.none : words.row.canTakeOver(copy.backups(followers(database).length));
   return quorum.state === 'no-leader' ? words.row.noLeader : words.row.canLose(quorum.canLose);

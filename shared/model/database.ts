@@ -1,21 +1,70 @@
 import type { Observed } from './lab.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
-/**
- * How the copies of a database agree. `corosync` is not a database but the membership of a cluster, which has
- * votes, too.
- */
-export type Protocol = 'ovsdb-raft' | 'dqlite' | 'corosync' | 'ovsdb-sync' | 'postgres-stream';
-
-const electing: readonly Protocol[] = ['ovsdb-raft', 'dqlite', 'corosync'];
-
-/**
- * Whether a majority decides. If not, one copy is active, the others copy from it, and an operator or a cluster
- * manager promotes them.
- */
-export function hasVotes(protocol: Protocol): boolean {
-  return electing.includes(protocol);
+/** How the copies of a database agree, and what its users call things. Code outside of `products/` knows a database only by this. */
+export interface Traits {
+  /** `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager promotes another. */
+  readonly decides: 'majority' | 'promotion';
+  /** Shown beside the title, e.g. `dqlite`, `streaming`. */
+  readonly label: string;
+  readonly words: RoleWords;
+  /**
+   * Every server reports the list of voters (`Replica.servers`), so the quorum is unknown without one, and a listed server that no node runs any
+   * more is reported. Otherwise the replicas that vote are counted while there is no list.
+   */
+  readonly listsVoters?: true;
+  /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
+  readonly startsWithAllVoters?: true;
+  /** The product decides which members vote, so a new member may get no vote. */
+  readonly assignsVotes?: true;
+  /** Where `Sync.behind` or `Sync.lag` comes from, e.g. `compared row by row`. */
+  readonly lagSource?: string;
 }
+
+/** The words of a product, as they stand in the middle of a sentence. */
+export interface RoleWords {
+  /** The copy that takes the writes: `leader`, `primary`, `active`. */
+  readonly leader: string;
+  /** The plural of `leader`. Missing if that is an adjective. */
+  readonly leaders?: string;
+  /** Any other copy: `follower`, `standby`, `backup`. Its plural ends with an s. */
+  readonly follower: string;
+  /** What counts the leaders: `term`, `timeline`. */
+  readonly term: string;
+  /** The same with its preposition: `in term`, `on timeline`. */
+  readonly inTerm: string;
+  /** The heading for `Replica.serverId`, e.g. `Server ID`. */
+  readonly id: string;
+}
+
+/** The words of the Raft paper. Products replace those that they do not use. */
+export const raftWords: RoleWords = {
+  leader: 'leader',
+  leaders: 'leaders',
+  follower: 'follower',
+  term: 'term',
+  inTerm: 'in term',
+  id: 'Server ID',
+};
+
+/** A way to replicate. Each product defines its own in its `traits.ts`. */
+export interface Replication {
+  /** Its name for scripts, e.g. `dqlite`. Only the product itself compares it. */
+  readonly protocol: string;
+  readonly traits: Traits;
+}
+
+/** What is known of a database before it runs. The membership of a cluster counts as one if it has votes. */
+export interface DatabaseInfo extends Replication {
+  /** E.g. `cluster`, `nb`, `sb`. Databases have the same order everywhere. */
+  readonly id: string;
+  readonly title: string;
+  /** Short name on cards, e.g. `OVN NB`. */
+  readonly short: string;
+}
+
+/** Whether a majority decides. */
+export const hasVotes = ({ traits }: Pick<Replication, 'traits'>): boolean => traits.decides === 'majority';
 
 /**
  * The kind of a replica, as its glyph shows it. `active`: leads a database without votes. `none`: the node
@@ -101,10 +150,36 @@ export interface Replica extends Observed {
   readonly notCommitted: number | null;
   /** Connections as printed, e.g. `->03a5`, `(->03a5)`. */
   readonly connections: readonly string[];
+  /** Ids of the servers that it has a working connection to. Missing if it does not report them. */
+  readonly peers?: readonly string[];
   readonly servers: readonly KnownServer[];
   /** Where a backup copies from. Missing for active copies, and in databases with votes. */
   readonly sync?: Sync;
 }
+
+/** A replica of which only the given facts are known. */
+export function replicaWith(known: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
+  return { ...unknownFacts, ...known };
+}
+
+const unknownFacts = {
+  role: null,
+  status: null,
+  connected: null,
+  leads: null,
+  votes: null,
+  term: null,
+  index: null,
+  leader: null,
+  vote: null,
+  serverId: null,
+  clusterId: null,
+  address: null,
+  log: null,
+  notCommitted: null,
+  connections: [],
+  servers: [],
+} as const;
 
 /** The source of a backup's contents, and how far the backup is behind. */
 export interface Sync {
@@ -144,13 +219,7 @@ export interface KnownServer {
   readonly role?: string;
 }
 
-export interface DatabaseView {
-  /** E.g. `cluster`, `nb`, `sb`. Databases have the same order everywhere. */
-  readonly id: string;
-  readonly title: string;
-  /** Short name on cards, e.g. `OVN NB`. */
-  readonly short: string;
-  readonly protocol: Protocol;
+export interface DatabaseView extends DatabaseInfo {
   /** In milliseconds. Null while unknown. */
   readonly electionTimer: number | null;
   /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */

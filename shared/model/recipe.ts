@@ -1,4 +1,4 @@
-import type { Protocol } from './database.ts';
+import type { DatabaseInfo } from './database.ts';
 import type { Parameter, Setting } from './request.ts';
 
 /** The description of a recipe, for Home and the command line. */
@@ -18,12 +18,7 @@ export interface RecipeInfo {
   readonly tunnels?: false;
   /** Default memory limit of a node in MiB. Default: 256. */
   readonly memoryMiB?: number;
-  readonly databases: readonly {
-    readonly id: string;
-    readonly title: string;
-    readonly short: string;
-    readonly protocol: Protocol;
-  }[];
+  readonly databases: readonly DatabaseInfo[];
   readonly parameters: readonly Parameter[];
   /** Commands to suggest in the side panel of a node. */
   readonly console: readonly string[];

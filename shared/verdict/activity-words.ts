@@ -1,12 +1,12 @@
 import { followers, inSync } from './activity.ts';
 import { copyWords } from './copy-words.ts';
-import { hasVotes, type DatabaseView, type Protocol } from '../model/database.ts';
+import { hasVotes, type DatabaseView, type Traits } from '../model/database.ts';
 import type { Quorum } from './quorum.ts';
 import { listed, plural } from '../text/sentences.ts';
 
 /** Who promotes a copy, e.g. `promotion by hand`. Empty if a majority elects the leader. */
-export function promotionOf({ protocol, promotedBy }: DatabaseView): string {
-  return hasVotes(protocol) ? '' : `promotion by ${promotedBy ?? 'hand'}`;
+export function promotionOf(database: DatabaseView): string {
+  return hasVotes(database) ? '' : `promotion by ${database.promotedBy ?? 'hand'}`;
 }
 
 /**
@@ -14,29 +14,29 @@ export function promotionOf({ protocol, promotedBy }: DatabaseView): string {
  * `1 active, 1 of 2 backups can take over · promotion by Pacemaker`, `2 active · split`, `none active · no writes`.
  */
 export function activityWords(database: DatabaseView, { state, leaders }: Quorum): string {
-  const words = copyWords(database.protocol);
+  const words = copyWords(database);
   const active = words.active(leaders.length);
   if (state === 'split') return `${active} · split`;
   if (state === 'no-leader') return `${leaders.length === 0 ? words.none : active} · no writes`;
   const backups = database.replicas.filter(({ kind, answers }) => kind === 'standby' && answers).length;
   const synced = inSync(database).length;
   const ready = followers(database).length;
-  if (backups === 0 && database.protocol === 'postgres-stream') return `${active}, no standby · can lose 0`;
+  if (backups === 0) return `${active}, no ${words.backup} · can lose 0`;
   const all = words.backups(backups);
   const ofAll = ready < synced ? `${ready} of ${all} can take over` : `${synced} of ${all} in sync`;
   return `${active}, ${ready === backups ? all : ofAll} · ${promotionOf(database)}`;
 }
 
 /** The active nodes, e.g. `node-1 is active`, `node-1 is active but disconnected`. */
-export function activeWords(protocol: Protocol, { state, leaders }: Quorum): string {
-  const where = copyWords(protocol).areActive(leaders);
+export function activeWords(database: DatabaseView, { state, leaders }: Quorum): string {
+  const where = copyWords(database).areActive(leaders);
   return state === 'no-leader' ? `${where} but disconnected` : where;
 }
 
 /** The parts of a `StripCell` that are needed here. */
 interface Cell {
   readonly short: string;
-  readonly protocol: Protocol;
+  readonly traits: Traits;
   readonly quorum: Quorum;
   readonly promotion: string;
 }
@@ -56,7 +56,7 @@ export function activityProblem(cells: readonly Cell[]): { readonly text: string
   }
   const [first] = none;
   if (first === undefined) return null;
-  const text = `${shorts(none)} ${plural(none.length, 'has', 'have')} no ${copyWords(first.protocol).missing}`;
+  const text = `${shorts(none)} ${plural(none.length, 'has', 'have')} no ${copyWords(first).missing}`;
   return { text, detail: `No writes · ${first.promotion}` };
 }
 
@@ -69,5 +69,5 @@ export function manualPromotionNote(cells: readonly Cell[]): string {
   const nodes = [...new Set(byHand.flatMap(({ quorum }) => quorum.leaders))].toSorted();
   const [first] = byHand;
   if (first === undefined || nodes.length === 0) return '';
-  return `${copyWords(first.protocol).areActive(nodes)} · ${first.promotion}`;
+  return `${copyWords(first).areActive(nodes)} · ${first.promotion}`;
 }

@@ -4,6 +4,7 @@ import type { DatabaseView, Sync } from '../model/database.ts';
 import { activeBackup, dqlite, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 import { verdictOf } from './verdict.ts';
+import { corosync } from '../../test/fakes/shared/traits.ts';
 
 const following = (database: DatabaseView, node = 'node-2') => {
   const replica = database.replicas.find((one) => one.node === node);
@@ -110,8 +111,8 @@ describe('quorumOf a database without votes', () => {
   });
 
   test('uses the number of needed votes that the software reports', () => {
-    expect(quorumOf({ ...dqlite(['up', 'silent']), protocol: 'corosync' }).state).toBe('lost');
-    expect(quorumOf({ ...dqlite(['up', 'silent']), protocol: 'corosync', needed: 1 })).toMatchObject({
+    expect(quorumOf({ ...dqlite(['up', 'silent']), ...corosync }).state).toBe('lost');
+    expect(quorumOf({ ...dqlite(['up', 'silent']), ...corosync, needed: 1 })).toMatchObject({
       state: 'quorum',
       needed: 1,
       canLose: 0,

@@ -1,4 +1,4 @@
-import type { Lag, Protocol, Sync } from '../model/database.ts';
+import type { Lag, Replication, Sync } from '../model/database.ts';
 import { diskSize } from '../text/disk-size.ts';
 import { listed, plural } from '../text/sentences.ts';
 
@@ -20,27 +20,21 @@ export interface CopyWords {
   readonly backup: string;
 }
 
-const postgres: CopyWords = {
-  active: (number) => `${number} ${plural(number, 'primary', 'primaries')}`,
-  backups: (number) => `${number} ${plural(number, 'standby', 'standbys')}`,
-  areActive: (nodes) => `${listed(nodes)} ${plural(nodes.length, 'is the primary', 'are primaries')}`,
-  none: 'no primary',
-  missing: 'primary',
-  theActive: 'the primary',
-  backup: 'standby',
-};
-
-const usual: CopyWords = {
-  active: (number) => `${number} active`,
-  backups: (number) => `${number} ${plural(number, 'backup', 'backups')}`,
-  areActive: (nodes) => `${listed(nodes)} ${plural(nodes.length, 'is', 'are')} active`,
-  none: 'none active',
-  missing: 'active copy',
-  theActive: 'the active server',
-  backup: 'backup',
-};
-
-export const copyWords = (protocol: Protocol): CopyWords => (protocol === 'postgres-stream' ? postgres : usual);
+/** Builds the phrases from the words of the product. */
+export function copyWords({ traits }: Pick<Replication, 'traits'>): CopyWords {
+  const { leader, leaders, follower } = traits.words;
+  const isNoun = leaders !== undefined;
+  return {
+    active: (number) => `${number} ${plural(number, leader, leaders ?? leader)}`,
+    backups: (number) => `${number} ${plural(number, follower, `${follower}s`)}`,
+    areActive: (nodes) =>
+      `${listed(nodes)} ${plural(nodes.length, `is ${isNoun ? 'the ' : ''}${leader}`, `are ${leaders ?? leader}`)}`,
+    none: isNoun ? `no ${leader}` : `none ${leader}`,
+    missing: isNoun ? leader : `${leader} copy`,
+    theActive: isNoun ? `the ${leader}` : `the ${leader} server`,
+    backup: follower,
+  };
+}
 
 /** How far a backup is behind, e.g. `2 rows`, `16 kB, 0.3 s`. Null while unknown. */
 export function behindWords({ behind, lag }: Sync): string | null {

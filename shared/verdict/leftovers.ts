@@ -11,9 +11,9 @@ export interface Leftover {
   readonly node: string | null;
 }
 
-/** Only the list of the leader counts. So this is empty without a leader, and for other protocols than Raft of OVSDB. */
+/** Only the list of the leader counts. So this is empty without a leader, and without `Traits.listsVoters`. */
 export function leftoversOf(database: DatabaseView): readonly Leftover[] {
-  if (database.protocol !== 'ovsdb-raft') return [];
+  if (database.traits.listsVoters !== true) return [];
   const { leader } = quorumOf(database);
   const { replicas } = database;
   const servers = replicas.find(({ node }) => node === leader)?.servers ?? [];

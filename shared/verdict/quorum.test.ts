@@ -76,7 +76,7 @@ describe('quorumOf', () => {
 
   test('does not add up the two halves of a split cluster', () => {
     const servers = [1, 2, 3, 4].map((n) => ({ id: `000${n}`, address: `tcp:10.0.0.${n}:6643`, node: `node-${n}` }));
-    const half = (n: number, peer: number) => replica(n, { connected: false, servers, connections: [`->000${peer}`] });
+    const half = (n: number, peer: number) => replica(n, { connected: false, servers, peers: [`000${peer}`] });
     expect(quorumOf(database([half(1, 2), half(2, 1), half(3, 4), half(4, 3)]))).toMatchObject({
       state: 'lost',
       voters: 4,

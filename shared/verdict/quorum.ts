@@ -1,5 +1,5 @@
 import { activityOf } from './activity.ts';
-import { hasVotes, type DatabaseView, type Protocol, type Replica } from '../model/database.ts';
+import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
 
 /**
  * `quorum`: a majority responds and has a leader. `no-leader`: a majority responds, but has no leader. `lost`:
@@ -50,7 +50,7 @@ export interface Quorum {
 
 /** Calculates the quorum of a database. */
 export function quorumOf(database: DatabaseView): Quorum {
-  if (!hasVotes(database.protocol)) return activityOf(database);
+  if (!hasVotes(database)) return activityOf(database);
   const replicas = database.replicas.filter((replica) => replica.votes === true);
   const awake = replicas.filter((replica) => replica.answers);
   const leader = leading(awake.some(reachable) ? awake.filter(reachable) : awake);
@@ -59,8 +59,8 @@ export function quorumOf(database: DatabaseView): Quorum {
   );
   const byId = new Map(replicas.map((replica) => [replica.serverId, replica]));
 
-  // A Raft server has a list of voters. Without it, counting the servers that responded first would be a guess.
-  const isListed = servers.length > 0 || database.protocol !== 'ovsdb-raft';
+  // Without the list of voters, counting the servers that responded first would be a guess.
+  const isListed = servers.length > 0 || database.traits.listsVoters !== true;
   const voters = servers.length > 0 ? servers.length : replicas.length;
   const voting =
     servers.length > 0
@@ -69,7 +69,7 @@ export function quorumOf(database: DatabaseView): Quorum {
   const members = servers.length > 0 ? servers.flatMap((s) => s.node ?? byId.get(s.id)?.node ?? []) : nodes(replicas);
   // This leaves out kicked servers, which still consider themselves voters, and whose term keeps growing.
   const responding = voting.filter((replica) => replica.answers);
-  const group = largestGroup(responding, leader, database.protocol);
+  const group = largestGroup(responding, leader);
   const together = group.filter(({ impaired }) => impaired === undefined);
 
   const needed = database.needed ?? Math.floor(voters / 2) + 1;
@@ -151,23 +151,13 @@ function listSource(awake: readonly Replica[], leader: Replica | null): Replica 
  * The replicas connected to the leader. Without a leader, the largest group of connected replicas, because the
  * halves of a split cluster do not add up.
  */
-function largestGroup(awake: readonly Replica[], leader: Replica | null, protocol: Protocol): readonly Replica[] {
-  const live = new Map(awake.map((replica) => [replica, livePeers(replica, protocol)]));
-  const around = (centre: Replica) =>
-    awake.filter((replica) => replica === centre || linked(replica, live.get(replica), centre, live.get(centre)));
+function largestGroup(awake: readonly Replica[], leader: Replica | null): readonly Replica[] {
+  const around = (centre: Replica) => awake.filter((replica) => replica === centre || linked(replica, centre));
   if (leader !== null && awake.includes(leader))
     // Right after an election, followers still report that they are not connected. A candidate does not follow
     // the leader.
     return around(leader).filter((replica) => replica.role !== 'candidate');
   return awake.map(around).reduce<readonly Replica[]>((best, group) => (group.length > best.length ? group : best), []);
-}
-
-type Peers = ReadonlySet<string> | null | undefined;
-
-/** Ids of the servers that a replica is connected to. Null if unknown. */
-function livePeers(replica: Replica, protocol: Protocol): Peers {
-  if (protocol !== 'ovsdb-raft' || replica.servers.length === 0) return null;
-  return new Set(replica.connections.filter((token) => !token.startsWith('(')).map((token) => token.slice(2)));
 }
 
 /**
@@ -179,10 +169,10 @@ function reachable(replica: Replica): boolean {
 }
 
 /** Whether two replicas are connected. They are asked at different times, so both must report a broken connection. */
-function linked(a: Replica, peersOfA: Peers, b: Replica, peersOfB: Peers): boolean {
+function linked(a: Replica, b: Replica): boolean {
   if (!reachable(a) || !reachable(b)) return false;
-  if (!peersOfA || !peersOfB || a.serverId === null || b.serverId === null) return true;
-  return peersOfA.has(b.serverId) || peersOfB.has(a.serverId);
+  if (a.peers === undefined || b.peers === undefined || a.serverId === null || b.serverId === null) return true;
+  return a.peers.includes(b.serverId) || b.peers.includes(a.serverId);
 }
 
 /** The replicas that name another leader. Without a leader, all that name one if they do not agree. */

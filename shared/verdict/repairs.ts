@@ -55,13 +55,13 @@ function nodeRepairs({ nodes, databases }: Judged): readonly Remedy[] {
 /** What can go wrong if this node comes back. Null if nothing can. */
 function cautionFor(database: DatabaseView, node: string, action: 'start' | 'resume'): string | null {
   const own = database.replicas.find((one) => one.node === node);
-  const { protocol, promotedBy, short } = database;
-  if (hasVotes(protocol) || own === undefined || own.leads === false) return null;
+  const { promotedBy, short } = database;
+  if (hasVotes(database) || own === undefined || own.leads === false) return null;
   // A manager starts every server as a backup.
   if (promotedBy !== undefined && action === 'start') return null;
   const newer = successorsOf(own, database);
   if (newer.length === 0) return null;
-  const words = copyWords(protocol);
+  const words = copyWords(database);
   const was = `${own.leads === null ? `If ${node}` : node} was ${words.theActive} of ${short}${own.leads === null ? ',' : ', and'}`;
   const then =
     promotedBy === undefined
@@ -87,10 +87,10 @@ function serverRepairs({ nodes, databases }: Judged, flows: Flows): readonly Rem
   const actionFor = (what: ActionInfo['repairs']) => flows.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
   return databases
-    .filter((one) => one.promotedBy === undefined && (hasVotes(one.protocol) || quorumOf(one).leader !== null))
-    .flatMap(({ replicas, protocol }) =>
-      replicas.flatMap(({ node, kind, answers, asking, leads, impaired }): readonly Remedy[] => {
-        const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(protocol));
+    .filter((one) => one.promotedBy === undefined && (hasVotes(one) || quorumOf(one).leader !== null))
+    .flatMap((database) =>
+      database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired }): readonly Remedy[] => {
+        const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(database));
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
         const flow = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');

@@ -1,7 +1,7 @@
 import { activeWords, activityWords, promotionOf } from './activity-words.ts';
 import { followers } from './activity.ts';
 import { copyWords } from './copy-words.ts';
-import type { DatabaseView } from '../model/database.ts';
+import type { DatabaseView, Traits } from '../model/database.ts';
 import type { Millis } from '../model/lab.ts';
 import { quorumOf, type Quorum } from './quorum.ts';
 
@@ -12,7 +12,7 @@ export interface StripCell {
   readonly id: string;
   readonly short: string;
   readonly title: string;
-  readonly protocol: DatabaseView['protocol'];
+  readonly traits: Traits;
   readonly quorum: Quorum;
   /** See `DatabaseView.withoutQuorum`. */
   readonly withoutQuorum: DatabaseView['withoutQuorum'];
@@ -41,12 +41,12 @@ export function isWhole({ quorum }: StripCell): boolean {
 /** @param isUnformed a run is still forming the database, so that its missing votes are not a problem */
 export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
   const quorum = quorumOf(database);
-  const { id, short, title, protocol, withoutQuorum } = database;
+  const { id, short, title, traits, withoutQuorum } = database;
   return {
     id,
     short,
     title,
-    protocol,
+    traits,
     quorum,
     withoutQuorum,
     words: databaseWords(database),
@@ -94,11 +94,11 @@ export function quorumWords(quorum: Quorum): string {
 
 function leaderWords(database: DatabaseView, quorum: Quorum, now: Millis): string {
   if (quorum.state === 'unknown') return '';
-  if (!quorum.votes && quorum.leaders.length > 0) return activeWords(database.protocol, quorum);
-  const term = quorum.term === null ? '' : ` · term ${quorum.term}`;
+  if (!quorum.votes && quorum.leaders.length > 0) return activeWords(database, quorum);
+  const term = quorum.term === null ? '' : ` · ${database.traits.words.term} ${quorum.term}`;
   if (quorum.leader !== null) return `${quorum.leader} leads${term}`;
   const since = database.leaderlessSince;
-  return `${quorum.votes ? 'no leader' : copyWords(database.protocol).none}${since === undefined ? '' : ` for ${seconds(now - since)}`}${term}`;
+  return `${quorum.votes ? 'no leader' : copyWords(database).none}${since === undefined ? '' : ` for ${seconds(now - since)}`}${term}`;
 }
 
 /** Formats a duration, e.g. `0.94 s`, `12 s`, `3 min`. */

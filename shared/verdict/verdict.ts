@@ -1,5 +1,5 @@
 import { activityProblem, manualPromotionNote } from './activity-words.ts';
-import type { DatabaseView } from '../model/database.ts';
+import { hasVotes, type DatabaseView } from '../model/database.ts';
 import { withState } from './half-formed.ts';
 import { hostMargin } from './host-margin.ts';
 import type { LabState, Millis, NodeState, Warning } from '../model/lab.ts';
@@ -69,8 +69,8 @@ export function severityOf({ mark, ground }: Pick<Verdict, 'mark' | 'ground'>): 
 function isUnformed(database: DatabaseView): boolean {
   if (hasNoCopies(database) || database.outage?.initial === true) return true;
   const { state, leaders, voters } = quorumOf(database);
-  // A second voter means that there was a leader, even if it was not observed. Corosync starts with all voters.
-  const hasGrown = voters > 1 && database.protocol !== 'corosync';
+  // A second voter means that there was a leader, even if it was not observed.
+  const hasGrown = voters > 1 && database.traits.startsWithAllVoters !== true;
   return state !== 'unknown' && leaders.length === 0 && database.leaderlessSince === undefined && !hasGrown;
 }
 
@@ -156,7 +156,7 @@ function impairedWords(cells: readonly StripCell[]): string {
  */
 function standbyNote(lab: Judged): string {
   const names = lab.databases
-    .filter(({ protocol }) => protocol === 'dqlite' || protocol === 'ovsdb-raft')
+    .filter(hasVotes)
     .flatMap(({ replicas }) => replicas.filter(({ kind }) => kind === 'standby'))
     .map(({ node }) => node);
   const each = [...new Set(names)];

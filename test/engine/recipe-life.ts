@@ -38,7 +38,7 @@ export function failures(lab: RecipeLab): void {
     await lab.act('node-3', 'kill');
     // Databases without votes depend on the quorum of their cluster manager for an active copy.
     await lab.waitFor((view) => {
-      const states = view.databases.map((database) => [hasVotes(database.protocol), quorumOf(database).state]);
+      const states = view.databases.map((database) => [hasVotes(database), quorumOf(database).state]);
       const met = states.every(([votes, state]) => state === (votes === true ? 'lost' : 'no-leader'));
       return met ? null : states.join('; ');
     });

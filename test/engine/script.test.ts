@@ -34,7 +34,7 @@ test.each([...recipes.keys()])(
     const servers = kind === 'openattic' ? 1 : count;
     for (const database of view.databases) {
       const quorum = { state: 'quorum', answering: servers };
-      if (hasVotes(database.protocol)) expect(quorumOf(database)).toMatchObject({ ...quorum, canLose: 1 });
+      if (hasVotes(database)) expect(quorumOf(database)).toMatchObject({ ...quorum, canLose: 1 });
       else expect([quorumOf(database), followers(database).length]).toMatchObject([quorum, servers - 1]);
     }
   },

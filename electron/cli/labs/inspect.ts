@@ -59,7 +59,7 @@ function linkLines({ networks }: LabView): string[] {
 
 /** @param outside nodes that are not members */
 function databaseLines(database: DatabaseView, outside: ReadonlySet<string>): string[] {
-  if (!hasVotes(database.protocol)) return copyLines(database);
+  if (!hasVotes(database)) return copyLines(database);
   return [
     `${database.title}: ${databaseWords(database)}`,
     ...table([

@@ -3,10 +3,11 @@ import type { Parameter } from '../../../shared/model/request.ts';
 import type { Dialect } from './dialect.ts';
 import { placeholders } from './preseed.ts';
 import { defaultThreshold } from './settings.ts';
+import { dqlite } from './traits.ts';
 
 /** The database with members, instances, pools and networks. */
 const databaseOf = ({ title }: Dialect) =>
-  ({ id: 'dqlite', title: `${title} database`, short: 'dqlite', protocol: 'dqlite' }) as const;
+  ({ id: 'dqlite', title: `${title} database`, short: 'dqlite', ...dqlite }) as const;
 
 /** The description of LXD or Incus for Home and the command line. */
 export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'flows'> {

@@ -15,8 +15,9 @@ import { addStandbyAction, pointAction, promoteAndPointAction } from './actions/
 import { addSteps, removeSteps } from './resize.ts';
 import type { LogFile } from '../../recipes/log-file.ts';
 import { serverLog } from '../postgres/logs.ts';
+import { streaming } from '../postgres/traits.ts';
 
-const database = { id: 'postgres', title: 'Shared database', short: 'Database', protocol: 'postgres-stream' } as const;
+const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streaming } as const;
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'openattic',

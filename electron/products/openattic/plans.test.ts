@@ -5,12 +5,13 @@ import { place, primary, server } from '../../../test/fakes/products/postgres-se
 import type { Step } from '../../steps/step.ts';
 import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
 import { openattic } from './openattic.ts';
+import { streaming } from '../postgres/traits.ts';
 
 const empty = (name: string) => server(name, {}, { answers: false, absence: 'none', report: null });
 
 /** A lab with these servers, whose hosts `members` are registered. */
 function lab(members: readonly string[], ...all: readonly ServerFacts[]) {
-  const database = { id: 'postgres', protocol: 'postgres-stream', replicas: readReplicas(all, place) };
+  const database = { id: 'postgres', ...streaming, replicas: readReplicas(all, place) };
   const view = { name: 'a', databases: [database], members: members.map((name) => ({ name })) };
   const nodes = all.map((one) => node(one.node.name, one.node.state));
   return labOf('openattic', { found: found(...nodes), view: view as unknown as LabView });

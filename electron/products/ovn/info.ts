@@ -4,13 +4,14 @@ import type { OvnSources } from './observe/observe-ovn.ts';
 import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
 import type { Subnets } from '../../engines/subnets.ts';
 import type { Lab } from '../../recipes/recipe.ts';
+import { ovsdbRaft } from './traits.ts';
 
 /** What OVN is for. */
 export const ovnPurpose = 'OVN builds virtual switches and routers across many hosts.';
 
 /** OVN's two replicated databases. */
-export const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-raft' } as const;
-export const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-raft' } as const;
+export const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbRaft } as const;
+export const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbRaft } as const;
 
 /** The paths of Debian's packages of OVN and Open vSwitch. */
 export const ovnSources: OvnSources = {

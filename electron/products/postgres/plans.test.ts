@@ -5,10 +5,11 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
 import { postgres } from './postgres.ts';
+import { streaming } from './traits.ts';
 
 /** A lab with these servers. */
 function lab(...all: readonly ServerFacts[]) {
-  const database = { id: 'postgres', protocol: 'postgres-stream', ...readCommits(all, place) };
+  const database = { id: 'postgres', ...streaming, ...readCommits(all, place) };
   const entities = ['role', 'database'].map((kind) => ({ kind, name: 'app' }));
   const view = {
     name: 'a',

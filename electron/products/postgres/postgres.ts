@@ -8,8 +8,9 @@ import { client, deploySteps, forms } from './deploy.ts';
 import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { serverLog } from './logs.ts';
+import { streaming } from './traits.ts';
 
-const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', protocol: 'postgres-stream' } as const;
+const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'postgres',

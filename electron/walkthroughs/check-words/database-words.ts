@@ -29,11 +29,11 @@ export const databaseWords: Readonly<Record<string, FieldWords>> = {
   'databases.replicas.leads': (seen, still) => {
     const [{ node }, database] = [replicaAt(seen), databaseAt(seen)];
     if (seen.value === true) return leads(node, database, still);
-    return hasVotes(database.protocol) ? `${node} does not lead ${databaseName(database)}` : kindOf(seen, '');
+    return hasVotes(database) ? `${node} does not lead ${databaseName(database)}` : kindOf(seen, '');
   },
   'databases.replicas.leader': (seen, still) => {
     if (replicaAt(seen).leads === true) return kindOf(seen, '');
-    const verb = hasVotes(databaseAt(seen).protocol) ? 'follows' : 'replicates from';
+    const verb = hasVotes(databaseAt(seen)) ? 'follows' : 'replicates from';
     return `${subjectOf(seen)} ${seen.value === null ? `${verb} no node` : `${still}${verb} ${String(seen.value)}`}`;
   },
   'databases.replicas.sync.node': ofStandby((seen, still) =>
@@ -49,9 +49,9 @@ export const databaseWords: Readonly<Record<string, FieldWords>> = {
 };
 
 function term(seen: Value): string {
-  const isTimeline = databaseAt(seen).protocol === 'postgres-stream';
-  if (seen.value === null) return `${subjectOf(seen)} has no ${isTimeline ? 'timeline' : 'term'}`;
-  return `${subjectOf(seen)} is ${isTimeline ? 'on timeline' : 'in term'} ${String(seen.value)}`;
+  const { words } = databaseAt(seen).traits;
+  if (seen.value === null) return `${subjectOf(seen)} has no ${words.term}`;
+  return `${subjectOf(seen)} is ${words.inTerm} ${String(seen.value)}`;
 }
 
 /** @param words what follows the name of the server. A server that copies nothing is described by its role instead */
@@ -67,8 +67,9 @@ function behind(unit: string): FieldWords {
 
 function leads(node: string, database: Database, still: string): string {
   const name = databaseName(database);
-  if (hasVotes(database.protocol)) return `${node} ${still}leads ${name}`;
-  if (database.protocol === 'postgres-stream') return `${node} is ${still}the primary`;
+  if (hasVotes(database)) return `${node} ${still}leads ${name}`;
+  const { leader, leaders } = database.traits.words;
+  if (leaders !== undefined) return `${node} is ${still}the ${leader}`;
   return `${node} ${still}has the ${roleWords(database).first} of ${name}`;
 }
 

@@ -13,11 +13,12 @@ export function databaseName({ title, short }: Database): string {
 }
 
 /** What a product calls the copy that takes the writes, and the others. */
-export function roleWords({ protocol, promotedBy }: Database) {
-  if (hasVotes(protocol)) return { first: 'leader', firsts: 'leaders', other: 'stand-by' };
-  if (protocol === 'postgres-stream') return { first: 'primary', firsts: 'primaries', other: 'standby' };
-  const first = promotedBy === undefined ? 'active server' : 'promoted server';
-  return { first, firsts: `${first}s`, other: 'backup' };
+export function roleWords(database: Database) {
+  const { leader, leaders, follower } = database.traits.words;
+  const other = hasVotes(database) ? 'stand-by' : follower;
+  if (leaders !== undefined) return { first: leader, firsts: leaders, other };
+  const first = `${database.promotedBy === undefined ? leader : 'promoted'} server`;
+  return { first, firsts: `${first}s`, other };
 }
 
 /** The name of an item as the user knows it. */

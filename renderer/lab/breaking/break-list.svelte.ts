@@ -4,7 +4,7 @@ import ServerOff from '@lucide/svelte/icons/server-off';
 import Square from '@lucide/svelte/icons/square';
 import Unplug from '@lucide/svelte/icons/unplug';
 import type { LucideIcon } from '@lucide/svelte';
-import { copyWords } from '../../../shared/verdict/copy-words.ts';
+import { hasVotes } from '../../../shared/model/database.ts';
 import type { NodeView } from '../../../shared/model/lab.ts';
 import type { MenuHead, MenuItem } from '../../parts/kinds.ts';
 import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
@@ -111,11 +111,9 @@ export class BreakList {
       .filter(({ name }) => this.has(name))
       .map(({ name }) => {
         const own = leaders.filter(({ node }) => node === name);
-        const isPrimary = own.some(({ protocol }) => protocol === 'postgres-stream');
+        const named = own.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
         const note =
-          own.length === 0
-            ? {}
-            : { note: isPrimary ? copyWords('postgres-stream').missing : words.leading(own.map(({ short }) => short)) };
+          own.length === 0 ? {} : { note: named?.traits.words.leader ?? words.leading(own.map(({ short }) => short)) };
         return { id: name, title: name, ...note, run: () => onNode(name) };
       });
   }

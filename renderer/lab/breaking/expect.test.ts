@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import { actionsFor, consequences, forecast, removal } from './expect.ts';
+import { dqlite } from '../../../test/fakes/shared/traits.ts';
 
 const replica = (node: string, kind: ReplicaKind): Replica => ({
   source: 'test',
@@ -30,7 +31,7 @@ const database = (short: string, ...kinds: ReplicaKind[]): DatabaseView => ({
   id: short,
   title: short,
   short,
-  protocol: 'dqlite',
+  ...dqlite,
   electionTimer: null,
   replicas: kinds.map((kind, index) => replica(`node-${String(index + 1)}`, kind)),
 });

@@ -47,8 +47,8 @@ export function isHarm(action: NodeAction): action is Exclude<Harm, 'process'> {
 /** The leader of each database, or the node with its active copy. */
 export function leadersOf(
   view: LabView,
-): readonly (Pick<DatabaseView, 'short' | 'protocol'> & { readonly node: string | null })[] {
-  return view.databases.map((one) => ({ short: one.short, protocol: one.protocol, node: quorumOf(one).leader }));
+): readonly (Pick<DatabaseView, 'short' | 'traits'> & { readonly node: string | null })[] {
+  return view.databases.map((one) => ({ short: one.short, traits: one.traits, node: quorumOf(one).leader }));
 }
 
 /**
@@ -82,7 +82,7 @@ function outcomeOf(database: DatabaseView, nodes: readonly string[], isDrill: bo
   const lost = voting.filter((node) => nodes.includes(node)).length;
   if (lost === 0) return null;
   const leads = leader !== null && nodes.includes(leader);
-  if (hasVotes(database.protocol)) {
+  if (hasVotes(database)) {
     const left = answering - lost;
     if (state === 'unknown') return null;
     if (left < needed) return (databases) => words.loses(databases, left, voters, needed);
@@ -91,7 +91,7 @@ function outcomeOf(database: DatabaseView, nodes: readonly string[], isDrill: bo
   // Without votes, writes fail until another copy is promoted.
   if (state !== 'quorum') return null;
   const backups = followers(database).filter((node) => !nodes.includes(node)).length;
-  const copy = copyWords(database.protocol);
+  const copy = copyWords(database);
   if (!leads) return (databases) => words.keepsActive(databases, backups, copy);
   const by = database.promotedBy ?? (isDrill ? words.theDrill : null);
   return (databases) => words.losesActive(databases, by, backups, copy);
@@ -102,11 +102,11 @@ export function consequences(view: LabView, node: string, isDrill = false): stri
   const sentences = forecast(view, [node], isDrill).map((sentence) => `${sentence}.`);
   if (sentences.length === 0) return `${words.noVote}.`;
   const own = leadersOf(view).filter((leader) => leader.node === node);
-  const leads = own.filter(({ protocol }) => hasVotes(protocol)).map(({ short }) => short);
-  const active = own.find(({ protocol }) => !hasVotes(protocol));
+  const leads = own.filter(hasVotes).map(({ short }) => short);
+  const active = own.find((one) => !hasVotes(one));
   return [
     ...(leads.length === 0 ? [] : [words.leads(node, leads)]),
-    ...(active === undefined ? [] : [words.isActive(node, copyWords(active.protocol))]),
+    ...(active === undefined ? [] : [words.isActive(node, copyWords(active))]),
     ...sentences,
   ].join(' ');
 }
@@ -115,20 +115,20 @@ export function consequences(view: LabView, node: string, isDrill = false): stri
 export function addition(view: LabView): string {
   const { databases, members, recipeTitle } = view;
   // If some members have no vote or no copy, the product or the recipe decides who gets one.
-  const hasRoles = databases.some(({ id, protocol }) => protocol === 'dqlite' || id === 'cluster');
+  const hasRoles = databases.some(({ traits }) => traits.assignsVotes === true);
   if (hasRoles) return `${words.adds} ${words.mayVote(recipeTitle)}`;
-  const copied = databases.filter(({ protocol }) => !hasVotes(protocol));
+  const copied = databases.filter((one) => !hasVotes(one));
   const hasHosts = members.length > 0 && copied.length === databases.length;
   const isLarge = view.nodes.length >= nodeLimits.usual && copied.length === 0;
   if (hasHosts || isLarge) return `${words.adds} ${words.noCopy}`;
-  const voting = databases.filter(({ protocol }) => hasVotes(protocol));
+  const voting = databases.filter(hasVotes);
   const { voters = 0, answering = 0 } = voting[0] === undefined ? {} : quorumOf(voting[0]);
   const lose = Math.max(0, answering + 1 - (Math.floor((voters + 1) / 2) + 1));
   const shorts = (some: readonly DatabaseView[]) => some.map(({ short }) => short);
   return [
     words.adds,
     ...(voters === 0 ? [] : [words.grows(shorts(voting), voters, lose)]),
-    ...(copied[0] === undefined ? [] : [words.copies(shorts(copied), copyWords(copied[0].protocol).backup)]),
+    ...(copied[0] === undefined ? [] : [words.copies(shorts(copied), copyWords(copied[0]).backup)]),
   ].join(' ');
 }
 

@@ -21,8 +21,8 @@
   const layers = $derived(layersOf(lab.view));
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
-    const elects = lab.view?.databases.some(({ protocol }) => hasVotes(protocol)) !== false;
-    const copies = lab.view?.databases.some(({ protocol }) => !hasVotes(protocol)) === true;
+    const elects = lab.view?.databases.some(hasVotes) !== false;
+    const copies = lab.view?.databases.some((one) => !hasVotes(one)) === true;
     const streams = copies && lab.view?.databases.every(({ protocol }) => protocol === 'postgres-stream') === true;
     return [
       ...(elects

@@ -17,8 +17,8 @@ export function nodeToBreak(view: LabView): string | null {
   const shell = shellNodeOf(view);
   const others = view.nodes.filter(({ name, aside }) => aside === undefined && name !== shell).map(({ name }) => name);
   const leaderOf = (all: LabView['databases']) => all.map((database) => quorumOf(database).leader);
-  const isReplaced = ({ protocol, promotedBy }: LabView['databases'][number]) =>
-    hasVotes(protocol) || promotedBy !== undefined;
+  const isReplaced = (database: LabView['databases'][number]) =>
+    hasVotes(database) || database.promotedBy !== undefined;
   const leaders = leaderOf(view.databases.filter(isReplaced));
   const needed = leaderOf(view.databases.filter((database) => !isReplaced(database)));
   return (

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { beliefs, explain } from './beliefs.ts';
+import { corosync, dqlite } from '../../../test/fakes/shared/traits.ts';
 
 const replica = (node: string, fields: Partial<Replica>): Replica => ({
   source: 'ovn-appctl cluster/status',
@@ -30,7 +31,7 @@ const database = (...replicas: Replica[]): DatabaseView => ({
   id: 'nb',
   title: 'OVN Northbound',
   short: 'OVN NB',
-  protocol: 'dqlite',
+  ...dqlite,
   electionTimer: 1000,
   replicas,
 });
@@ -89,7 +90,7 @@ it('without terms, the reachable leader counts if there is one on both sides of 
   const claims = (node: string, fields: Partial<Replica>) =>
     replica(node, { kind: 'leader', leads: true, leader: node, term: null, ...fields });
   const dcs = database(claims('node-1', { cut: true }), claims('node-2', {}));
-  expect(beliefs({ ...dcs, protocol: 'corosync', needed: 1 }).map(({ node, disagrees }) => [node, disagrees])).toEqual([
+  expect(beliefs({ ...dcs, ...corosync, needed: 1 }).map(({ node, disagrees }) => [node, disagrees])).toEqual([
     ['node-1', true],
     ['node-2', false],
   ]);

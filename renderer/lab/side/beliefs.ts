@@ -55,7 +55,7 @@ function nameOf(named: string, replica: Replica): string | null {
 
 /** One cell for each replica, in the same order. */
 export function beliefs(database: DatabaseView): readonly Belief[] {
-  const votes = hasVotes(database.protocol);
+  const votes = hasVotes(database);
   const { leaders, leader: quorumLeader } = quorumOf(database);
   // Terms do not always decide, e.g. between Corosync's DCs on both sides of a cut. Then the reachable one counts.
   const leader =
@@ -105,7 +105,7 @@ export function explain(database: DatabaseView): string | null {
   const disagreeing = responding.filter((cell) => cell.disagrees);
   if (cells.some((cell) => cell.state === 'asking')) return null;
   if (responding.length === 0) return cells.length === 0 ? null : words.nobodyAnswers(database.short);
-  if (!hasVotes(database.protocol)) return explainActivity(database);
+  if (!hasVotes(database)) return explainActivity(database);
   if (disagreeing.length === 0) return null;
   const claims = responding.filter((cell) => cell.names === words.itself);
   const winner = claims.find((cell) => !cell.disagrees);

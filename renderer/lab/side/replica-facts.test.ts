@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { replicaFacts } from './replica-facts.ts';
+import { ovsdbRaft } from '../../../test/fakes/shared/traits.ts';
 
 const replica: Replica = {
   source: 'ovn-appctl cluster/status',
@@ -29,7 +30,7 @@ const database: DatabaseView = {
   id: 'nb',
   title: 'OVN Northbound',
   short: 'OVN NB',
-  protocol: 'ovsdb-raft',
+  ...ovsdbRaft,
   electionTimer: 1000,
   replicas: [replica],
 };

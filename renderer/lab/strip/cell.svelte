@@ -62,9 +62,7 @@
     <span class="copies"><Glyph kind={copies} size={28} /></span>
   {/if}
   <span class="words">
-    <span class="name" title={cell.title}
-      ><b>{cell.title}</b> <span class="protocol">{words.protocol[cell.protocol]}</span></span
-    >
+    <span class="name" title={cell.title}><b>{cell.title}</b> <span class="protocol">{cell.traits.label}</span></span>
     <span class="state">
       <b>{state[0]}</b>
       {#if state[1]}<span class={['more', { promotion: state[1] === cell.promotion }]}

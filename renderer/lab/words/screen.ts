@@ -1,4 +1,3 @@
-import type { DatabaseView } from '../../../shared/model/database.ts';
 import { clockTime, count, span } from '../../lib/format.ts';
 
 /** The strip, the recorder, past views, and the palette. */
@@ -37,13 +36,6 @@ export const screenWords = {
     nobodyHolds: 'no node has a copy',
     more: (number: number, bad: number) =>
       `${String(number)} more${bad === 0 ? ', all healthy' : `, ${String(bad)} with problems`}`,
-    protocol: {
-      'ovsdb-raft': 'ovsdb raft',
-      dqlite: 'dqlite',
-      corosync: 'corosync',
-      'ovsdb-sync': 'active-backup',
-      'postgres-stream': 'streaming',
-    } satisfies Record<DatabaseView['protocol'], string>,
   },
 
   recorder: {

@@ -1,6 +1,7 @@
 import type { EntitiesView, EntityView, MemberView } from '../../../shared/model/lab.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import { dqlite } from '../../fakes/shared/traits.ts';
 
 /** Objects of an LXD lab, to show its screen without containers. Only for tests. */
 
@@ -74,9 +75,7 @@ export const lxdRecipe = (kind: 'lxd' | 'incus'): RecipeCard => ({
   title: kind === 'lxd' ? 'LXD' : 'Incus',
   summary: `${kind === 'lxd' ? 'LXD 5.0' : 'Incus 6'} on its own dqlite: voters, stand-bys and spares, up to nine nodes.`,
   defaultNodes: 3,
-  databases: [
-    { id: 'dqlite', title: kind === 'lxd' ? 'LXD database' : 'Incus database', short: 'dqlite', protocol: 'dqlite' },
-  ],
+  databases: [{ id: 'dqlite', title: kind === 'lxd' ? 'LXD database' : 'Incus database', short: 'dqlite', ...dqlite }],
   parameters: [
     {
       key: 'form',

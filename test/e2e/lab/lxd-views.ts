@@ -2,6 +2,7 @@ import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/d
 import type { LabView } from '../../../shared/model/lab.ts';
 import { kept, listed } from './lxd-parts.ts';
 import { labView, type Shape } from './views.ts';
+import { dqlite as replication } from '../../fakes/shared/traits.ts';
 
 /** Views of an LXD lab in the form that the backend sends. Only for tests. */
 export interface LxdShape {
@@ -45,7 +46,7 @@ function dqlite(base: DatabaseView, shape: LxdShape, names: readonly string[]): 
     id: 'dqlite',
     title: 'LXD database',
     short: 'dqlite',
-    protocol: 'dqlite',
+    ...replication,
     electionTimer: null,
     replicas: base.replicas.map((replica, index): Replica => {
       const kind = kindOf(replica, index, shape);

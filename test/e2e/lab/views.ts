@@ -1,6 +1,7 @@
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
 import type { LabView, NodeView, TunnelView } from '../../../shared/model/lab.ts';
 import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import { ovsdbRaft } from '../../fakes/shared/traits.ts';
 
 /** Views of a lab in the form that the backend sends, to show its screen without containers. Only for tests. */
 
@@ -27,9 +28,9 @@ export interface Shape {
 }
 
 const databases = [
-  { id: 'cluster', title: 'Cluster', short: 'Cluster', protocol: 'ovsdb-raft' },
-  { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-raft' },
-  { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-raft' },
+  { id: 'cluster', title: 'Cluster', short: 'Cluster', ...ovsdbRaft },
+  { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbRaft },
+  { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbRaft },
 ] as const;
 
 export function labView(shape: Shape): LabView {
@@ -103,6 +104,9 @@ export function labView(shape: Shape): LabView {
               : [`->${id(other)}`, `<-${id(other)}`],
           )
         : [],
+      ...(votes
+        ? { peers: peers.filter((other) => !dark(other) && fate(other) !== 'cut' && fate(index) !== 'cut').map(id) }
+        : {}),
       servers: votes
         ? numbers
             .filter((other) => other <= voters)
@@ -211,7 +215,13 @@ export const recipe: RecipeCard = {
   title: 'MicroOVN',
   summary: 'OVN and Open vSwitch with one command.',
   defaultNodes: 3,
-  databases: databases.map(({ id: key, title, short, protocol }) => ({ id: key, title, short, protocol })),
+  databases: databases.map(({ id: key, title, short, protocol, traits }) => ({
+    id: key,
+    title,
+    short,
+    protocol,
+    traits,
+  })),
   parameters: [
     {
       key: 'electionTimer',

@@ -10,6 +10,7 @@ import type { RecipeCard, TopicName, TopicValue } from '../../../shared/rpc/rpc.
 import type { RunView, StepState, StepView } from '../../../shared/model/run.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 import { cluster } from '../../fakes/shared/replicas.ts';
+import { ovsdbRaft } from '../../fakes/shared/traits.ts';
 
 /** The data that the page gets from the real web server. */
 export interface Scene {
@@ -50,8 +51,8 @@ export const missing: EngineHealth = {
 };
 
 const databases = [
-  { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-raft' },
-  { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-raft' },
+  { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbRaft },
+  { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbRaft },
 ] as const;
 const recipe: RecipeCard = {
   kind: 'ovn-raft',

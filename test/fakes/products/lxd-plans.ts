@@ -5,6 +5,7 @@ import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
 import { readRequest } from '../../../electron/requests/request.ts';
 import type { LabNow, Recipe } from '../../../electron/recipes/recipe.ts';
+import { dqlite } from '../shared/traits.ts';
 
 export const subnets = { mgmt: '172.28.0' };
 export const both = { ...subnets, api: '172.28.1' };
@@ -61,7 +62,7 @@ export function presentOf(roles: Readonly<Record<string, Kind>>, silent: readonl
     }));
   const stateOf = (name: string) => (silent.includes(name) ? 'stopped' : 'running');
   const nodes = Object.keys(roles).map((name) => ({ name, state: stateOf(name), cut: false, answers: answers(name) }));
-  const databases = [{ id: 'dqlite', short: 'dqlite', protocol: 'dqlite', replicas }];
+  const databases = [{ id: 'dqlite', short: 'dqlite', ...dqlite, replicas }];
   const view = { name: 'a', nodes, members, databases } as unknown as LabView;
   const states = Object.keys(roles).map((name) => node(name, stateOf(name)));
   return { found: found(...states), view };

@@ -5,6 +5,7 @@ import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
+import { replicationOf } from '../shared/traits.ts';
 
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
 
@@ -61,7 +62,7 @@ export function viewOf(names: readonly string[], silent: readonly string[] = [])
   }));
   const databases = ['nb', 'sb', 'cluster', 'dqlite', 'corosync', 'postgres'].map((id) => {
     const protocol = id === 'postgres' ? 'postgres-stream' : id === 'dqlite' || id === 'corosync' ? id : 'ovsdb-raft';
-    return { id, short: id, protocol, replicas };
+    return { id, short: id, ...replicationOf(protocol), replicas };
   });
   const answers = (name: string) => ({ source: '', observedAt: 1, answers: !silent.includes(name) });
   const nodes = names.map((name) => ({ name, services: ['central'], answers: answers(name) }));

@@ -1,4 +1,5 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import { replicationOf } from './traits.ts';
 
 /** A replica of `node-<n>` for tests: a follower in term 3 with server id `000<n>`, changed by `facts`. */
 export function replica(number: number, facts: Partial<Replica> = {}): Replica {
@@ -34,7 +35,7 @@ export function database(replicas: readonly Replica[], facts: Partial<DatabaseVi
     id: 'nb',
     title: 'OVN Northbound',
     short: 'OVN NB',
-    protocol: 'ovsdb-raft',
+    ...replicationOf(facts.protocol ?? 'ovsdb-raft'),
     electionTimer: 1000,
     replicas,
     ...facts,
@@ -68,6 +69,7 @@ export function cluster(
         leader: led && up(n) ? `node-${first}` : null,
         connected: up(n),
         connections,
+        peers: numbers.filter((other) => other !== n && up(n) && up(other)).map((other) => `000${other}`),
         servers,
       });
     }),

@@ -6,6 +6,7 @@ import { clusterDefaults } from './cluster-config.ts';
 import type { DaemonFacts, Server } from './database-view.ts';
 import { LastingOrInitial } from './lasting-or-initial.ts';
 import type { RaftNode } from './raft-node.ts';
+import { dqlite } from '../traits.ts';
 
 const addressOf = (n: number) => `172.28.31.1${n}:8443`;
 const raftOf = (...addresses: readonly string[]): readonly RaftNode[] =>
@@ -41,7 +42,7 @@ function server(
 }
 
 function assessed(servers: readonly Server[], more: Partial<AssessmentFacts> = {}) {
-  const about = { id: 'dqlite', title: '', short: 'dqlite', protocol: 'dqlite', electionTimer: null } as const;
+  const about = { id: 'dqlite', title: '', short: 'dqlite', ...dqlite, electionTimer: null } as const;
   const facts = {
     lab: 'a',
     config: clusterDefaults,

@@ -19,6 +19,7 @@ import type { Row } from './sql-results.ts';
 import { StuckMembers } from './stuck-members.ts';
 import { UnreachablePeers } from './unreachable-peers.ts';
 import { LxdWarnings } from './warnings.ts';
+import { dqlite } from '../traits.ts';
 
 /** A node from one start to the next, with its sources. */
 interface Open {
@@ -230,7 +231,7 @@ class LxdObserver implements Observer {
       product: this.sources.product,
       about: {
         ...this.sources.database,
-        protocol: 'dqlite',
+        ...dqlite,
         electionTimer: null,
         ...(since === null ? {} : { leaderlessSince: since }),
       },

@@ -8,9 +8,10 @@ import { deploySteps } from './deploy.ts';
 import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { centralLogs } from '../logs.ts';
+import { ovsdbSync } from '../traits.ts';
 
-const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', protocol: 'ovsdb-sync' } as const;
-const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', protocol: 'ovsdb-sync' } as const;
+const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbSync } as const;
+const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbSync } as const;
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-active-backup',

@@ -12,8 +12,15 @@ import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { logs } from './logs.ts';
+import { ovsdbRaft } from '../traits.ts';
 
-const cluster = { id: 'cluster', title: 'MicroOVN cluster', short: 'Cluster', protocol: 'ovsdb-raft' } as const;
+const cluster = {
+  id: 'cluster',
+  title: 'MicroOVN cluster',
+  short: 'Cluster',
+  ...ovsdbRaft,
+  traits: { ...ovsdbRaft.traits, assignsVotes: true },
+} as const;
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'microovn',

@@ -17,6 +17,7 @@ import { addSteps, removeSteps } from './resize.ts';
 import { parameters, readSettings, settingsOf } from './settings.ts';
 import { certificateOf } from './tls.ts';
 import { logs } from './logs.ts';
+import { ovsdbSync } from '../traits.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
@@ -25,7 +26,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   summary: 'Pacemaker promotes a server. Clients reach it by virtual IP or HAProxy.',
   defaultNodes: 3,
   memoryMiB: 512,
-  databases: [membership, { ...northbound, protocol: 'ovsdb-sync' }, { ...southbound, protocol: 'ovsdb-sync' }],
+  databases: [membership, { ...northbound, ...ovsdbSync }, { ...southbound, ...ovsdbSync }],
   parameters,
   console: [
     'pcs status',

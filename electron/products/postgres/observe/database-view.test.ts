@@ -6,12 +6,13 @@ import { failoverAdvice } from './advice.ts';
 import { readCommits, readReplicas, type ServerFacts } from './database-view.ts';
 import { commitsWaitFor } from './report.ts';
 import { place, primary, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
+import { streaming } from '../traits.ts';
 
 const view = (...all: readonly ServerFacts[]): DatabaseView => ({
   id: 'postgres',
   title: 'PostgreSQL',
   short: 'PostgreSQL',
-  protocol: 'postgres-stream',
+  ...streaming,
   electionTimer: null,
   ...readCommits(all, place),
   replicas: readReplicas(all, place),

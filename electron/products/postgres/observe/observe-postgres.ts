@@ -13,6 +13,7 @@ import { readCommits, readReplicas, type AddressBook, type ServerFacts } from '.
 import { ServerSource } from './server-source.ts';
 import { withStalls } from './stalls.ts';
 import { PostgresWarnings } from './warnings.ts';
+import { streaming } from '../traits.ts';
 
 /** How a recipe calls its database. */
 export type PostgresSubject = Pick<DatabaseView, 'id' | 'title' | 'short'>;
@@ -106,7 +107,7 @@ class PostgresObserver implements Observer {
     const { since } = this.#leaderless;
     return {
       ...this.subject,
-      protocol: 'postgres-stream',
+      ...streaming,
       electionTimer: null,
       ...readCommits(facts, place),
       ...(since === null ? {} : { leaderlessSince: since }),

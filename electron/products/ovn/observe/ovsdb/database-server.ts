@@ -1,4 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
+import type { DatabaseInfo } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
@@ -7,11 +8,8 @@ import { Monitors } from './monitors.ts';
 import { OvsdbConnection, type Probe } from './ovsdb-connection.ts';
 
 /** Where to find one database of OVN in a node. */
-export interface OvnDatabase {
+export interface OvnDatabase extends DatabaseInfo {
   readonly id: 'cluster' | 'nb' | 'sb';
-  readonly title: string;
-  /** On cards, e.g. `OVN NB`. */
-  readonly short: string;
   /** Of the schema, e.g. `OVN_Northbound`. */
   readonly name: string;
   /** Path of the ovsdb-server's socket. */

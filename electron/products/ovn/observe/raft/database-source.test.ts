@@ -1,11 +1,13 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { ovsdbRaft } from '../../traits.ts';
 import { DatabaseSource } from './database-source.ts';
 
 const database = {
   id: 'nb',
   title: 'OVN Northbound',
   short: 'OVN NB',
+  ...ovsdbRaft,
   name: 'OVN_Northbound',
   socket: '/run/nb.sock',
   ctl: '/run/nb.ctl',

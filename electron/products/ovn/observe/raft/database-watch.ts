@@ -185,7 +185,7 @@ export class DatabaseWatch {
 
   #build(): DatabaseView {
     const { surroundings } = this.options;
-    const { id, title, short } = this.database;
+    const { id, title, short, protocol, traits } = this.database;
     const replicas = this.#sources.nodes.map((node) => {
       const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
       // The values of its earlier servers belong to a cluster that it has left.
@@ -227,7 +227,8 @@ export class DatabaseWatch {
       id,
       title,
       short,
-      protocol: 'ovsdb-raft',
+      protocol,
+      traits,
       electionTimer: timers[0] ?? null,
       replicas,
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),

@@ -64,6 +64,14 @@ export function replicaOf(facts: ReplicaFacts): Replica {
     log: status?.log ?? null,
     notCommitted: status?.notCommitted ?? null,
     connections: status?.connections ?? [],
+    // `->03a5` and `<-03a5` work, `(->03a5)` does not.
+    ...(status === null || status.servers.length === 0
+      ? {}
+      : {
+          peers: [
+            ...new Set(status.connections.filter((token) => !token.startsWith('(')).map((token) => token.slice(2))),
+          ],
+        }),
     servers,
     source: '_Server and ovn-appctl cluster/status',
     observedAt: facts.lastAnswerAt,

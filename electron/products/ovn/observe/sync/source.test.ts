@@ -1,11 +1,13 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { ovsdbSync } from '../../traits.ts';
 import { SyncSource } from './source.ts';
 
 const database = {
   id: 'nb',
   title: 'OVN Northbound',
   short: 'OVN NB',
+  ...ovsdbSync,
   name: 'OVN_Northbound',
   socket: '/run/nb.sock',
   ctl: '/run/nb.ctl',

@@ -13,6 +13,7 @@ import { syncImpairment, syncOutage } from './impairment.ts';
 import { syncReplica } from './replica.ts';
 import { SyncRows, type Rows } from './rows.ts';
 import { calmPace, SyncSource } from './source.ts';
+import { ovsdbSync } from '../../traits.ts';
 
 export interface SyncWatchOptions {
   readonly sockets: (nodeId: string) => NodeSockets;
@@ -233,7 +234,7 @@ export class SyncWatch {
       id,
       title,
       short,
-      protocol: 'ovsdb-sync',
+      ...ovsdbSync,
       electionTimer: null,
       ...(promotedBy === undefined ? {} : { promotedBy }),
       replicas,

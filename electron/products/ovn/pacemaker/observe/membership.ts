@@ -1,13 +1,14 @@
 import type { DatabaseView, KnownServer, Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
 import type { Millis, NodeState } from '../../../../../shared/model/lab.ts';
 import type { Opinion } from './opinion.ts';
+import { corosync } from '../../traits.ts';
 
 /** How screens call Corosync's membership. */
 export const membership = {
   id: 'corosync',
   title: 'Corosync membership',
   short: 'Corosync',
-  protocol: 'corosync',
+  ...corosync,
 } as const;
 
 /** What is known about one node's membership. */

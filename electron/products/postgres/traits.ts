@@ -1,0 +1,19 @@
+import type { Replication } from '../../../shared/model/database.ts';
+
+/** Streaming replication from a primary to its standbys. */
+export const streaming: Replication = {
+  protocol: 'postgres-stream',
+  traits: {
+    decides: 'promotion',
+    label: 'streaming',
+    words: {
+      leader: 'primary',
+      leaders: 'primaries',
+      follower: 'standby',
+      term: 'timeline',
+      inTerm: 'on timeline',
+      id: 'Server ID',
+    },
+    lagSource: 'as reported by the primary',
+  },
+};

@@ -1,0 +1,52 @@
+import { raftWords, type Replication } from '../../../shared/model/database.ts';
+
+// Copies of the products' traits: tests of shared/ and renderer/ cannot import electron/. products/traits.test.ts compares them.
+
+export const ovsdbRaft: Replication = {
+  protocol: 'ovsdb-raft',
+  traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true },
+};
+
+export const ovsdbSync: Replication = {
+  protocol: 'ovsdb-sync',
+  traits: {
+    decides: 'promotion',
+    label: 'active-backup',
+    words: { leader: 'active', follower: 'backup', term: 'term', inTerm: 'in term', id: 'Server ID' },
+    lagSource: 'compared row by row',
+  },
+};
+
+export const corosync: Replication = {
+  protocol: 'corosync',
+  traits: { decides: 'majority', label: 'corosync', words: { ...raftWords, id: 'Node ID' }, startsWithAllVoters: true },
+};
+
+export const dqlite: Replication = {
+  protocol: 'dqlite',
+  traits: { decides: 'majority', label: 'dqlite', words: { ...raftWords, id: 'Raft ID' }, assignsVotes: true },
+};
+
+export const streaming: Replication = {
+  protocol: 'postgres-stream',
+  traits: {
+    decides: 'promotion',
+    label: 'streaming',
+    words: {
+      leader: 'primary',
+      leaders: 'primaries',
+      follower: 'standby',
+      term: 'timeline',
+      inTerm: 'on timeline',
+      id: 'Server ID',
+    },
+    lagSource: 'as reported by the primary',
+  },
+};
+
+/** The way to replicate with this name. */
+export function replicationOf(protocol: string): Replication {
+  const found = [ovsdbRaft, ovsdbSync, corosync, dqlite, streaming].find((one) => one.protocol === protocol);
+  if (found === undefined) throw new Error(`No fake has the protocol ${protocol}.`);
+  return found;
+}
