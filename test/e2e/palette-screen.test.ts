@@ -89,16 +89,22 @@ test('? lists every key, but is a character in a field', async ({ page }) => {
   ]);
 });
 
-test('the manual opens with one click, and follows its links, without any request', async ({ page }) => {
+test('the manual opens with one click, shows its pictures and follows its links, without any other request', async ({
+  page,
+}) => {
   const requests: string[] = [];
   page.on('request', (request) => requests.push(request.url()));
   await page.getByRole('button', { name: 'Manual' }).click();
   const manual = page.getByRole('dialog', { name: 'Manual' });
   await expect(manual.getByRole('heading', { name: 'Command history' })).toBeAttached();
   await manual.getByRole('button', { name: 'Quorate', exact: true }).click();
-  await manual.locator('a[title="docs/what-is-real.md#tested-on"]').click();
-  await expect(manual.getByRole('button', { name: 'What is real' })).toHaveAttribute('aria-current', 'page');
-  await expect(manual.getByRole('heading', { name: 'Tested on' })).toBeInViewport();
+  await expect(manual.getByRole('img', { name: /^A MicroOVN lab/ })).toHaveJSProperty('naturalWidth', 1440);
+  await manual.getByRole('button', { name: 'Engines' }).click();
+  await manual.locator('a[title="tested-on.md#engines"]').click();
+  await expect(manual.getByRole('button', { name: 'Tested on' })).toHaveAttribute('aria-current', 'page');
+  await expect(manual.getByRole('heading', { name: 'Engines' })).toBeInViewport();
   await expect(page).toHaveURL(/#\/lab\/this-lab$/);
-  expect(requests).toEqual([]);
+  expect(
+    requests.filter((url) => !url.startsWith(new URL('assets/', page.url()).href) || !url.endsWith('.png')),
+  ).toEqual([]);
 });

@@ -15,12 +15,14 @@ const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
   thematicBreak: 'hr',
 };
 
-/** Converts a page of the manual. Only the build runs this, so the app needs no parser. Pictures are left out: they show the app itself. */
+/** Converts a page of the manual. Only the build runs this, so the app needs no parser. */
 export function buildPage(markdown: string): BuiltPage {
   const pieces = piecesOf(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
   const tags = tagsIn(pieces);
   const [title = ''] = textOf(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
-  const listed = tagsIn(tags.filter(({ tag }) => tag === 'td')).flatMap(({ url }) => url ?? []);
+  const listed = tagsIn(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : []))).flatMap(
+    ({ url }) => url ?? [],
+  );
   return { title, listed, json: JSON.stringify(pieces) };
 }
 
@@ -34,12 +36,16 @@ function piecesOf(node: Nodes): readonly Piece[] {
   const inside = () => ('children' in node ? node.children.flatMap(piecesOf) : []);
   switch (node.type) {
     case 'text':
-    case 'html':
       return [node.value];
+    case 'html':
+      return node.value.startsWith('<!--') ? [] : [node.value];
     case 'inlineCode':
       return [{ tag: 'code', children: [node.value] }];
     case 'code':
-      return [{ tag: 'pre', children: [node.value] }];
+      // Mermaid is larger than the whole app. A page with a diagram says the same in its text.
+      return node.lang === 'mermaid' ? [] : [{ tag: 'pre', children: [node.value] }];
+    case 'image':
+      return [{ tag: 'img', picture: { url: node.url, alt: node.alt ?? '' }, children: [] }];
     case 'link':
       return [{ tag: 'a', url: node.url, children: inside() }];
     case 'list':

@@ -2,7 +2,7 @@
   import { openLink } from '../../lib/open-link.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Unbroken from '../../parts/unbroken.svelte';
-  import { pageAt, type ManualPage } from './pages.ts';
+  import { pageAt, pictureAt, type ManualPage } from './pages.ts';
   import { targetOf, type Piece } from './tree.ts';
 
   interface Props {
@@ -29,7 +29,7 @@
 
 <!-- One line, because space between the pieces would be shown. -->
 <!-- prettier-ignore -->
-{#snippet show(all: readonly Piece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
+{#snippet show(all: readonly Piece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.picture !== undefined}<img src={pictureAt(piece.picture.url, page.path)} alt={piece.picture.alt} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
 
 <div class="text">{@render show(pieces)}</div>
 
@@ -39,6 +39,14 @@
     grid-template-columns: minmax(0, 1fr);
     gap: 10px;
     overflow-wrap: break-word;
+  }
+  img {
+    display: block;
+    width: 100%;
+    /* That of all pictures. Without it, a heading that a link leads to would move when they have loaded. */
+    aspect-ratio: 1440 / 900;
+    border: 1px solid var(--line);
+    border-radius: var(--r-4);
   }
   .text :global {
     h3 {

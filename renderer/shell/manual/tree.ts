@@ -8,13 +8,15 @@ export interface Tag {
   readonly anchor?: string;
   /** Of a link, as it is written. */
   readonly url?: string;
+  /** Of a picture: its path as it is written, and its description. */
+  readonly picture?: { readonly url: string; readonly alt: string };
 }
 
 /** A Markdown file as the build puts it into the page. */
 export interface BuiltPage {
   /** The first heading, up to a colon. */
   readonly title: string;
-  /** Where its table rows link to, in their order. */
+  /** Where the first cells of its table rows link to, in their order. */
   readonly listed: readonly string[];
   /** Its {@link Piece}s as JSON, which costs nothing until the page is opened. */
   readonly json: string;

@@ -1,0 +1,113 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { expect, test, useApp } from '../e2e/app.ts';
+import { root } from '../e2e/backend.ts';
+import { inNode, sweep } from '../e2e/docker.ts';
+import { currentStep, deployNamed, stepsOf } from '../e2e/home-page.ts';
+import { LabPage } from '../e2e/lab-page.ts';
+import { drawn } from '../e2e/lab/network.ts';
+import { leaderOf } from '../e2e/runs.ts';
+import { capture, save } from './picture.ts';
+
+/** The pictures of the manual: `npm run pictures`. Each test has a lab of its own, and only one lab runs at a time. */
+const state = join(root, 'test', 'output', 'pictures-state');
+// Drills and walkthroughs of an earlier run would be in the pictures.
+const forget = () => rm(state, { recursive: true, force: true });
+test.beforeAll(forget);
+const app = useApp({ XDG_STATE_HOME: state });
+test.afterAll(forget);
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+
+async function open(page: Page, name: string): Promise<LabPage> {
+  await app.open(page, `/lab/${name}`);
+  return new LabPage(page);
+}
+
+test('deploy, lab', async ({ page }) => {
+  const name = 'manual-1';
+  await app.open(page);
+  await deployNamed(page, 'MicroOVN', name);
+  app.made(name);
+  await currentStep(page, 'microovn cluster join').waitFor({ timeout: 120_000 });
+  const deploy = await capture(page);
+  expect(await stepsOf(page).isVisible(), 'The deploy ended before its picture was taken.').toBe(true);
+  await save('deploy', deploy);
+
+  const lab = new LabPage(page);
+  await lab.ready();
+  // The hints for a first lab would take the place of the node's panel.
+  await button(page, 'Dismiss these suggestions').click();
+  const shell = await lab.openShell('node-2');
+  await shell.type('microovn cluster list');
+  await shell.says('ONLINE');
+  await lab.select('node-2');
+  await expect(lab.side).toContainText('2 of 2 tunnels up');
+  await expect(lab.node('node-3')).toContainText('MiB');
+  await expect(page.getByText(`Deploy ${name}: done in`)).toBeHidden();
+  await save('lab', await capture(page));
+  await sweep(name);
+});
+
+test('network, drill, walkthrough', async ({ page }) => {
+  const name = await app.deploy({ recipe: 'ovn-raft', name: 'manual-2', settings: { example: true } });
+  const lab = await open(page, name);
+  await lab.ready();
+  await button(page, 'Dismiss these suggestions').click();
+
+  await button(page, 'Network').click();
+  await drawn(page, 'Port web-1').click();
+  await button(page, 'Trace from here').click();
+  await lab.dock.getByLabel('To', { exact: true }).selectOption('db-1');
+  await lab.dock.getByLabel('Protocol').selectOption('TCP');
+  await button(page, 'Send for real').click();
+  await expect(lab.dock).toContainText('A real packet did not arrive, as the trace says.');
+  await drawn(page, 'Switch db').click();
+  await save('network', await capture(page));
+
+  await button(page, 'Cluster').click();
+  const leader = await leaderOf(app.client, name, 'nb');
+  await lab.select(leader);
+  await button(page, `Break ${leader}`).click();
+  await page.getByRole('menuitemcheckbox', { name: 'Measure the failover' }).click();
+  await page.getByRole('menuitem', { name: 'Kill…' }).click();
+  await button(page, `Kill ${leader} and measure`).click();
+  const drill = page.getByRole('complementary', { name: `Drill: kill ${leader}` });
+  await expect(drill).toContainText(/none of \d+ acknowledged/);
+  await lab.dock.getByRole('tab', { name: 'Command history' }).click();
+  await expect(lab.verdict).toHaveText('Cannot lose another node');
+  await save('drill', await capture(page));
+  await drill.getByRole('button', { name: `Start ${leader}` }).click();
+  await lab.ready();
+  await button(page, 'Close the drill').click();
+
+  await page.keyboard.press('Control+Shift+P');
+  await page.keyboard.type(`Your first lab ${name}`);
+  await page.keyboard.press('Enter');
+  const pane = page.getByRole('region', { name: 'Walkthrough', exact: true });
+  await pane.getByRole('button', { name: /^(Next|Skip)$/ }).waitFor();
+  const [ping, write] = [pane.locator('.command').first(), pane.locator('.command').last()];
+  for (const command of [ping, write]) {
+    await command.getByRole('button', { name: /^Run on/ }).click();
+    await expect(command).toHaveAttribute('data-state', 'done');
+  }
+  await expect(button(page, 'Next')).toBeEnabled();
+  await save('walkthrough', await capture(page));
+  await sweep(name);
+});
+
+test('replication', async ({ page }) => {
+  const name = await app.deploy({ recipe: 'postgres', name: 'manual-3' });
+  const lab = await open(page, name);
+  await button(page, 'Dismiss these suggestions').click();
+  await inNode(name, 'node-3', 'psql', '-c', 'SELECT pg_wal_replay_pause()');
+  const shell = await lab.openShell('node-1');
+  await shell.type("psql -c 'CREATE TABLE numbers AS SELECT generate_series(1, 50000) AS n'");
+  await shell.says('SELECT 50000');
+  await expect(lab.node('node-3')).toContainText(/[kM]i?B.* behind/);
+  await shell.type("psql -c 'SELECT application_name, state, sent_lsn, replay_lsn FROM pg_stat_replication'");
+  await shell.says('(2 rows)');
+  await lab.select('node-3');
+  await save('replication', await capture(page));
+});
