@@ -2,7 +2,7 @@ import type { CheckedFile } from '../shared/model/checked-file.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import type { PlainText } from './files/decode-text.ts';
 import { problemsOf } from './files/mistakes.ts';
-import { notesOn, readWalkthrough } from './walkthroughs/read-walkthrough.ts';
+import { notesOn, readWalkthrough } from './walkthroughs/parsing/read-walkthrough.ts';
 import { sizeOf } from './walkthroughs/tasks.ts';
 import { AllErrors } from './lib/all-errors.ts';
 import { checkLabFile, readLabFile } from './requests/lab-file.ts';

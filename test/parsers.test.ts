@@ -12,7 +12,7 @@ import { checkPreseed } from '../electron/products/lxd/check-preseed.ts';
 import { lxdDialect } from '../electron/products/lxd/dialect.ts';
 import { checkFile } from '../electron/check-file.ts';
 import { readLabFile } from '../electron/requests/lab-file.ts';
-import { readWalkthrough } from '../electron/walkthroughs/read-walkthrough.ts';
+import { readWalkthrough } from '../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { JsonStream } from '../shared/ovsdb/json-stream.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
 

@@ -8,9 +8,9 @@ import { labelledRequest } from '../labs/lab-view.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import type { LabShells } from '../terminals/lab-shells.ts';
-import { KeptFiles } from './kept-files.ts';
-import { KeptProgress } from './kept-progress.ts';
-import { WalkthroughFiles } from './walkthrough-files.ts';
+import { KeptFiles } from './storage/kept-files.ts';
+import { KeptProgress } from './storage/kept-progress.ts';
+import { WalkthroughFiles } from './storage/walkthrough-files.ts';
 import { Walkthroughs } from './walkthroughs.ts';
 
 /** The walkthroughs of a workbench. Their progress is stored beside the history of drills. */

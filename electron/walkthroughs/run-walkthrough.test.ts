@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readWalkthrough } from './read-walkthrough.ts';
+import { readWalkthrough } from './parsing/read-walkthrough.ts';
 import { runWalkthrough } from './run-walkthrough.ts';
 import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
 

@@ -2,11 +2,11 @@ import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import type { CommandBlock, Walkthrough, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import type { Engine } from '../engines/engine.ts';
-import { LabShell } from './lab-shell.ts';
-import { playTask, type TaskResult } from './play-task.ts';
-import { StepNodes } from './step-nodes.ts';
+import { LabShell } from './session/lab-shell.ts';
+import { playTask, type TaskResult } from './session/play-task.ts';
+import { StepNodes } from './session/step-nodes.ts';
 import { tasksOf } from './tasks.ts';
-import { waitForRun } from './wait-for-run.ts';
+import { waitForRun } from './session/wait-for-run.ts';
 
 /** Something that is wrong with a walkthrough and shows only on a real lab. */
 export interface RunFault {

@@ -10,19 +10,19 @@ import {
   type WalkthroughCard,
   type WalkthroughFile,
 } from '../../shared/walkthrough/walkthrough.ts';
-import { jumpTo } from './change-lab.ts';
+import { jumpTo } from './session/change-lab.ts';
 import type { Engine } from '../engines/engine.ts';
-import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';
-import type { KeptFiles } from './kept-files.ts';
-import type { KeptProgress, Progress } from './kept-progress.ts';
+import { hostRightsMark, refuseHostRights, withinRights } from './session/host-rights.ts';
+import type { KeptFiles } from './storage/kept-files.ts';
+import type { KeptProgress, Progress } from './storage/kept-progress.ts';
 import { Recorders } from './record/recorders.ts';
-import { Session, type SessionDeps } from './session.ts';
-import { currentProgress } from './shipped-progress.ts';
-import { solveStep } from './solve-step.ts';
-import { waitForRun } from './wait-for-run.ts';
+import { Session, type SessionDeps } from './session/session.ts';
+import { currentProgress } from './storage/shipped-progress.ts';
+import { solveStep } from './session/solve-step.ts';
+import { waitForRun } from './session/wait-for-run.ts';
 import { checksOf } from './tasks.ts';
 import { watchCards } from './watch-cards.ts';
-import type { WalkthroughFiles } from './walkthrough-files.ts';
+import type { WalkthroughFiles } from './storage/walkthrough-files.ts';
 
 export interface WalkthroughsDeps extends Omit<SessionDeps, 'keep'> {
   readonly engine: Pick<Engine, 'exec' | 'list' | 'copyFrom'>;

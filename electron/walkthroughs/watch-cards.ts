@@ -1,8 +1,8 @@
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Walkthrough, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
-import type { AllProgress } from './kept-progress.ts';
-import { currentProgress } from './shipped-progress.ts';
-import { course, isFile } from './shipped.ts';
+import type { AllProgress } from './storage/kept-progress.ts';
+import { currentProgress } from './storage/shipped-progress.ts';
+import { course, isFile } from './storage/shipped.ts';
 import type { WalkthroughsDeps } from './walkthroughs.ts';
 
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;

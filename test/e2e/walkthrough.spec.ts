@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts';
-import { pathOf, textOf } from '../../electron/walkthroughs/shipped.ts';
+import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
+import { pathOf, textOf } from '../../electron/walkthroughs/storage/shipped.ts';
 import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';

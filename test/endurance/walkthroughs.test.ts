@@ -2,9 +2,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
-import { readWalkthrough } from '../../electron/walkthroughs/read-walkthrough.ts';
+import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { runWalkthrough } from '../../electron/walkthroughs/run-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/shipped.ts';
+import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/storage/shipped.ts';
 import { createWorkbench } from '../../electron/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 

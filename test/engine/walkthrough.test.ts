@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
-import { LabShell } from '../../electron/walkthroughs/lab-shell.ts';
+import { LabShell } from '../../electron/walkthroughs/session/lab-shell.ts';
 import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
 import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';

@@ -5,8 +5,8 @@ import { plural } from '../../../shared/text/sentences.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
 import { recipes } from '../../products/index.ts';
 import { checkFile } from '../../check-file.ts';
-import { problemLines } from '../../walkthroughs/problems.ts';
-import { pathOf, shippedNames } from '../../walkthroughs/shipped.ts';
+import { problemLines } from '../../walkthroughs/parsing/problems.ts';
+import { pathOf, shippedNames } from '../../walkthroughs/storage/shipped.ts';
 import { note, print, type Cli } from '../cli.ts';
 
 /**

@@ -2,9 +2,9 @@ import { writeFile } from 'node:fs/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { recipes } from '../../products/index.ts';
 import { findRecipe } from '../../requests/request.ts';
-import { importKillercoda } from '../../walkthroughs/killercoda.ts';
-import { problemLines } from '../../walkthroughs/problems.ts';
-import { readWalkthrough } from '../../walkthroughs/read-walkthrough.ts';
+import { importKillercoda } from '../../walkthroughs/parsing/killercoda.ts';
+import { problemLines } from '../../walkthroughs/parsing/problems.ts';
+import { readWalkthrough } from '../../walkthroughs/parsing/read-walkthrough.ts';
 import { note, type Cli } from '../cli.ts';
 
 export interface ImportOptions {

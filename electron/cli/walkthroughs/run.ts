@@ -2,11 +2,11 @@ import { basename } from 'node:path';
 import { plural } from '../../../shared/text/sentences.ts';
 import { askedLabs } from '../../../shared/walkthrough/rights.ts';
 import { recipes } from '../../products/index.ts';
-import { problemLines } from '../../walkthroughs/problems.ts';
-import { notesOn, readWalkthrough } from '../../walkthroughs/read-walkthrough.ts';
+import { problemLines } from '../../walkthroughs/parsing/problems.ts';
+import { notesOn, readWalkthrough } from '../../walkthroughs/parsing/read-walkthrough.ts';
 import { runWalkthrough, type StepReport } from '../../walkthroughs/run-walkthrough.ts';
-import { isFile, pathOf, textOf } from '../../walkthroughs/shipped.ts';
-import { commandsIn } from '../../walkthroughs/walkthrough-files.ts';
+import { isFile, pathOf, textOf } from '../../walkthroughs/storage/shipped.ts';
+import { commandsIn } from '../../walkthroughs/storage/walkthrough-files.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
 import { consentToFile } from './consent.ts';
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { recipes } from '../../products/index.ts';
-import { readWalkthrough } from '../read-walkthrough.ts';
+import { readWalkthrough } from '../parsing/read-walkthrough.ts';
 import { draftOf } from './draft.ts';
 import { readHistory } from './history.ts';
 import { Recording } from './recording.ts';

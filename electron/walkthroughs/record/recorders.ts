@@ -1,6 +1,6 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { WalkthroughDraft } from '../../../shared/walkthrough/walkthrough.ts';
-import type { KeptFiles } from '../kept-files.ts';
+import type { KeptFiles } from '../storage/kept-files.ts';
 import { Recorder, type RecorderDeps } from './recorder.ts';
 
 /** The labs that are recorded at the moment. */

@@ -1,6 +1,6 @@
 import { recipes } from '../../../electron/products/index.ts';
-import { withNodes } from '../../../electron/walkthroughs/found-nodes.ts';
-import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
+import { withNodes } from '../../../electron/walkthroughs/checks/found-nodes.ts';
+import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { checksOf, commandsOf } from '../../../electron/walkthroughs/tasks.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 

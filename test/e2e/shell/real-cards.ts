@@ -1,7 +1,7 @@
 import { recipes } from '../../../electron/products/index.ts';
-import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/shipped.ts';
-import { commandsIn } from '../../../electron/walkthroughs/walkthrough-files.ts';
+import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
+import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/storage/shipped.ts';
+import { commandsIn } from '../../../electron/walkthroughs/storage/walkthrough-files.ts';
 import { cardOf } from '../../../electron/walkthroughs/watch-cards.ts';
 import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
 import { askedLabs } from '../../../shared/walkthrough/rights.ts';

@@ -1,5 +1,5 @@
 import { recipes } from '../../../electron/products/index.ts';
-import { readWalkthrough } from '../../../electron/walkthroughs/read-walkthrough.ts';
+import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { commandsOf } from '../../../electron/walkthroughs/tasks.ts';
 
 /** Reads a walkthrough of one step. `body` begins in line 10, and `'''` in it stands for three backticks. */

@@ -18,9 +18,9 @@ import { Runs } from '../../../electron/runs/runs.ts';
 import { toyRecipe } from '../runs/toy-recipe.ts';
 import type { OnTyped } from '../../../electron/terminals/lab-shells.ts';
 import type { CommandEnd } from '../../../electron/terminals/shell-commands.ts';
-import { KeptFiles } from '../../../electron/walkthroughs/kept-files.ts';
-import { KeptProgress } from '../../../electron/walkthroughs/kept-progress.ts';
-import { WalkthroughFiles } from '../../../electron/walkthroughs/walkthrough-files.ts';
+import { KeptFiles } from '../../../electron/walkthroughs/storage/kept-files.ts';
+import { KeptProgress } from '../../../electron/walkthroughs/storage/kept-progress.ts';
+import { WalkthroughFiles } from '../../../electron/walkthroughs/storage/walkthrough-files.ts';
 import { Walkthroughs } from '../../../electron/walkthroughs/walkthroughs.ts';
 
 const memberFile = '/member';

@@ -1,0 +1,72 @@
+import { hasVotes } from '../../../../shared/model/database.ts';
+import { namesOf, type Item, type Reached } from '../find-in-view.ts';
+import type { ViewFacts } from '../view-facts.ts';
+
+export type Database = ViewFacts['databases'][number];
+
+/** The database that a place belongs to. Only for fields below `databases`. */
+export const databaseAt = ({ owners }: Reached): Database => owners[0] as unknown as Database;
+
+/** `OVN NB`, `PostgreSQL`, or `the database` for one whose short name only makes sense on a card. */
+export function databaseName({ title, short }: Database): string {
+  return title.endsWith(' database') ? 'the database' : title.endsWith(' cluster') ? `the ${title}` : short;
+}
+
+/** What a product calls the copy that takes the writes, and the others. */
+export function roleWords(database: Database) {
+  const { leader, leaders, follower } = database.traits.words;
+  const other = hasVotes(database) ? 'stand-by' : follower;
+  if (leaders !== undefined) return { first: leader, firsts: leaders, other };
+  const first = `${database.promotedBy === undefined ? leader : 'promoted'} server`;
+  return { first, firsts: `${first}s`, other };
+}
+
+/** The name of an item as the user knows it. */
+export const nameOf = (item: Item | undefined): string =>
+  item === undefined ? 'the lab' : String(item['name'] ?? item['node'] ?? item['label'] ?? namesOf(item)[0] ?? '');
+
+/** One and several items of each list. */
+export const nouns: Readonly<Record<string, readonly [one: string, many: string]>> = {
+  nodes: ['node', 'nodes'],
+  'nodes.services': ['service', 'services'],
+  tunnels: ['tunnel', 'tunnels'],
+  members: ['member', 'members'],
+  'members.facts': ['detail', 'details'],
+  databases: ['database', 'databases'],
+  'databases.replicas': ['server', 'servers'],
+  'logical.switches': ['logical switch', 'logical switches'],
+  'logical.routers': ['logical router', 'logical routers'],
+  'logical.ports': ['logical port', 'logical ports'],
+  'logical.chassis': ['chassis', 'chassis'],
+  entities: ['object', 'objects'],
+  'entities.on': ['node', 'nodes'],
+  'entities.facts': ['detail', 'details'],
+  warnings: ['warning', 'warnings'],
+};
+
+export const nounOf = (list: string) => nouns[list] ?? (['item', 'items'] as const);
+
+/** The item that has a field, as the subject of a sentence, e.g. `the logical port vm1`. */
+export function subjectOf(place: Reached): string {
+  const { field, owners } = place;
+  const [first, second] = owners;
+  const [part, list] = field.split('.');
+  if (first === undefined) return 'the lab';
+  if (part === 'databases') {
+    const name = databaseName(databaseAt(place));
+    if (second === undefined) return name;
+    return name.startsWith('the ') ? `the server on ${nameOf(second)}` : `${name} on ${nameOf(second)}`;
+  }
+  if (part === 'tunnels') return `the tunnel from ${String(first['from'])} to ${String(first['to'])}`;
+  if (part === 'logical') return `the ${nounOf(`logical.${list}`)[0]} ${nameOf(first)}`;
+  if (part === 'entities') return `the ${String(first['kind'])} ${nameOf(first)}`;
+  return part === 'warnings' ? `the warning ${String(first['code'])}` : nameOf(first);
+}
+
+/** Ends a sentence. Names such as `node-1` keep their small letter. */
+export const sentence = (words: string): string =>
+  `${words.replace(/^(?:the|there|no|none)(?= )/, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)}.`;
+
+/** E.g. `1 port`, `no ports`. */
+export const counted = (number: unknown, one: string, many = `${one}s`): string =>
+  `${number === 0 ? 'no' : String(number)} ${number === 1 ? one : many}`;

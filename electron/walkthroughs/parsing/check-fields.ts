@@ -1,0 +1,78 @@
+import { warningCodes } from '../../../shared/model/warning-codes.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+import { readCondition, type ViewCondition } from '../checks/conditions.ts';
+import { isAside } from './node-names.ts';
+import type { Reading } from './reading.ts';
+import { viewFields } from '../checks/view-facts.ts';
+
+/** A field of `viewFields`, without its precise type. */
+export type Field =
+  true | 'any' | readonly [yes: string, no: string] | { readonly items: Fields } | { readonly fields: Fields };
+export type Fields = Readonly<Record<string, Field | undefined>>;
+
+/** What is known about a lab before it exists. */
+export type Lab = Pick<Reading, 'nodes' | 'recipe'>;
+
+/** `viewFields`, for code that follows any path. */
+export const allFields = viewFields as Fields;
+
+/** Finds fields that do not exist, and nodes, databases and warnings that the lab does not have. Returns a message and a fix, or null. */
+export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly [string, string] | null {
+  let fields: Fields | null = allFields;
+  let list: string | null = null;
+  for (const { name, where } of path) {
+    const field: Field | undefined = list === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
+    const inside: Fields | null = typeof field === 'object' && 'items' in field ? field.items : null;
+    if (list !== null) {
+      const why = whyNoItem(list, name, fields ?? {}, lab);
+      if (why !== null) return why;
+    } else if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
+    else if (field === undefined) return unknownName(name, Object.keys(fields), 'There is no field');
+    else if (field === 'any') return null;
+    else fields = inside ?? (typeof field === 'object' && 'fields' in field ? field.fields : null);
+    if (inside === null && where.length > 0)
+      return [
+        `"${name}" is not a list, so it cannot have a filter.`,
+        'Compare a field, e.g. `nodes.node-1.state = stopped`.',
+      ];
+    for (const { key } of where)
+      if (!Object.hasOwn(inside ?? {}, key))
+        return unknownName(key, Object.keys(inside ?? {}), `"${name}" has no field`);
+    list = inside === null ? null : name;
+  }
+  if (compare !== null && list !== null && !/^\d+$/.test(compare.value))
+    return [`"${list}" is a list, so it can only be compared with a number of items.`, `E.g. \`${list} = 3\`.`];
+  return null;
+}
+
+/** @param fields of the items */
+function whyNoItem(list: string, name: string, fields: Fields, lab: Lab): readonly [string, string] | null {
+  if (name === '*' || isAside(name, lab)) return null;
+  if (list === 'tunnels')
+    return ['Tunnels have no names.', `Use \`*\`, or a filter by one of these: ${Object.keys(fields).join(', ')}.`];
+  const known = namesIn(list, lab);
+  return known === null || known.includes(name) ? null : unknownName(name, known, `"${list}" has no`);
+}
+
+/** Whether a piece of code is meant as a condition, even if it has a mistake. A file such as `config.yaml` is not. */
+export function looksLikeCondition(text: string): boolean {
+  if (/^(?:node-?\d+|\$\w+)\$ /.test(text)) return true;
+  const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
+  const lists = Object.keys(allFields).filter((name) => !['config', 'state', 'request'].includes(name));
+  if (root === 'config' || root === 'request') return /\s[!=<>]/.test(rest) && typeof readCondition(text) !== 'string';
+  return didYouMean(root, lists) !== null && !/^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest);
+}
+
+/** What the items of a list can be called, if that is known before there is a lab. */
+function namesIn(list: string, { nodes, recipe }: Lab): readonly string[] | null {
+  if (recipe === null) return null;
+  if (list === 'nodes' || list === 'replicas') return nodes;
+  if (list === 'warnings') return [...warningCodes, ...nodes];
+  return list === 'databases' ? recipe.databases.map(({ id }) => id) : null;
+}
+
+/** E.g. `There is no field "x".`, with the most similar name or else all of them. */
+export function unknownName(name: string, known: readonly string[], what: string): readonly [string, string] {
+  const near = didYouMean(name, known);
+  return [`${what} "${name}".`, near === null ? `Available: ${known.join(', ')}.` : `Did you mean "${near}"?`];
+}

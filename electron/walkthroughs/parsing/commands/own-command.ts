@@ -1,0 +1,73 @@
+import { targetWords } from '../../../../shared/model/drill.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import { nodeLimits, type LabRequest, type RequestInput } from '../../../../shared/model/request.ts';
+import type { CommandBlock, LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
+import { readRequestedAction } from '../../../requests/read-next.ts';
+import { readRequest } from '../../../requests/request.ts';
+import { isAside, nodeNames, refuseUnknownNode } from '../node-names.ts';
+import type { Add } from '../problems.ts';
+import { readAction } from './quorate-action.ts';
+import type { Reading } from '../reading.ts';
+import { variablesIn } from '../../variables.ts';
+
+/** Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a mistake. */
+export function readOwn(
+  { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
+  reading: Reading,
+  add: Add,
+): LabAction | null {
+  const action = readAction(text);
+  if (typeof action === 'string') {
+    add(action);
+    return null;
+  }
+  const { recipe, nodes, removed } = reading;
+  for (const name of variablesIn(text))
+    if (reading.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
+  if (action.verb === 'deploy') return readDeploy(action.input, reading, add);
+  if (recipe?.canResize === false && (action.verb === 'add-member' || action.verb === 'remove-member'))
+    add(`Nodes cannot be added to or removed from ${recipe.title}.`);
+  if (action.verb === 'add-member') {
+    const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
+    if (added !== undefined && !removed.delete(added)) nodes.push(added);
+  } else if (action.verb === 'flow') {
+    if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
+  } else if (action.verb === 'drill') {
+    const { target } = action.asked;
+    if (!Object.hasOwn(targetWords, target) && target !== 'gateway' && !isAside(target, reading))
+      refuseUnknownNode(target, reading, (message, fix) =>
+        add(message, `Use leader, follower, gateway or a node. ${fix ?? ''}`),
+      );
+  } else if (action.node !== null && !isAside(action.node, reading)) refuseUnknownNode(action.node, reading, add);
+  if (action.verb === 'remove-member' && !fails) removed.add(action.node);
+  return action;
+}
+
+/** What comes after this command is about the new lab. */
+function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction | null {
+  try {
+    const { recipe, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
+    const info = reading.recipes.get(recipe)?.info;
+    if (info !== undefined) reading.replaceLab(info, nodes);
+    const asked = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
+    return { verb: 'deploy', needs: { recipe, nodes, settings: Object.fromEntries(asked) as LabRequest['settings'] } };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    add(error.message, error.fix);
+    return null;
+  }
+}
+
+function refuseUnknownAction(
+  { flow, node, settings }: Extract<LabAction, { verb: 'flow' }>,
+  { nodes }: Reading,
+  recipe: NonNullable<Reading['recipe']>,
+  add: Add,
+): void {
+  try {
+    readRequestedAction(recipe, nodes, { flow, settings, ...(node === null ? {} : { node }) });
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    add(error.message, error.fix);
+  }
+}

@@ -1,0 +1,49 @@
+import { assertNever } from '../../../shared/errors.ts';
+import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { LabAction } from '../../../shared/walkthrough/walkthrough.ts';
+import { replaceLab } from './replace-lab.ts';
+import { waitForRun } from './wait-for-run.ts';
+
+/**
+ * Does with a lab what one of Quorate's own commands does. Returns when it is done.
+ * @param onRun gets each run, except that of a drill, which has its own panel
+ * @throws LabError as the command would
+ */
+export async function performAction(
+  client: Pick<Client, 'call' | 'subscribe'>,
+  lab: string,
+  action: LabAction,
+  signal: AbortSignal,
+  onRun?: Parameters<typeof replaceLab>[4],
+): Promise<void> {
+  const done = async ({ runId }: { readonly runId: string }) => {
+    if (action.verb !== 'drill') onRun?.(`Changing ${lab}`, runId);
+    await waitForRun(client, runId, signal);
+  };
+  switch (action.verb) {
+    case 'node': {
+      const nodes = action.node === null ? await nodesOf(client, lab) : [action.node];
+      await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: action.action })));
+      return;
+    }
+    case 'add-member':
+      return done(await client.call('member.add', { lab }));
+    case 'remove-member':
+      return done(await client.call('member.remove', { lab, node: action.node, force: action.force }));
+    case 'flow': {
+      const { flow, node, settings } = action;
+      return done(await client.call('lab.flow', { lab, flow, settings, ...(node === null ? {} : { node }) }));
+    }
+    case 'deploy':
+      return replaceLab(client, lab, action.needs, signal, onRun);
+    case 'drill':
+      return done(await client.call('lab.drill', { lab, ...action.asked }));
+    default:
+      assertNever(action);
+  }
+}
+
+async function nodesOf(client: Pick<Client, 'call'>, lab: string): Promise<readonly string[]> {
+  const { nodes } = await client.call('lab.inspect', { lab });
+  return nodes.map(({ name }) => name);
+}
