@@ -199,6 +199,12 @@ export interface Sync {
   readonly paused?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
   readonly lag?: Lag | null;
+  /** As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while unknown. */
+  readonly mode?: string;
+  /** Set if commits wait for this copy, or for any of a group that it belongs to. */
+  readonly synchronous?: true;
+  /** Bytes that another standby has received and this one has not. Only set while no active copy responds, and standbys can be compared. */
+  readonly lacks?: number;
 }
 
 /** How much of the write-ahead log a standby has not applied yet, according to the primary (`pg_stat_replication`). */
@@ -206,6 +212,18 @@ export interface Lag {
   readonly bytes: number;
   /** Age of the newest change that it has applied. Null if it has nothing to apply. */
   readonly seconds: number | null;
+  /** The way of a change to the standby, in this order. Missing if the source does not report it. */
+  readonly stages?: readonly LagStage[];
+}
+
+/** How far a standby is in one stage of replication. */
+export interface LagStage {
+  /** E.g. `Sent`, `Flushed`. */
+  readonly name: string;
+  /** As printed, e.g. `0/5A3C000`. */
+  readonly position: string;
+  /** Bytes behind the source. */
+  readonly bytes: number;
 }
 
 /** A server in a replica's list of servers. */
@@ -238,6 +256,8 @@ export interface DatabaseView extends DatabaseInfo {
    * there are none.
    */
   readonly commitsNeed?: readonly string[];
+  /** The commands that show a replication link at each of its ends. Missing in databases with votes. */
+  readonly linkCommands?: { readonly source?: string; readonly standby: string };
   /** When the last leader disappeared. Missing while there is a leader, and if none was ever seen. */
   readonly leaderlessSince?: number;
   readonly replicas: readonly Replica[];

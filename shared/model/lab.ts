@@ -156,11 +156,15 @@ export interface EntityView {
   /** The nodes that have it. Each has a state if the product reports one per node. */
   readonly on: readonly EntityPlace[];
   readonly facts: readonly Fact[];
+  /** The command that shows it on a node, e.g. `lxc storage show local`. */
+  readonly command?: string;
 }
 
 /** All entities of a product. */
 export interface EntitiesView extends Observed {
   readonly entities: readonly EntityView[];
+  /** Set if they are the contents of a replicated database, and so have no node of their own. */
+  readonly replicated?: true;
 }
 
 export interface LogicalPortView {

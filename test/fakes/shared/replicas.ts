@@ -169,7 +169,7 @@ export function activeBackup(
       notCommitted: null,
       leader: active ? `node-${i + 1}` : `node-${source}`,
       answers,
-      ...(active ? {} : { sync: { ...sync, exclude: [] } }),
+      ...(active ? {} : { sync: { ...sync, exclude: [], mode: 'async' } }),
       ...(condition === 'cut' ? { cut: true as const } : {}),
     });
   });

@@ -8,7 +8,7 @@ const rows = globalRows(readResults(recordedAnswer('sql-global.txt')));
 const statuses = readStatuses(recordedAnswer('instances.txt'));
 
 test('lists the contents of the cluster with their members, and what is pending', () => {
-  const entities = readEntities(rows, statuses).map(
+  const entities = readEntities(rows, statuses, 'lxc').map(
     ({ kind, name, state, pending, on }) =>
       `${kind} ${name}: ${state ?? '-'}${pending ? ' (pending)' : ''} on ${on.map((one) => `${one.node} ${one.state ?? '-'}`).join(', ')}`,
   );
@@ -22,17 +22,29 @@ test('lists the contents of the cluster with their members, and what is pending'
     'image tiny: - on node-1 -, node-2 -, node-3 -',
     'custom volume default/web: - on node-1 -, node-2 -',
   ]);
-  expect(readEntities(rows, statuses).find(({ kind }) => kind === 'image')?.facts).toEqual([
+  expect(readEntities(rows, statuses, 'lxc').find(({ kind }) => kind === 'image')?.facts).toEqual([
     { label: 'Fingerprint', value: '66ed04856b54' },
     { label: 'Size', value: '1.03 MB' },
   ]);
 });
 
+test('has the command that shows each object', () => {
+  const commands = new Map(readEntities(rows, statuses, 'incus').map(({ kind, command }) => [kind, command]));
+  expect([...commands.values()]).toEqual([
+    'incus info c2',
+    'incus storage show default',
+    'incus network show net1',
+    'incus image info 66ed04856b54',
+    'incus storage volume show default web --target node-1',
+  ]);
+});
+
 test('an instance has no state if its member does not report one; only the default project is not named', () => {
   const instance = { name: 'c1', type: 1, project: 'other', node: 'node-1' };
-  expect(readEntities({ ...rows, instances: [instance] }, statuses)[0]).toEqual({
+  expect(readEntities({ ...rows, instances: [instance] }, statuses, 'lxc')[0]).toEqual({
     kind: 'instance',
     name: 'c1 (project other)',
+    command: 'lxc info c1 --project other',
     state: null,
     pending: false,
     on: [{ node: 'node-1', state: null }],
@@ -43,7 +55,7 @@ test('an instance has no state if its member does not report one; only the defau
 
 test('Incus has the same tables', () => {
   const incus = globalRows(readResults(recordedAnswer('incus-sql-global.txt')));
-  expect(readEntities(incus, {}).map(({ kind, name, on }) => `${kind} ${name} ${on.length}`)).toEqual([
+  expect(readEntities(incus, {}, 'incus').map(({ kind, name, on }) => `${kind} ${name} ${on.length}`)).toEqual([
     'storage pool default 3',
     'network incusbr0 3',
   ]);
@@ -61,7 +73,7 @@ test('reads the action of lifecycle events and ignores other messages', () => {
 });
 
 test('shows the names of nodes where members have other names', () => {
-  const [pool] = readEntities(rows, statuses).filter(({ kind }) => kind === 'storage pool');
+  const [pool] = readEntities(rows, statuses, 'lxc').filter(({ kind }) => kind === 'storage pool');
   if (pool === undefined) throw new Error('a pool is recorded');
   const members = [{ name: 'node-1', address: '172.28.31.11:8443' }];
   const [renamed] = onNodes([pool], members, () => 'node-7');

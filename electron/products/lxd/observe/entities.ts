@@ -1,4 +1,5 @@
 import { compareNames } from '../../../../shared/text/name-order.ts';
+import { shellLine } from '../../../../shared/text/shell-line.ts';
 import type { EntityView } from '../../../../shared/model/lab.ts';
 import { globalTables, type GlobalTable } from './global-query.ts';
 import { textOf, type Row } from './sql-results.ts';
@@ -22,29 +23,44 @@ export function globalRows(results: readonly (readonly Row[])[]): GlobalRows {
 /**
  * Instances, pools, networks, images and volumes, by kind and name.
  * @param statuses of instances by {@link instanceKey}, e.g. `Running`. No table has them.
+ * @param client the users' command, e.g. `lxc`
  */
-export function readEntities(rows: GlobalRows, statuses: Readonly<Record<string, string>>): readonly EntityView[] {
+export function readEntities(
+  rows: GlobalRows,
+  statuses: Readonly<Record<string, string>>,
+  client: string,
+): readonly EntityView[] {
+  const command = (row: Row, ...words: readonly string[]): string => {
+    const project = row['project'] ?? 'default';
+    return shellLine([client, ...words, ...(project === 'default' ? [] : ['--project', String(project)])]);
+  };
+  // Members can have different volumes with the same name.
+  const target = (row: Row) => (row['node'] === null ? [] : ['--target', textOf(row, 'node')]);
   return [
     ...grouped(rows.instances, instanceKey, (row) => ({
       kind: 'instance',
+      command: command(row, 'info', nameOf(row)),
       name: nameIn(row, textOf(row, 'name')),
       state: statuses[instanceKey(row)] ?? null,
       facts: [fact('Type', word('instance', row['type']))],
     })),
     ...grouped(rows.pools, nameOf, (row) => ({
       kind: 'storage pool',
+      command: command(row, 'storage', 'show', nameOf(row)),
       name: nameOf(row),
       state: word('state', row['state']),
       facts: [fact('Driver', textOf(row, 'driver'))],
     })),
     ...grouped(rows.networks, instanceKey, (row) => ({
       kind: 'network',
+      command: command(row, 'network', 'show', nameOf(row)),
       name: nameIn(row, nameOf(row)),
       state: word('state', row['state']),
       facts: [fact('Type', word('network', row['type']))],
     })),
     ...grouped(rows.images, imageKey, (row) => ({
       kind: 'image',
+      command: command(row, 'image', 'info', textOf(row, 'fingerprint').slice(0, 12)),
       name: nameIn(row, textOf(row, 'aliases').split(',').join(', ') || textOf(row, 'fingerprint').slice(0, 12)),
       state: null,
       facts: [
@@ -54,6 +70,7 @@ export function readEntities(rows: GlobalRows, statuses: Readonly<Record<string,
     })),
     ...grouped(rows.volumes, volumeKey, (row) => ({
       kind: 'custom volume',
+      command: command(row, 'storage', 'volume', 'show', textOf(row, 'pool'), nameOf(row), ...target(row)),
       name: nameIn(row, `${textOf(row, 'pool')}/${nameOf(row)}`),
       state: null,
       facts: [fact('Content type', word('content', row['content_type']))],
@@ -85,7 +102,7 @@ function word(kind: keyof typeof words, number: Row[string] | undefined): string
 function grouped(
   rows: readonly Row[],
   key: (row: Row) => string,
-  shape: (row: Row) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts'>,
+  shape: (row: Row) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts' | 'command'>,
 ): readonly EntityView[] {
   const groups = new Map<string, Row[]>();
   for (const row of rows) groups.set(key(row), [...(groups.get(key(row)) ?? []), row]);

@@ -269,7 +269,11 @@ class LxdObserver implements Observer {
         ? null
         : {
             ...contents.observed,
-            entities: onNodes(readEntities(rows, contents.value?.statuses ?? {}), rows.nodes, nodeWith),
+            entities: onNodes(
+              readEntities(rows, contents.value?.statuses ?? {}, this.sources.client),
+              rows.nodes,
+              nodeWith,
+            ),
           };
     return {
       ...(rows === null ? {} : { config: clusterConfig(rows.config) }),

@@ -9,6 +9,8 @@ export interface LxdSources {
   readonly service: string;
   /** The administrator's command, e.g. `lxd` or `incus admin`. */
   readonly admin: string;
+  /** The users' command, e.g. `lxc`. */
+  readonly client: string;
   /** Path of the daemon's unix socket. */
   readonly socket: string;
   /** Path of the node's own SQLite database. */
@@ -26,6 +28,7 @@ export const lxdSources: LxdSources = {
   product: 'LXD',
   service: 'lxd',
   admin: 'lxd',
+  client: 'lxc',
   ...pathsIn('/var/lib/lxd'),
 };
 
@@ -35,6 +38,7 @@ export const incusSources: LxdSources = {
   product: 'Incus',
   service: 'incus',
   admin: 'incus admin',
+  client: 'incus',
   ...pathsIn('/var/lib/incus'),
 };
 

@@ -59,6 +59,7 @@ export function readEntities(all: readonly AgentFacts[], nodeOf: (host: string) 
     return {
       kind,
       name: one.name,
+      command: `oaconfig ${kind}s`,
       state: null,
       pending: false,
       on: node === null ? [] : [{ node, state: null }],

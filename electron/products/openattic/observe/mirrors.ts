@@ -16,6 +16,7 @@ export function mirrorEntities(all: readonly AgentFacts[]): readonly EntityView[
     return {
       kind: 'mirror',
       name,
+      command: 'cat /proc/drbd',
       pending: false,
       state: states.find((state) => state !== 'Connected') ?? agreed,
       on: own.map(({ node, answers, role, disk }) => ({

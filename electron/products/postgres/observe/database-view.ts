@@ -1,8 +1,9 @@
-import type { DatabaseView, Impairment, Lag, Outage, Replica, ReplicaKind } from '../../../../shared/model/database.ts';
+import type { DatabaseView, Impairment, Outage, Replica, ReplicaKind } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { WatchedNode } from '../../../observe/node-sources.ts';
 import { commitsWaitFor, type ServerReport } from './report.ts';
 import type { Absence } from './server-source.ts';
+import { streamOf } from './stream.ts';
 
 /** What is known about the server of one node. */
 export interface ServerFacts {
@@ -72,7 +73,7 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Addre
             behind: null,
             exclude: [],
             cascades: true as const,
-            lag: lagOf(node.name, all, place),
+            ...streamOf(facts, sourceNode, all, place.nodeAt),
             ...(report.paused ? { paused: true as const } : {}),
           },
         }),
@@ -124,17 +125,6 @@ function statusOf({ refusal, report }: ServerFacts): string | null {
   if (report === null) return null;
   if (!report.recovery) return 'accepts writes';
   return `${report.receiver ?? 'not receiving'}${report.paused ? ', replay paused' : ''}`;
-}
-
-/** According to the server that the standby receives from. */
-function lagOf(standby: string, all: readonly ServerFacts[], { nodeAt }: AddressBook): Lag | null {
-  for (const { answers, report } of all) {
-    const known = answers
-      ? report?.standbys.find(({ address }) => address !== null && nodeAt(address) === standby)
-      : null;
-    if (known?.bytes != null) return { bytes: Math.max(0, known.bytes), seconds: known.seconds };
-  }
-  return null;
 }
 
 /** The standbys that commits cannot do without, or why commits wait already. */

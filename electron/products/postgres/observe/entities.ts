@@ -17,11 +17,13 @@ export function readEntities(all: readonly ServerFacts[]): EntitiesView {
     state: null,
     pending: false,
     facts: [{ label, value }],
+    command: kind === 'role' ? `psql -c '\\du'` : 'psql -l',
   });
   return {
     source: best === undefined ? 'PostgreSQL' : `PostgreSQL on ${best.node.name}`,
     observedAt: best?.lastAnswerAt ?? null,
     answers: best?.answers === true,
+    replicated: true,
     entities: [
       ...(report?.databases ?? []).map(({ name, owner }) => entity('database', name, 'Owner', owner)),
       ...(report?.roles ?? []).map(({ name, replication }) =>

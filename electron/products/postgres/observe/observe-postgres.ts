@@ -12,6 +12,7 @@ import { readEntities } from './entities.ts';
 import { readCommits, readReplicas, type AddressBook, type ServerFacts } from './database-view.ts';
 import { ServerSource } from './server-source.ts';
 import { withStalls } from './stalls.ts';
+import { linkCommands } from './stream.ts';
 import { PostgresWarnings } from './warnings.ts';
 import { streaming } from '../traits.ts';
 
@@ -109,6 +110,7 @@ class PostgresObserver implements Observer {
       ...this.subject,
       ...streaming,
       electionTimer: null,
+      linkCommands,
       ...readCommits(facts, place),
       ...(since === null ? {} : { leaderlessSince: since }),
       replicas: readReplicas(facts, place),

@@ -35,6 +35,7 @@ export const reportQuery = `SELECT json_build_object(
   'standbys', (SELECT coalesce(json_agg(s), '[]') FROM (SELECT host(client_addr) AS address, application_name AS name, state,
     sync_state AS sync, pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, replay_lsn) AS bytes,
     CASE WHEN NOT pg_is_in_recovery() THEN nullif(flush_lsn, pg_current_wal_flush_lsn()) END AS "behindAt",
+    json_build_object('Sent', sent_lsn, 'Written', write_lsn, 'Flushed', flush_lsn, 'Replayed', replay_lsn) AS stages,
     extract(epoch FROM replay_lag) AS seconds FROM pg_stat_replication) s)
 ) AS report`;
 
@@ -49,6 +50,8 @@ const standby = v.object({
   seconds: v.nullable(v.number()),
   /** The last position that the standby has confirmed, if the primary has written more. */
   behindAt: v.nullish(v.string()),
+  /** Its position in each stage of replication. */
+  stages: v.optional(v.record(v.string(), v.nullable(v.string()))),
 });
 
 const report = v.object({

@@ -12,6 +12,11 @@ export function restart(database: OvnDatabase): string {
   return `${control(database)} exit`;
 }
 
+/** The command that shows what a backup replicates. */
+export function syncStatus(database: OvnDatabase): string {
+  return `${control(database)} ovsdb-server/sync-status`;
+}
+
 function control({ appctl: program = 'ovn-appctl', ctl }: OvnDatabase): string {
   return `${program} -t ${ctl}`;
 }

@@ -53,7 +53,16 @@ export function syncReplica(facts: {
     servers: [],
     ...(from === null || isActive === true || status === null
       ? {}
-      : { sync: { from, node: sourceNode, connected: source?.connected ?? null, behind, exclude: status.exclude } }),
+      : {
+          sync: {
+            from,
+            node: sourceNode,
+            connected: source?.connected ?? null,
+            behind,
+            exclude: status.exclude,
+            mode: 'async',
+          },
+        }),
     source: 'ovn-appctl ovsdb-server/sync-status',
     observedAt: source?.lastAnswerAt ?? null,
     answers: node.state === 'running' && (source?.answers === true || kind === 'none'),

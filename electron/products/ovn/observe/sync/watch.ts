@@ -5,6 +5,7 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { Leaderless } from '../../../../observe/leaderless.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { syncStatus } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.ts';
 import { FailedWrites } from '../raft/failed-writes.ts';
@@ -236,6 +237,7 @@ export class SyncWatch {
       short,
       ...ovsdbSync,
       electionTimer: null,
+      linkCommands: { standby: syncStatus(this.database) },
       ...(promotedBy === undefined ? {} : { promotedBy }),
       replicas,
       ...(outage === null ? {} : { outage }),

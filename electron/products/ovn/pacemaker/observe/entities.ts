@@ -1,4 +1,5 @@
 import type { EntityView, Fact } from '../../../../../shared/model/lab.ts';
+import { shellLine } from '../../../../../shared/text/shell-line.ts';
 import type { Cib } from './cib.ts';
 import {
   byResource,
@@ -32,6 +33,7 @@ export function readEntities(all: readonly NodeReport[], reasons: Reasons | null
     return {
       kind: agent.endsWith(':IPaddr2') ? 'address' : 'resource',
       name: resource,
+      command: shellLine(['pcs', 'resource', 'config', resource]),
       state: stateOf(own),
       pending: own.length === 0,
       on: ip === undefined ? own.map(({ node, role }) => ({ node, state: role })) : holders(all, own, ip),
