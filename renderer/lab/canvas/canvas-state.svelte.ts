@@ -6,7 +6,7 @@ import { hasLogical, layersOf } from './layers.ts';
 import { arcsBelow, layoutNodes, withChosen, type Layout, type Point } from './layout.ts';
 import { entitiesHeight } from './entities.ts';
 import { byHost } from './hosts.ts';
-import { logicalHeight } from './logical.ts';
+import { logicalHeight } from './logical/logical.ts';
 import { busNetworks } from './wires.ts';
 
 const barsUnderTiles = 3;

@@ -4,7 +4,7 @@
   import { labWords } from '../words.ts';
   import BeneathBar from './beneath-bar.svelte';
   import BeneathNote from './beneath-note.svelte';
-  import BeneathPill from './beneath-pill.svelte';
+  import BeneathPill from './logical/port-pill.svelte';
   import { getCanvas } from './canvas-state.svelte.ts';
   import { entityDrawing } from './entities.ts';
   import Lines from './lines.svelte';

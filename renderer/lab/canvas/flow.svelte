@@ -12,7 +12,7 @@
   import Entities from './entities.svelte';
   import Hosts from './hosts.svelte';
   import { hasLogical } from './layers.ts';
-  import Logical from './logical.svelte';
+  import Logical from './logical/logical.svelte';
   import NodeView from './node.svelte';
   import Wires from './wires.svelte';
 

@@ -1,13 +1,13 @@
 <script lang="ts">
-  import Unbroken from '../../parts/unbroken.svelte';
-  import { getLab } from '../lab-state.svelte.ts';
-  import { firstCommand } from '../network/commands.ts';
-  import { networkWords } from '../network/words.ts';
-  import { labWords } from '../words.ts';
-  import BeneathNote from './beneath-note.svelte';
-  import BeneathPill from './beneath-pill.svelte';
-  import { getCanvas } from './canvas-state.svelte.ts';
-  import Lines from './lines.svelte';
+  import Unbroken from '../../../parts/unbroken.svelte';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { firstCommand } from '../../network/commands.ts';
+  import { networkWords } from '../../network/words.ts';
+  import { labWords } from '../../words.ts';
+  import BeneathNote from '../beneath-note.svelte';
+  import BeneathPill from './port-pill.svelte';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import Lines from '../lines.svelte';
   import { pillPitch, portPills, summaryAt, summaryOf } from './logical.ts';
 
   const lab = getLab();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { LogicalPortView, LogicalView } from '../../../shared/model/lab.ts';
-import { layoutNodes } from './layout.ts';
+import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import { layoutNodes } from '../layout.ts';
 import { ipOf, portPills, summaryOf } from './logical.ts';
 
 const seen = { source: 'test', observedAt: 1, answers: true };

@@ -1,7 +1,7 @@
 <script lang="ts">
-  import Mark from '../../parts/mark.svelte';
-  import { getCanvas } from './canvas-state.svelte.ts';
-  import type { Point } from './layout.ts';
+  import Mark from '../../../parts/mark.svelte';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import type { Point } from '../layout.ts';
 
   interface Props {
     name: string;

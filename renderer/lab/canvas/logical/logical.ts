@@ -1,7 +1,7 @@
-import type { LogicalPortView, LogicalView } from '../../../shared/model/lab.ts';
-import { count } from '../../lib/format.ts';
-import { networkWords } from '../network/words.ts';
-import type { Layout, Point } from './layout.ts';
+import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import { count } from '../../../lib/format.ts';
+import { networkWords } from '../../network/words.ts';
+import type { Layout, Point } from '../layout.ts';
 
 /** One workload port below its node, or several. */
 export interface PortPill {
