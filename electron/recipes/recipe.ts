@@ -1,3 +1,4 @@
+import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { Fault } from '../../shared/model/drill.ts';
@@ -102,6 +103,31 @@ export interface RecipeAction {
   hasNothingToDo?(asked: ActionRequest): boolean;
   /** Id of a database. Menus leave the action out while that has no quorum or no active copy, because its commands would fail or hang. */
   readonly needs?: string;
+}
+
+/** An action that was started on a node. */
+export interface NodeActionRequest extends ActionRequest {
+  readonly node: string;
+}
+
+interface NodeAction extends Pick<RecipeAction, 'check' | 'needs'> {
+  readonly info: Omit<ActionInfo, 'on'>;
+  plan(asked: NodeActionRequest): readonly Step[];
+  hasNothingToDo?(asked: NodeActionRequest): boolean;
+}
+
+/** An action that is started on a node. */
+export function nodeAction(action: NodeAction): RecipeAction {
+  const withNode = ({ node, ...asked }: ActionRequest): NodeActionRequest => {
+    if (node === null) throw new LabError('internal', `${action.info.id} needs a node.`);
+    return { ...asked, node };
+  };
+  return {
+    ...action,
+    info: { ...action.info, on: 'node' },
+    plan: (asked) => action.plan(withNode(asked)),
+    hasNothingToDo: (asked) => action.hasNothingToDo?.(withNode(asked)) === true,
+  };
 }
 
 /** These actions with {@link RecipeAction.needs}. */

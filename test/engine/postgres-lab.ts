@@ -1,10 +1,11 @@
 import { expect } from 'vitest';
 import { healthStep } from '../../electron/products/postgres/health-step.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
-import { databaseOf, replicaOn, responds } from '../../electron/products/postgres/server-state.ts';
+import { databaseOf } from '../../electron/products/postgres/server-state.ts';
 import type { WireError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
+import { replicaOn, responds } from '../../electron/recipes/promote-by-hand.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { failureOf } from './failure-of.ts';
 

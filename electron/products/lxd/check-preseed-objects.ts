@@ -1,6 +1,13 @@
 import { listed } from '../../../shared/text/sentences.ts';
-import type { PreseedSettings } from './check-preseed.ts';
+import type { Dialect } from './dialect.ts';
 import type { PreseedText } from './preseed-text.ts';
+
+/** The settings that decide whether a preseed can work. */
+export interface PreseedSettings {
+  readonly dialect: Dialect;
+  readonly separate: boolean;
+  readonly instances: boolean;
+}
 
 /** Finds storage pools and networks that the nodes cannot create. */
 export function checkObjects(preseed: PreseedText, settings: PreseedSettings): void {

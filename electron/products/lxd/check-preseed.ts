@@ -1,16 +1,10 @@
 import { isMap } from 'yaml';
 import type { WireError } from '../../../shared/errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { checkObjects } from './check-preseed-objects.ts';
+import { checkObjects, type PreseedSettings } from './check-preseed-objects.ts';
 import type { Dialect } from './dialect.ts';
 import { PreseedText, type PreseedKey } from './preseed-text.ts';
 import { uses } from './preseed.ts';
-import type { LxdSettings } from './settings.ts';
-
-/** The settings that decide whether a preseed can work. */
-export interface PreseedSettings extends Pick<LxdSettings, 'separate' | 'instances'> {
-  readonly dialect: Dialect;
-}
 
 /** The keys of `cluster` that both products know (`InitClusterPreseed` in their API). LXD also has `cluster_password`. */
 const clusterKeys = [

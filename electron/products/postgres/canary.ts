@@ -2,6 +2,7 @@ import { followers } from '../../../shared/verdict/activity.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../steps/step.ts';
 import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
+import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import {
   anyStandby,
   asPostgres,
@@ -15,7 +16,7 @@ import {
   stopServer,
 } from './commands.ts';
 import { setSynchronous } from './actions/synchronous.ts';
-import { databaseOf, hostOf, replicaOn } from './server-state.ts';
+import { databaseOf, hostOf } from './server-state.ts';
 
 /**
  * Clients know all servers, and standbys refuse their writes. A drill promotes a standby with the commands of an operator.

@@ -7,6 +7,7 @@ import type { NodeCommand, Step } from '../../steps/step.ts';
 import { commandsStep } from '../../recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../recipes/lab-objects.ts';
 import type { Lab } from '../../recipes/recipe.ts';
+import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import {
   allowClients,
   completeDatabase,
@@ -24,7 +25,7 @@ import {
   writeSettings,
 } from './commands.ts';
 import { healthStep } from './health-step.ts';
-import { databaseOf, hostOf, namesOf, placeAt, replicaOn } from './server-state.ts';
+import { databaseOf, hostOf, namesOf, placeAt } from './server-state.ts';
 
 /** The role of clients, and the name of their database. */
 export const client = 'app';

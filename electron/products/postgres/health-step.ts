@@ -1,34 +1,21 @@
-import { followingOf } from '../../../shared/verdict/activity.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import { listed } from '../../../shared/text/sentences.ts';
 import type { StepOf } from '../../steps/step.ts';
+import { missingActive, missingFollowing, replicaOn } from '../../recipes/promote-by-hand.ts';
 import { sql } from './commands.ts';
-import { replicaOn } from './server-state.ts';
+import { roleWords } from './server-state.ts';
 
 /** What is missing until one of these nodes is the primary and all others replicate from it. Null if nothing is. */
 export function missingRoles(databases: readonly DatabaseView[], nodes: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined) return 'PostgreSQL is not observed yet';
-  const { state, leader, leaders } = quorumOf(database);
-  if (state === 'split') return `${listed(leaders)} are primaries`;
-  if (state === 'unknown') return 'it is unknown which server is the primary';
-  if (leader === null) return 'there is no primary';
-  for (const node of nodes) {
-    const missing = node === leader ? null : missingStandby(database, node);
-    if (missing !== null) return `${node}: ${missing}`;
-  }
-  return database.outage?.why ?? null;
+  const missing = missingActive(database, nodes, roleWords, (node) => missingStandby(database, node));
+  return missing ?? database.outage?.why ?? null;
 }
 
 /** Why a standby does not replicate yet. Null if it does. */
 export function missingStandby(database: DatabaseView, node: string): string | null {
-  const replica = replicaOn(database, node);
-  if (replica === undefined || !replica.answers) return replica?.status ?? 'does not respond yet';
-  const following = followingOf(replica, database);
-  if (following === null) return replica.role ?? 'has no data';
-  if (following.state !== 'follows') return following.why;
-  return replica.sync?.lag === null ? 'the primary does not list it yet' : null;
+  const isListed = replicaOn(database, node)?.sync?.lag !== null;
+  return missingFollowing(database, node) ?? (isListed ? null : 'the primary does not list it yet');
 }
 
 /** Waits until one server is the primary, and the others replicate from it. */

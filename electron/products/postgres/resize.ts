@@ -7,12 +7,13 @@ import { procedureStep } from '../../recipes/commands.ts';
 import { nodesStep } from '../../recipes/lab-objects.ts';
 import { acceptLosses, consentToRemove, fileIfReadable } from '../../recipes/losses.ts';
 import type { Lab } from '../../recipes/recipe.ts';
+import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import { dataFolder } from './commands.ts';
 import { lossOf, readCopy } from './copies/compare.ts';
 import { askServer } from './copies/read-copy.ts';
 import { copyStep, nodeKind, passwordStep } from './deploy.ts';
 import { healthStep } from './health-step.ts';
-import { databaseOf, placeAt, primaryOf, replicaOn, responds } from './server-state.ts';
+import { databaseOf, placeAt, primaryOf } from './server-state.ts';
 
 /** A new node becomes another standby. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {

@@ -1,10 +1,10 @@
 import type { NodeCommand } from '../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { serving } from '../members.ts';
-import { databaseOf, nodeOf } from './facts.ts';
+import { databaseOf } from './facts.ts';
 
 /** Stops the daemon with SIGTERM and waits for its end, which takes 0.5 s if there is a majority. It hands over its roles first. */
 export const stopDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
@@ -24,26 +24,25 @@ export const startAgain = (dialect: Dialect, node: string): readonly NodeCommand
   on(node, 'sv', '-w', '30', 'up', dialect.service),
 ];
 
-const isServing = (lab: ActionRequest): boolean => serving(lab.view).includes(nodeOf(lab));
+const isServing = (lab: NodeActionRequest): boolean => serving(lab.view).includes(lab.node);
 
 /** Without a quorum, a running daemon serves no requests, but its copy of the database still responds. */
-const isListening = (lab: ActionRequest): boolean =>
-  databaseOf(lab.view)?.replicas.some(({ node, answers }) => node === nodeOf(lab) && answers) === true;
+const isListening = (lab: NodeActionRequest): boolean =>
+  databaseOf(lab.view)?.replicas.some(({ node, answers }) => node === lab.node && answers) === true;
 
-const isRunning = (lab: ActionRequest): boolean =>
-  lab.found.nodes.some(({ node, state }) => node === nodeOf(lab) && state === 'running');
+const isRunning = (lab: NodeActionRequest): boolean =>
+  lab.found.nodes.some(({ node, state }) => node === lab.node && state === 'running');
 
 /** Stops and starts the daemon of a running node, like `systemctl` elsewhere. */
 export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
   const { title } = dialect;
   return [
-    {
+    nodeAction({
       info: {
         id: 'stop-daemon',
         title: `Stop ${title} on NODE`,
         help: `Stops only the daemon; the node keeps running. A stopped daemon hands over its database roles, a killed one does not.`,
         group: 'Failures',
-        on: 'node',
         parameters: [
           {
             key: 'kill',
@@ -56,26 +55,25 @@ export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
       },
       hasNothingToDo: (lab) => !isServing(lab) && !isListening(lab),
       plan: (lab) => {
-        const node = nodeOf(lab);
+        const { node } = lab;
         const kill = lab.settings.kill === true;
         return [
           commandsStep('stop', `${kill ? 'Kill' : 'Stop'} the daemon of ${node}`, [stopOrKill(dialect, node, kill)]),
         ];
       },
-    },
-    {
+    }),
+    nodeAction({
       info: {
         id: 'start-daemon',
         title: `Start ${title} on NODE`,
         help: `Starts the daemon again after it was stopped or killed.`,
         group: 'Failures',
-        on: 'node',
         repairs: 'server',
         parameters: [],
       },
       hasNothingToDo: (lab) => isServing(lab) || isListening(lab) || !isRunning(lab),
       plan: (lab) => {
-        const node = nodeOf(lab);
+        const { node } = lab;
         return [
           commandsStep(
             'start',
@@ -85,6 +83,6 @@ export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
           ),
         ];
       },
-    },
+    }),
   ];
 }

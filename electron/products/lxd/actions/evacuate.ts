@@ -1,10 +1,10 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { byNode, memberOn } from '../members.ts';
-import { nodeOf, peerOf } from './facts.ts';
+import { peerOf } from './facts.ts';
 
 const statusOf = (view: LabView | null, node: string): string | null =>
   (view === null ? undefined : byNode(view).members.find(({ name }) => name === node))?.status ?? null;
@@ -12,33 +12,34 @@ const statusOf = (view: LabView | null, node: string): string | null =>
 /** Prepares a member for maintenance, and ends it. `--force` only skips the question. */
 export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
   const later = dialect.kind === 'lxd' ? ' From LXD 6.9 on, it hands that over, too.' : '';
-  const action = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction => ({
-    info: { id: verb, title, help, group: 'Members', on: 'node', parameters: [] },
-    hasNothingToDo: (lab) => (statusOf(lab.view, nodeOf(lab)) === 'Evacuated') === (verb === 'evacuate'),
-    plan: (lab) => {
-      const node = nodeOf(lab);
-      const done = verb === 'evacuate' ? 'Evacuated' : 'Online';
-      const peer = peerOf(lab, ...(verb === 'evacuate' ? [node] : []));
-      return [
-        commandsStep(
-          verb,
-          `${verb === 'evacuate' ? 'Evacuate' : 'Restore'} ${node}`,
-          [[client(dialect, peer, 'cluster', verb, memberOn(lab.view, node), '--force')]],
-          { timeout: 180_000 },
-        ),
-        {
-          kind: 'wait',
-          id: 'status',
-          title: `Wait until ${node} is ${done}`,
-          timeout: 60_000,
-          unmet: (view) =>
-            statusOf(view, node) === done ? null : `${node} is ${statusOf(view, node) ?? 'not listed'}`,
-          script: [client(dialect, peer, 'cluster', 'list')],
-        },
-        commandsStep('list', 'List the members', [[client(dialect, peer, 'cluster', 'list')]]),
-      ];
-    },
-  });
+  const action = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
+    nodeAction({
+      info: { id: verb, title, help, group: 'Members', parameters: [] },
+      hasNothingToDo: (lab) => (statusOf(lab.view, lab.node) === 'Evacuated') === (verb === 'evacuate'),
+      plan: (lab) => {
+        const { node } = lab;
+        const done = verb === 'evacuate' ? 'Evacuated' : 'Online';
+        const peer = peerOf(lab, ...(verb === 'evacuate' ? [node] : []));
+        return [
+          commandsStep(
+            verb,
+            `${verb === 'evacuate' ? 'Evacuate' : 'Restore'} ${node}`,
+            [[client(dialect, peer, 'cluster', verb, memberOn(lab.view, node), '--force')]],
+            { timeout: 180_000 },
+          ),
+          {
+            kind: 'wait',
+            id: 'status',
+            title: `Wait until ${node} is ${done}`,
+            timeout: 60_000,
+            unmet: (view) =>
+              statusOf(view, node) === done ? null : `${node} is ${statusOf(view, node) ?? 'not listed'}`,
+            script: [client(dialect, peer, 'cluster', 'list')],
+          },
+          commandsStep('list', 'List the members', [[client(dialect, peer, 'cluster', 'list')]]),
+        ];
+      },
+    });
   return [
     action(
       'evacuate',

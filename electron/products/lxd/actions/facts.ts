@@ -107,12 +107,6 @@ export function requireMembers(lab: ActionRequest, members: readonly string[], w
   });
 }
 
-/** The node on which an action was started. `readAction` has checked that there is one. */
-export function nodeOf({ node }: ActionRequest): string {
-  if (node === null) throw new LabError('internal', 'This action needs a node.');
-  return node;
-}
-
 /**
  * A setting that becomes an argument of a command. It must not look like an option, a remote or a path. The product checks the rest.
  * @throws LabError 'input/invalid' with field `settings.KEY`

@@ -1,12 +1,12 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';
-import { checkName, isFree, nameFrom, nodeOf, peerOf, undoneBy } from './facts.ts';
+import { checkName, isFree, nameFrom, peerOf, undoneBy } from './facts.ts';
 
 /** A tiny image (busybox, 1 MB) in the node image, and its alias in LXD. */
 const tiny = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
@@ -59,24 +59,22 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       check: checkName,
       plan: (lab) => make(dialect, lab, 'init'),
     },
-    {
+    nodeAction({
       info: {
         id: 'list-instances',
         title: 'List the instances',
         help: 'Shows the instances of the whole cluster, with the member that has each of them.',
         group,
-        on: 'node',
         parameters: [],
       },
-      plan: (lab) => [list(nodeOf(lab))],
-    },
-    {
+      plan: (lab) => [list(lab.node)],
+    }),
+    nodeAction({
       info: {
         id: 'exec',
         title: 'Run a command in an instance',
         help: 'Runs the command from this node, whichever member has the instance.',
         group,
-        on: 'node',
         parameters: [
           name,
           {
@@ -92,16 +90,15 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       plan: (lab) => {
         const command = String(lab.settings.command ?? '').trim();
         const words = [nameFrom(lab, 'name'), '--', ...command.split(/\s+/)];
-        return [commandsStep('exec', `Run the command from ${nodeOf(lab)}`, [[say(nodeOf(lab), 'exec', ...words)]])];
+        return [commandsStep('exec', `Run the command from ${lab.node}`, [[say(lab.node, 'exec', ...words)]])];
       },
-    },
-    {
+    }),
+    nodeAction({
       info: {
         id: 'pull-file',
         title: 'Pull a file from an instance',
         help: 'Prints a file of an instance from this node. This also works for stopped instances.',
         group,
-        on: 'node',
         parameters: [
           name,
           { ...text, key: 'path', title: 'Path', help: 'Absolute path in the instance.', default: '/etc/hosts' },
@@ -113,11 +110,9 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
           .trim()
           .replace(/^\/*/, '/');
         const from = `${nameFrom(lab, 'name')}${path}`;
-        return [
-          commandsStep('pull', `Pull ${path} to ${nodeOf(lab)}`, [[say(nodeOf(lab), 'file', 'pull', from, '-')]]),
-        ];
+        return [commandsStep('pull', `Pull ${path} to ${lab.node}`, [[say(lab.node, 'file', 'pull', from, '-')]])];
       },
-    },
+    }),
     {
       info: {
         id: 'stop-instance',

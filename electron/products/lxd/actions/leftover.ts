@@ -1,14 +1,14 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { consentTo, forceParameter, giveUpStored } from '../../../recipes/losses.ts';
 import { client, locked, sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';
 import { storedKinds } from '../stored.ts';
-import { answered, databaseOf, knownQuorum, leaderOf, nodeOf, peerOf, undoneBy } from './facts.ts';
+import { answered, databaseOf, knownQuorum, leaderOf, peerOf, undoneBy } from './facts.ts';
 import { killDaemon, startAgain } from './daemon.ts';
 
 /** dqlite's error while the leader changes the role of another server. Only one change is possible at a time (RAFT_CANTCHANGE in src/raft.h). */
@@ -19,18 +19,17 @@ const raftNodes = 'SELECT * FROM raft_nodes';
 /** Creates a Raft server that is not a member of the cluster, and removes such a server. */
 export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
   return [
-    {
+    nodeAction({
       info: {
         id: 'leave-raft-node',
         title: 'Turn NODE into a leftover (exercise)',
         help: 'Shows what an unclean removal leaves behind. Kills the daemon and deletes its row from the global database, so the node is no longer a member but still counts in Raft. Never do this in production. "Remove a leftover Raft node" repairs it.',
         group: 'Recovery',
-        on: 'node',
         parameters: [forceParameter],
         loses: 'The membership of the node, with all data that only it has.',
       },
       plan: (lab) => leaveRaftNode(dialect, lab),
-    },
+    }),
     {
       info: {
         id: 'remove-raft-node',
@@ -54,8 +53,8 @@ export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
   ];
 }
 
-function leaveRaftNode(dialect: Dialect, lab: ActionRequest): readonly Step[] {
-  const node = nodeOf(lab);
+function leaveRaftNode(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+  const { node } = lab;
   const { leader, canLose } = knownQuorum(lab, dialect);
   if (leader === node || canLose === 0) {
     const why = leader === node ? `${node} leads` : `without ${node} there may be no majority`;

@@ -2,24 +2,23 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { placeOf } from '../../../recipes/lab-objects.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { admin, apiPort, client, removeMember, waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { missingOnlineStatus } from '../health.ts';
 import { byNode, memberOn } from '../members.ts';
-import { answered, databaseOf, nodeOf, quorumIn, undoneBy } from './facts.ts';
+import { answered, databaseOf, quorumIn, undoneBy } from './facts.ts';
 import { startAgain } from './daemon.ts';
 
 /** The documented way to recover if a majority of the voters is lost for good. */
 export function recoverAction(dialect: Dialect): RecipeAction {
-  return {
+  return nodeAction({
     info: {
       id: 'recover-quorum',
       title: 'Recover the quorum with NODE',
       help: 'Use this only if a majority of the voters is lost for good. Makes this node the only voter, and removes the lost members.',
       group: 'Recovery',
-      on: 'node',
       whichNode: 'The surviving voter that keeps its copy of the database.',
       parameters: [
         {
@@ -33,11 +32,11 @@ export function recoverAction(dialect: Dialect): RecipeAction {
       loses: 'The lost members, with their instances and any writes that had not reached this node.',
     },
     plan: (lab) => recover(dialect, lab),
-  };
+  });
 }
 
-function recover(dialect: Dialect, lab: ActionRequest): readonly Step[] {
-  const node = nodeOf(lab);
+function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+  const { node } = lab;
   refuseWhileSafe(lab, node);
   const lost = lostNodes(lab, node);
   const containers = lab.settings.containers === true && lost.length > 0;

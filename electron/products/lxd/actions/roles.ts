@@ -2,12 +2,12 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { byNode, memberOn } from '../members.ts';
-import { databaseOf, knownQuorum, nodeOf, peerOf, quorumIn, undoneBy } from './facts.ts';
+import { databaseOf, knownQuorum, peerOf, quorumIn, undoneBy } from './facts.ts';
 import { startAgain, stopOrKill } from './daemon.ts';
 
 /** Milliseconds until the roles are final. With an offline threshold of 20 s, LXD 5.0 replaced a killed voter after 28 to 31 s. */
@@ -16,13 +16,12 @@ const rolesTimeout = 150_000;
 /** Sets failure domains, and shows their effect on database roles. */
 export function roleActions(dialect: Dialect): readonly RecipeAction[] {
   return [
-    {
+    nodeAction({
       info: {
         id: 'failure-domain',
         title: 'Set the failure domain of NODE',
         help: 'Tells the cluster which members are likely to fail together, e.g. because they are in the same rack. If a member loses its database role, another one in the same failure domain is preferred.',
         group: 'Roles',
-        on: 'node',
         parameters: [
           {
             key: 'domain',
@@ -37,7 +36,7 @@ export function roleActions(dialect: Dialect): readonly RecipeAction[] {
       },
       check: (lab) => void domainFrom(lab),
       plan: (lab) => {
-        const node = nodeOf(lab);
+        const { node } = lab;
         const peer = peerOf(lab);
         return [
           commandsStep('edit', `Set the failure domain of ${node}`, [
@@ -46,14 +45,13 @@ export function roleActions(dialect: Dialect): readonly RecipeAction[] {
           commandsStep('list', 'List the members', [[client(dialect, peer, 'cluster', 'list')]]),
         ];
       },
-    },
-    {
+    }),
+    nodeAction({
       info: {
         id: 'move-role',
         title: 'Test role handover of NODE',
         help: 'Stops the daemon and shows which member takes over its vote, and whether that one is in the same failure domain. The daemon stays stopped until you start it again.',
         group: 'Roles',
-        on: 'node',
         parameters: [
           {
             key: 'how',
@@ -69,7 +67,7 @@ export function roleActions(dialect: Dialect): readonly RecipeAction[] {
         ],
       },
       plan: (lab) => moveRole(dialect, lab),
-    },
+    }),
   ];
 }
 
@@ -97,8 +95,8 @@ function domainFrom({ settings }: Pick<ActionRequest, 'settings'>): string {
   });
 }
 
-function moveRole(dialect: Dialect, lab: ActionRequest) {
-  const node = nodeOf(lab);
+function moveRole(dialect: Dialect, lab: NodeActionRequest) {
+  const { node } = lab;
   const peer = peerOf(lab, node);
   const { view } = lab;
   const { canLose } = knownQuorum(lab, dialect);

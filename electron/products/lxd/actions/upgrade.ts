@@ -3,13 +3,13 @@ import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodeSpec, nodesStep, placeOf } from '../../../recipes/lab-objects.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { lxdNode } from '../nodes.ts';
 import { serving } from '../members.ts';
-import { nodeOf, undoneBy } from './facts.ts';
+import { undoneBy } from './facts.ts';
 import { startAgain, stopDaemon } from './daemon.ts';
 
 /** The daemon logs this while other members have an older version (lxd/daemon.go, LXD 5.0, Incus 6.0 and 7.0). */
@@ -22,13 +22,12 @@ export function upgradeAction(dialect: Dialect): RecipeAction {
     dialect.kind === 'incus'
       ? 'Incus calls members with the older version Blocked'
       : 'LXD 5.0 should call members with the older version Blocked, but does not because of a bug';
-  return {
+  return nodeAction({
     info: {
       id: 'upgrade',
       title: `Upgrade ${title} on NODE`,
       help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${outdated}.`,
       group: 'Upgrade',
-      on: 'node',
       parameters: [
         {
           key: 'force',
@@ -41,11 +40,11 @@ export function upgradeAction(dialect: Dialect): RecipeAction {
       loses: 'The option to downgrade: the older version cannot read the upgraded database.',
     },
     plan: (lab) => upgrade(dialect, lab),
-  };
+  });
 }
 
-function upgrade(dialect: Dialect, lab: ActionRequest): readonly Step[] {
-  const node = nodeOf(lab);
+function upgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+  const { node } = lab;
   const { request, nextImage, found, view, subnets } = lab;
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
   refuseWithoutData(lab, node);

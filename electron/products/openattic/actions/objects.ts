@@ -1,19 +1,17 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import { nodeOf } from '../../postgres/actions/guards.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction } from '../../../recipes/recipe.ts';
 import { hostNameOf } from '../hosts.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 
 const anywhere = 'The command is given on this node, and carried out by the owner.';
 
-export const createPoolAction: RecipeAction = {
+export const createPoolAction = nodeAction({
   info: {
     id: 'create-pool',
     title: 'Create a pool',
     help: `Creates a pool on any host. ${anywhere}`,
     group,
-    on: 'node',
     parameters: [
       name('pool', 'pool1'),
       megs(1000),
@@ -34,17 +32,16 @@ export const createPoolAction: RecipeAction = {
     if (!asked.found.nodes.some(({ node }) => node === owner))
       throw new LabError('input/unknown', `There is no node "${owner.slice(0, 40)}".`, { field: 'settings.owner' });
     const words = ['pools', 'create', nameFrom(asked), String(asked.settings['megs']), hostNameOf(owner)];
-    return [commandsStep('create', `Create a pool on ${owner}`, [[on(nodeOf(asked), 'oaconfig', ...words)]])];
+    return [commandsStep('create', `Create a pool on ${owner}`, [[on(asked.node, 'oaconfig', ...words)]])];
   },
-};
+});
 
-export const createVolumeAction: RecipeAction = {
+export const createVolumeAction = nodeAction({
   info: {
     id: 'create-volume',
     title: 'Create a volume',
     help: `Creates a volume in any pool. ${anywhere}`,
     group,
-    on: 'node',
     parameters: [
       name('volume', 'volume1'),
       megs(20),
@@ -54,17 +51,16 @@ export const createVolumeAction: RecipeAction = {
   check: (asked) => void [nameFrom(asked), nameFrom(asked, 'pool')],
   plan: (asked) => {
     const words = ['volumes', 'create', nameFrom(asked), String(asked.settings['megs']), nameFrom(asked, 'pool')];
-    return [commandsStep('create', 'Create a volume', [[on(nodeOf(asked), 'oaconfig', ...words)]])];
+    return [commandsStep('create', 'Create a volume', [[on(asked.node, 'oaconfig', ...words)]])];
   },
-};
+});
 
-export const deleteAction: RecipeAction = {
+export const deleteAction = nodeAction({
   info: {
     id: 'delete',
     title: 'Delete a pool or volume',
     help: `Deletes it on its host. ${anywhere}`,
     group,
-    on: 'node',
     parameters: [
       {
         key: 'kind',
@@ -84,6 +80,6 @@ export const deleteAction: RecipeAction = {
   check: (asked) => void nameFrom(asked),
   plan: (asked) => {
     const words = [String(asked.settings['kind']), 'delete', nameFrom(asked)];
-    return [commandsStep('delete', `Delete ${nameFrom(asked)}`, [[on(nodeOf(asked), 'oaconfig', ...words)]])];
+    return [commandsStep('delete', `Delete ${nameFrom(asked)}`, [[on(asked.node, 'oaconfig', ...words)]])];
   },
-};
+});

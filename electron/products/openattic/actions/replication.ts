@@ -14,20 +14,20 @@ import { copyStep, passwordStep } from '../../postgres/deploy.ts';
 import { runningNode } from '../../postgres/actions/guards.ts';
 import { promoteAction } from '../../postgres/actions/promote.ts';
 import { missingStandby, status } from '../../postgres/health-step.ts';
-import { databaseOf, primaryOf, replicaOn } from '../../postgres/server-state.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { databaseOf, primaryOf } from '../../postgres/server-state.ts';
+import { nodeAction, type ActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { client } from '../commands.ts';
 import { healthStep, pointStep } from '../deploy.ts';
 import { registered } from '../hosts.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 
 /** The repair of the single point of failure. */
-export const addStandbyAction: RecipeAction = {
+export const addStandbyAction = nodeAction({
   info: {
     id: 'add-standby',
     title: 'Add a standby of the database on NODE',
     help: 'Copies the shared database to this node by streaming replication. If its host dies, you can promote this one.',
     group: 'Database',
-    on: 'node',
     parameters: [],
   },
   plan: (asked) => {
@@ -53,7 +53,7 @@ export const addStandbyAction: RecipeAction = {
       },
     ];
   },
-};
+});
 
 /** Prepares the primary for its first standby. */
 const prepareStep = (primary: string): Step =>

@@ -4,6 +4,7 @@ import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../../recipes/lab-objects.ts';
 import type { Lab, LabNow } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import {
   databases,
   keepFile,
@@ -19,7 +20,7 @@ import {
   type Sources,
 } from './commands.ts';
 import { healthStep } from './health-step.ts';
-import { activeNodes, places as placesOf, replicaOn } from './server-state.ts';
+import { activeNodes, databaseIn, places as placesOf } from './server-state.ts';
 
 /** A node without privileges. */
 export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: [], pids: 256 });
@@ -69,7 +70,10 @@ export function formChain(place: Server, active: Active): readonly NodeCommand[]
 /** A stopped server that starts as a backup gives up its rows. It can have been active, so its file is kept. */
 function saveStopped(place: Server, active: Active, { view }: LabNow): readonly NodeCommand[] {
   return databases
-    .filter((database) => active[database.id] !== place && replicaOn(view, database, place.node)?.kind === 'stopped')
+    .filter(
+      (database) =>
+        active[database.id] !== place && replicaOn(databaseIn(view, database), place.node)?.kind === 'stopped',
+    )
     .map((database) => keepFile(place.node, database));
 }
 
@@ -110,7 +114,7 @@ function activeFor(places: readonly Server[], { view }: LabNow): Active {
         fix: 'Repair the split first.',
       });
     }
-    const replicas = places.flatMap((place) => replicaOn(view, database, place.node) ?? []);
+    const replicas = places.flatMap((place) => replicaOn(databaseIn(view, database), place.node) ?? []);
     const withRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
     const stopped = withRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
     const [last, second] = stopped;
@@ -138,7 +142,7 @@ function lacks({ node }: Server, { found, view }: LabNow): boolean {
   const ran = found.nodes.some((one) => one.node === node && one.state !== 'created');
   if (!ran || view === null) return true;
   return databases.some((database) => {
-    const replica = replicaOn(view, database, node);
+    const replica = replicaOn(databaseIn(view, database), node);
     if (replica?.kind === 'none' || replica?.kind === 'stopped') return true;
     if (replica?.answers === true) return false;
     throw new LabError('source/silent', `It is unknown whether the servers of ${node} run.`, {

@@ -1,34 +1,24 @@
-import { followingOf } from '../../../../shared/verdict/activity.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
+import { missingActive, missingFollowing, replicaOn } from '../../../recipes/promote-by-hand.ts';
+import { roleWords } from './server-state.ts';
 import { appctl, databases, type Server } from './commands.ts';
 
 /** What is missing until one of these nodes is active for a database and all others have its rows. Null if nothing is. */
 export function missingRoles(view: LabView, id: string, nodes: readonly string[]): string | null {
   const database = view.databases.find((one) => one.id === id);
   if (database === undefined) return `${id} is not observed yet`;
-  const quorum = quorumOf(database);
-  if (quorum.state === 'split') return `${database.short} is split: ${listed(quorum.leaders)} are active`;
-  if (quorum.state === 'unknown') return `${database.short}: it is unknown which server is active`;
-  if (quorum.leader === null) return `${database.short} has no active copy`;
-  for (const node of nodes) {
-    const unmet = node === quorum.leader ? null : missingBackup(database, node);
-    if (unmet !== null) return `${database.short} on ${node}: ${unmet}`;
-  }
-  return null;
+  return missingActive(database, nodes, roleWords(database), (node) => missingBackup(database, node));
 }
 
 /** Why a backup does not have all rows of its source yet. Null if it has. */
 export function missingBackup(database: DatabaseView, node: string): string | null {
-  const replica = database.replicas.find((one) => one.node === node);
-  if (replica === undefined || !replica.answers) return 'does not respond yet';
-  const following = followingOf(replica, database);
-  if (following === null) return replica.role ?? 'has no copy';
-  if (following.state !== 'follows') return following.why;
-  return replica.sync?.behind === null ? 'its rows have not been compared with the source yet' : null;
+  const isCompared = replicaOn(database, node)?.sync?.behind !== null;
+  return (
+    missingFollowing(database, node) ?? (isCompared ? null : 'its rows have not been compared with the source yet')
+  );
 }
 
 /** Null if northd runs on the node with the active Northbound. */

@@ -7,11 +7,12 @@ import type { Subnets } from '../../../engines/subnets.ts';
 import type { Lab } from '../../../recipes/recipe.ts';
 import { commandsStep, procedureStep } from '../../../recipes/commands.ts';
 import { acceptLosses, consentToRemove, fileIfReadable } from '../../../recipes/losses.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import { databases, optionsFile } from './commands.ts';
 import { formChain, nodeKind, type Active } from './deploy.ts';
 import { compareStep } from './actions/keep-rows.ts';
 import { healthStep } from './health-step.ts';
-import { activeNodes, activeOf, places as placesOf, replicaOn, runningNodes, viewOf } from './server-state.ts';
+import { activeNodes, activeOf, databaseIn, places as placesOf, runningNodes, viewOf } from './server-state.ts';
 
 /** A new node becomes another backup. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
@@ -64,9 +65,10 @@ function keepWrites({ node, force, found }: Removal, view: LabView): readonly St
   if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
   const consent = consentToRemove(view.name, node, force);
   return databases.flatMap((database) => {
-    const own = replicaOn(view, database, node);
+    const own = replicaOn(databaseIn(view, database), node);
     const responds = (name: string) =>
-      replicaOn(view, database, name)?.answers === true && replicaOn(view, database, name)?.leads != null;
+      replicaOn(databaseIn(view, database), name)?.answers === true &&
+      replicaOn(databaseIn(view, database), name)?.leads != null;
     const [active] = activeNodes(view, database).filter((name) => name !== node);
     const keeper = active ?? view.nodes.find(({ name }) => name !== node && responds(name))?.name;
     if (own?.kind === 'none') return [];

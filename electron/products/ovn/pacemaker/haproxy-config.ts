@@ -1,5 +1,3 @@
-import type { PacemakerSettings } from './settings.ts';
-
 /**
  * How HAProxy finds the active server. `transact`: by a delete that matches nothing. The active server returns `{"count":0}`, a backup returns
  * `not allowed`. `connect`: by whether the port accepts a connection, which is HAProxy's default.
@@ -19,7 +17,7 @@ export interface BalancedServer {
  */
 export function haproxyConfig(
   servers: readonly BalancedServer[],
-  { nbPort, sbPort }: Pick<PacemakerSettings, 'nbPort' | 'sbPort'>,
+  { nbPort, sbPort }: { readonly nbPort: number; readonly sbPort: number },
   check: ServerCheck,
 ): string {
   const backend = (name: string, port: number, database: string, table: string) => [

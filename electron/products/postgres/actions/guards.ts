@@ -1,18 +1,13 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
-import type { ActionRequest } from '../../../recipes/recipe.ts';
-import { databaseOf, replicaOn, responds } from '../server-state.ts';
-
-/** The node of an action for one node. */
-export function nodeOf({ node }: ActionRequest): string {
-  if (node === null) throw new LabError('internal', 'This action needs a node.');
-  return node;
-}
+import type { ActionRequest, NodeActionRequest } from '../../../recipes/recipe.ts';
+import { databaseOf } from '../server-state.ts';
+import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
 
 /** @throws LabError 'node/not-running' with field `node` if the node is not running, so that no command can run there */
-export function runningNode(asked: ActionRequest): string {
-  const node = nodeOf(asked);
+export function runningNode(asked: NodeActionRequest): string {
+  const { node } = asked;
   if (asked.found.nodes.some((one) => one.node === node && one.state === 'running')) return node;
   throw new LabError('node/not-running', `${node} is not running.`, { field: 'node', fix: `Start ${node}.` });
 }

@@ -10,7 +10,8 @@ import { rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
 import { askServer, type ServedCopy } from '../copies/read-copy.ts';
-import { hostOf, responds } from '../server-state.ts';
+import { hostOf } from '../server-state.ts';
+import { responds } from '../../../recipes/promote-by-hand.ts';
 import { checkLogin, provideSlot } from './standby-steps.ts';
 
 /** Who takes part in a promotion. */

@@ -5,7 +5,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { forceParameter } from '../../../recipes/losses.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type NodeActionRequest } from '../../../recipes/recipe.ts';
 import {
   asPostgres,
   dataFolder,
@@ -18,19 +18,19 @@ import {
 } from '../commands.ts';
 import { steps } from '../deploy.ts';
 import { missingStandby, status } from '../health-step.ts';
-import { hostOf, replicaOn, responds } from '../server-state.ts';
-import { nodeOf, refuseBlocked, respondingDatabase } from './guards.ts';
+import { hostOf } from '../server-state.ts';
+import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
+import { refuseBlocked, respondingDatabase } from './guards.ts';
 import { compareAgainStep, compareStep, unblockStep, type Promotion } from './promote-checks.ts';
 import { stopStep } from './standby-steps.ts';
 
 /** Makes a standby the primary by hand. Nothing does it automatically. */
-export const promoteAction: RecipeAction = {
+export const promoteAction = nodeAction({
   info: {
     id: 'promote',
     title: 'Promote NODE',
     help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, and started again if the promotion fails.',
     group: 'Roles',
-    on: 'node',
     whichNode: 'The standby to promote.',
     parameters: [
       {
@@ -46,9 +46,9 @@ export const promoteAction: RecipeAction = {
       'If the old primary is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
   },
   plan,
-};
+});
 
-function plan(asked: ActionRequest): readonly Step[] {
+function plan(asked: NodeActionRequest): readonly Step[] {
   const promotion = promotionOf(asked);
   const { node, old, standbys, following, silent } = promotion;
   const host = hostOf(asked, node);
@@ -88,8 +88,8 @@ function plan(asked: ActionRequest): readonly Step[] {
 }
 
 /** @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary */
-function promotionOf(asked: ActionRequest): Promotion {
-  const node = nodeOf(asked);
+function promotionOf(asked: NodeActionRequest): Promotion {
+  const { node } = asked;
   const database = respondingDatabase(asked, node);
   const own = replicaOn(database, node);
   if (own?.leads === true)

@@ -5,24 +5,24 @@ import { quoted } from '../../../../shared/verdict/remedy.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { procedureStep } from '../../../recipes/commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../../recipes/losses.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction, type NodeActionRequest } from '../../../recipes/recipe.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import type { Copy } from '../copies/history.ts';
 import { askServer } from '../copies/read-copy.ts';
 import { missingStandby, status } from '../health-step.ts';
-import { databaseOf, hostOf, primaryOf, replicaOn } from '../server-state.ts';
+import { databaseOf, hostOf, primaryOf } from '../server-state.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
-export const rejoinAction: RecipeAction = {
+export const rejoinAction = nodeAction({
   info: {
     id: 'rejoin',
     title: 'Make NODE a standby',
     help: 'Lets a server follow the current primary, even if it was a primary itself. Refused if it has commits that the primary lacks. `pg_rewind` replaces only what has changed since the two diverged. If that is not possible, copy everything.',
     group: 'Roles',
-    on: 'node',
     whichNode: 'The old primary, or a standby that does not replicate.',
     repairs: 'old primary',
     parameters: [
@@ -42,9 +42,9 @@ export const rejoinAction: RecipeAction = {
     loses: 'With Force, the writes that exist only on this node. Without it, nothing.',
   },
   plan,
-};
+});
 
-function plan(asked: ActionRequest): readonly Step[] {
+function plan(asked: NodeActionRequest): readonly Step[] {
   const node = runningNode(asked);
   const database = databaseOf(asked);
   const primary = otherPrimary(database, node);

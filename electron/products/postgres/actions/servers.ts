@@ -1,18 +1,18 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
+import { nodeAction } from '../../../recipes/recipe.ts';
 import { sql, startServer } from '../commands.ts';
-import { databaseOf, replicaOn, responds } from '../server-state.ts';
-import { nodeOf, refuseBlocked, respondingDatabase, runningNode } from './guards.ts';
+import { databaseOf } from '../server-state.ts';
+import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
+import { refuseBlocked, respondingDatabase, runningNode } from './guards.ts';
 
 /** Nothing restarts a killed server automatically. */
-export const startServerAction: RecipeAction = {
+export const startServerAction = nodeAction({
   info: {
     id: 'start-server',
     title: 'Start PostgreSQL on NODE',
     help: 'Starts the server in its last role. An old primary comes back as a primary.',
     group: 'Servers',
-    on: 'node',
     repairs: 'server',
     parameters: [],
   },
@@ -36,16 +36,15 @@ export const startServerAction: RecipeAction = {
       },
     ];
   },
-};
+});
 
 /** Lets a standby fall behind, to watch its lag. */
-export const replayAction: RecipeAction = {
+export const replayAction = nodeAction({
   info: {
     id: 'replay',
     title: 'Pause or resume replay on NODE',
     help: 'While replay is paused, the standby still receives all changes, but does not apply them: its lag grows, and readers see old rows. A promotion applies them first.',
     group: 'Replication',
-    on: 'node',
     whichNode: 'A standby.',
     parameters: [
       {
@@ -58,7 +57,7 @@ export const replayAction: RecipeAction = {
     ],
   },
   plan: (asked) => {
-    const node = nodeOf(asked);
+    const { node } = asked;
     const replica = replicaOn(respondingDatabase(asked, node), node);
     if (replica?.leads === true)
       throw new LabError('input/invalid', `${node} is a primary, so it replays nothing.`, {
@@ -73,4 +72,4 @@ export const replayAction: RecipeAction = {
       ]),
     ];
   },
-};
+});

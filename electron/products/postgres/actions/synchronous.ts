@@ -3,7 +3,8 @@ import { listed } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { anyStandby, sql } from '../commands.ts';
-import { databaseOf, responds } from '../server-state.ts';
+import { databaseOf } from '../server-state.ts';
+import { responds } from '../../../recipes/promote-by-hand.ts';
 
 /** Changes whether commits wait for a standby. */
 export const synchronousAction: RecipeAction = {

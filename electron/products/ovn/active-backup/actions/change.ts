@@ -17,7 +17,8 @@ import {
   type Server,
   type Sources,
 } from '../commands.ts';
-import { activeNodes, replicaOn } from '../server-state.ts';
+import { activeNodes, databaseIn } from '../server-state.ts';
+import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { placeFor } from './guards.ts';
 
 /** Makes a server stop replicating and accept writes. It also forgets its source for the next start (ovn-ctl(8)). */
@@ -36,7 +37,7 @@ export const isBackup = (node: string, database: OvnDatabase): NodeCommand =>
  * server that is already a backup. Setting its excluded tables again makes it connect to the new source, and it never accepts writes in between.
  */
 export function repoint(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
-  const exclude = replicaOn(view, database, node)?.sync?.exclude ?? [];
+  const exclude = replicaOn(databaseIn(view, database), node)?.sync?.exclude ?? [];
   return [
     appctl(node, database, 'set-active-ovsdb-server', remoteOf(database, source)),
     appctl(node, database, 'connect-active-ovsdb-server'),
@@ -49,7 +50,7 @@ export function repoint(view: LabView, node: string, database: OvnDatabase, sour
  * the source responds.
  */
 export function follow(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
-  if (replicaOn(view, database, node)?.leads !== true) return repoint(view, node, database, source);
+  if (replicaOn(databaseIn(view, database), node)?.leads !== true) return repoint(view, node, database, source);
   return [
     demote(node, database, source),
     // It is a backup already, see `repoint`.
@@ -60,7 +61,7 @@ export function follow(view: LabView, node: string, database: OvnDatabase, sourc
 /** The nodes from which a node's servers replicate now. Null for an active server, or if the source is not a node of the lab. */
 export function sourcesNow(asked: Pick<ActionRequest, 'subnets'>, view: LabView, node: string): Sources {
   const source = (database: OvnDatabase) => {
-    const from = replicaOn(view, database, node)?.sync?.node ?? null;
+    const from = replicaOn(databaseIn(view, database), node)?.sync?.node ?? null;
     return from === null ? null : placeFor(asked, from);
   };
   const [nb, sb] = databases.map(source);

@@ -1,22 +1,22 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { appctl, databases } from '../commands.ts';
-import { activeNodes, replicaOn } from '../server-state.ts';
-import { answering, nodeOf } from './guards.ts';
+import { activeNodes, databaseIn } from '../server-state.ts';
+import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { answering } from './guards.ts';
 
 /** The table with which the action shows the effect, because no other table refers to its rows. */
 const shown = 'Address_Set';
 
 /** Tables that a backup does not copy. */
-export const excludeAction: RecipeAction = {
+export const excludeAction = nodeAction({
   info: {
     id: 'exclude',
     title: 'Exclude tables on NODE',
     help: 'The backup on this node no longer replicates these tables of OVN NB. If the list is empty, it replicates all again. To show the effect for Address_Set, a row is written on the active server. It is removed when the table is no longer excluded. A restart of the server ends the exclusion.',
     group: 'Replication',
-    on: 'node',
     parameters: [
       {
         key: 'tables',
@@ -37,15 +37,15 @@ export const excludeAction: RecipeAction = {
   },
   check: (asked) => void tablesFrom(asked),
   plan,
-};
+});
 
-function plan(asked: ActionRequest): readonly Step[] {
-  const node = nodeOf(asked);
+function plan(asked: NodeActionRequest): readonly Step[] {
+  const { node } = asked;
   const north = databases.filter(({ id }) => id === 'nb');
   const [database] = north;
   if (database === undefined) return [];
   const view = answering(asked, node, north);
-  if (replicaOn(view, database, node)?.leads === true) {
+  if (replicaOn(databaseIn(view, database), node)?.leads === true) {
     throw new LabError('input/invalid', `${node} is active, so it does not replicate.`, {
       field: 'node',
       fix: 'Choose a backup.',
@@ -84,7 +84,7 @@ function plan(asked: ActionRequest): readonly Step[] {
       title: `Wait until ${node} confirms this`,
       timeout: 20_000,
       unmet: (seen) => {
-        const now = replicaOn(seen, database, node)?.sync?.exclude ?? [];
+        const now = replicaOn(databaseIn(seen, database), node)?.sync?.exclude ?? [];
         const same = now.toSorted().join() === tables.toSorted().join();
         return same ? null : `${node} excludes ${now.join(', ') || 'nothing'}`;
       },

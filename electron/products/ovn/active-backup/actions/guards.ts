@@ -3,7 +3,8 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { ActionRequest } from '../../../../recipes/recipe.ts';
 import { databases, type OvnDatabase, type Server } from '../commands.ts';
-import { places, replicaOn, viewOf } from '../server-state.ts';
+import { databaseIn, places, viewOf } from '../server-state.ts';
+import { responds } from '../../../../recipes/promote-by-hand.ts';
 
 /** The databases that an action changes. */
 export const databaseParameter: Parameter = {
@@ -22,12 +23,6 @@ export const databaseParameter: Parameter = {
 export function chosen({ settings }: Pick<ActionRequest, 'settings'>): readonly OvnDatabase[] {
   const asked = settings['database'] ?? 'both';
   return databases.filter(({ id }) => asked === 'both' || asked === id);
-}
-
-/** The node of an action for one node. */
-export function nodeOf({ node }: ActionRequest): string {
-  if (node === null) throw new LabError('internal', 'This action needs a node.');
-  return node;
 }
 
 export function placeFor(asked: Pick<ActionRequest, 'subnets'>, node: string): Server {
@@ -58,10 +53,7 @@ export function otherNode(asked: ActionRequest, key: string, node: string): stri
  */
 export function answering(asked: ActionRequest, node: string, which: readonly OvnDatabase[]): LabView {
   const view = viewOf(asked);
-  const silent = which.filter((database) => {
-    const replica = replicaOn(view, database, node);
-    return replica?.answers !== true || replica.leads === null;
-  });
+  const silent = which.filter((database) => !responds(databaseIn(view, database), node));
   if (silent.length === 0) return view;
   const servers = silent.map(({ short }) => short).join(' and ');
   throw new LabError('node/not-running', `${servers} on ${node} does not respond.`, {

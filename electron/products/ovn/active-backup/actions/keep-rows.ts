@@ -6,7 +6,8 @@ import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts
 import { acceptLosses, type Consent } from '../../../../recipes/losses.ts';
 import { backupWords, notCopied, onlyOn, rowsOn } from '../../ovsdb-copies.ts';
 import { appctl, ovnCtl, type OvnDatabase } from '../commands.ts';
-import { activeNodes, replicaOn } from '../server-state.ts';
+import { activeNodes, databaseIn } from '../server-state.ts';
+import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 
 /** The server of one database on one node. */
 export interface Server {
@@ -31,7 +32,7 @@ export function compareStep(
       const active = activeNodes(view, database);
       // A backup has nothing that the active server has not given it.
       if (active.length > 0 && !active.includes(node)) continue;
-      const isSource = active.length === 1 && replicaOn(view, database, keeper)?.leads === false;
+      const isSource = active.length === 1 && replicaOn(databaseIn(view, database), keeper)?.leads === false;
       losses.push(await (isSource ? notCopied : onlyOn)(operator, database, node, keeper));
     }
     const others = listed([...new Set(replaced.map(({ node }) => node))]);

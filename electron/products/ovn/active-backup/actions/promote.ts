@@ -3,24 +3,24 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { statusOf, missingBackup } from '../health-step.ts';
-import { activeNodes, replicaOn } from '../server-state.ts';
-import { answering, chosen, databaseParameter, nodeOf, placeFor } from './guards.ts';
+import { activeNodes, databaseIn } from '../server-state.ts';
+import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
 import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow } from './change.ts';
 import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep-rows.ts';
 
 /** Makes a backup active by hand. Nothing does it automatically. */
-export const promoteAction: RecipeAction = {
+export const promoteAction = nodeAction({
   info: {
     id: 'promote',
     title: 'Promote NODE',
     help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks.',
     group: 'Roles',
-    on: 'node',
     whichNode: 'The backup to promote.',
     parameters: [
       databaseParameter,
@@ -37,13 +37,13 @@ export const promoteAction: RecipeAction = {
       'If the active server is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
   },
   plan,
-};
+});
 
-function plan(asked: ActionRequest): readonly Step[] {
-  const node = nodeOf(asked);
+function plan(asked: NodeActionRequest): readonly Step[] {
+  const { node } = asked;
   const wanted = chosen(asked);
   const view = answering(asked, node, wanted);
-  const which = wanted.filter((database) => replicaOn(view, database, node)?.leads !== true);
+  const which = wanted.filter((database) => replicaOn(databaseIn(view, database), node)?.leads !== true);
   const [first] = which;
   if (first === undefined) {
     const titles = listed(wanted.map(({ short }) => short));
@@ -55,7 +55,7 @@ function plan(asked: ActionRequest): readonly Step[] {
   const place = placeFor(asked, node);
   const replaced = asked.settings['others'] === true ? followers(view, node, which) : [];
   const others = [...new Set(replaced.map((one) => one.node))];
-  const isCut = (one: Server) => replicaOn(view, one.database, one.node)?.cut === true;
+  const isCut = (one: Server) => replicaOn(databaseIn(view, one.database), one.node)?.cut === true;
   if (isCut({ node, database: first }) && !replaced.every(isCut))
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
       field: 'node',
@@ -66,7 +66,7 @@ function plan(asked: ActionRequest): readonly Step[] {
   const now = sourcesNow(asked, view, node);
   const own = { ...now, ...Object.fromEntries(which.map(({ id }) => [id, null])) };
   const runsHere = active !== null && active.nb.node === node;
-  const held = replaced.filter((one) => replicaOn(view, one.database, one.node)?.leads === true);
+  const held = replaced.filter((one) => replicaOn(databaseIn(view, one.database), one.node)?.leads === true);
   const consent = consentTo('promote', asked, wanted.length === 1 ? { database: first.id } : {});
   return [
     ...(replaced.length === 0 ? [] : [compareStep('compare', view, replaced, node, consent)]),
@@ -111,7 +111,7 @@ function followers(view: LabView, node: string, which: readonly OvnDatabase[]): 
   return view.nodes
     .flatMap(({ name }) => (name === node ? [] : which.map((database) => ({ node: name, database }))))
     .filter((one) => {
-      const replica = replicaOn(view, one.database, one.node);
+      const replica = replicaOn(databaseIn(view, one.database), one.node);
       return replica?.answers === true && replica.leads !== null;
     });
 }
@@ -137,7 +137,7 @@ function tell(view: LabView, node: string, which: readonly OvnDatabase[]): strin
   const others = view.nodes.map(({ name }) => name).filter((name) => name !== node);
   const silent = others.filter((name) =>
     which.some((database) => {
-      const replica = replicaOn(view, database, name);
+      const replica = replicaOn(databaseIn(view, database), name);
       return replica !== undefined && !replica.answers;
     }),
   );

@@ -3,13 +3,14 @@ import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { statusOf, missingBackup } from '../health-step.ts';
-import { activeNodes, replicaOn } from '../server-state.ts';
-import { answering, chosen, databaseParameter, nodeOf, otherNode, placeFor } from './guards.ts';
+import { activeNodes, databaseIn } from '../server-state.ts';
+import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { answering, chosen, databaseParameter, otherNode, placeFor } from './guards.ts';
 import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter } from './change.ts';
 import { compareStep, holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 
@@ -24,33 +25,31 @@ const sourceParameter: Parameter = {
 };
 
 /** Makes an active server a backup of another. */
-export const demoteAction: RecipeAction = {
+export const demoteAction = nodeAction({
   info: {
     id: 'demote',
     title: 'Demote NODE',
     help: 'Makes the active server on this node a backup of another. Its rows are replaced by those of the other. This repairs a split.',
     group: 'Roles',
-    on: 'node',
     parameters: [sourceParameter, databaseParameter],
     loses: 'Clients no longer see the rows that only this server has. They are kept in a file on its node.',
   },
   check: checkSource,
   plan: (asked) => change(asked, true),
-};
+});
 
 /** Makes a backup replicate from a different server. */
-export const repointAction: RecipeAction = {
+export const repointAction = nodeAction({
   info: {
     id: 'repoint',
     title: 'Change the source of NODE',
     help: 'Makes the backup on this node replicate from a different server. If that server is a backup too, it passes on only the rows that it has received.',
     group: 'Roles',
-    on: 'node',
     parameters: [sourceParameter, databaseParameter, forceParameter],
   },
   check: checkSource,
   plan: (asked) => change(asked, false),
-};
+});
 
 /** The action may be planned before its nodes exist, so only the form of the name is checked. @throws LabError 'input/unknown' with field `settings.source` */
 function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
@@ -62,12 +61,12 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
   });
 }
 
-function change(asked: ActionRequest, demotes: boolean): readonly Step[] {
-  const node = nodeOf(asked);
+function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
+  const { node } = asked;
   const source = placeFor(asked, otherNode(asked, 'source', node));
   const wanted = chosen(asked);
   const view = answering(asked, node, wanted);
-  const which = wanted.filter((database) => (replicaOn(view, database, node)?.leads === true) === demotes);
+  const which = wanted.filter((database) => (replicaOn(databaseIn(view, database), node)?.leads === true) === demotes);
   if (which.length === 0) {
     const titles = listed(wanted.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is not ${demotes ? 'active' : 'a backup'} for ${titles}.`, {
@@ -133,7 +132,7 @@ function refuseLast(view: LabView, node: string, which: readonly OvnDatabase[], 
 function refuseCircle(view: LabView, node: string, which: readonly OvnDatabase[], source: string): void {
   for (const database of which) {
     const above = new Set([source]);
-    for (const one of above) above.add(replicaOn(view, database, one)?.sync?.node ?? one);
+    for (const one of above) above.add(replicaOn(databaseIn(view, database), one)?.sync?.node ?? one);
     if (!above.has(node)) continue;
     throw new LabError(
       'input/invalid',

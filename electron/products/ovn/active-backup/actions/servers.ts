@@ -1,32 +1,32 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type ActionRequest, type RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { appctl, databases, keepFile, startWithSavedOptions, startNorthd } from '../commands.ts';
 import { activePlaces } from '../resize.ts';
-import { activeNodes, replicaOn, viewOf } from '../server-state.ts';
-import { answering, nodeOf } from './guards.ts';
+import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
+import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { answering } from './guards.ts';
 
 /** Nothing restarts a killed server automatically. */
-export const startServersAction: RecipeAction = {
+export const startServersAction = nodeAction({
   info: {
     id: 'start-servers',
     title: 'Start the servers on NODE',
     help: 'Starts the stopped database servers on this node, in the roles saved in /etc/default/ovn-central. A server that was promoted comes back active. One that starts as a backup gives up its rows, so its file is copied first.',
     group: 'Servers',
-    on: 'node',
     repairs: 'server',
     parameters: [],
   },
   plan: (asked) => {
-    const node = nodeOf(asked);
+    const { node } = asked;
     const view = viewOf(asked);
     const running = asked.found.nodes.some((one) => one.node === node && one.state === 'running');
     if (!running)
       throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
     const missing = databases.filter((database) => {
-      const replica = replicaOn(view, database, node);
+      const replica = replicaOn(databaseIn(view, database), node);
       return replica?.answers !== true || replica.kind === 'none';
     });
     if (missing.length === 0) {
@@ -34,7 +34,7 @@ export const startServersAction: RecipeAction = {
     }
     // It can have been restarted as a second active server, which does not change its saved role.
     const kept = missing.filter(
-      (one) => replicaOn(view, one, node)?.kind === 'stopped' && activeNodes(view, one).length > 0,
+      (one) => replicaOn(databaseIn(view, one), node)?.kind === 'stopped' && activeNodes(view, one).length > 0,
     );
     return [
       commandsStep('start', `Start the servers of ${node}`, [
@@ -46,15 +46,16 @@ export const startServersAction: RecipeAction = {
         title: 'Wait until they respond',
         timeout: 20_000,
         unmet: (seen) => {
-          const silent = databases.find((database) => replicaOn(seen, database, node)?.answers !== true);
+          const silent = databases.find((database) => replicaOn(databaseIn(seen, database), node)?.answers !== true);
           return silent === undefined ? null : `${silent.short} on ${node} does not respond`;
         },
-        tells: (seen) => listed(missing.map((one) => `${one.short} ${replicaOn(seen, one, node)?.role ?? 'unknown'}`)),
+        tells: (seen) =>
+          listed(missing.map((one) => `${one.short} ${replicaOn(databaseIn(seen, one), node)?.role ?? 'unknown'}`)),
         script: databases.map((database) => appctl(node, database, 'sync-status')),
       },
     ];
   },
-};
+});
 
 /** Starts northd on the node with the active Northbound. */
 export const startNorthdAction: RecipeAction = {
@@ -90,7 +91,7 @@ export const statusAction: RecipeAction = {
   plan: (asked) => {
     const view = viewOf(asked);
     const nodes = view.nodes.filter(({ name }) =>
-      databases.every((database) => replicaOn(view, database, name)?.answers === true),
+      databases.every((database) => replicaOn(databaseIn(view, database), name)?.answers === true),
     );
     if (nodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
     return [

@@ -2,45 +2,44 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../../../steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { databases, insecure, ovnCtl, type OvnDatabase } from '../commands.ts';
 import { healthStep, statusOf } from '../health-step.ts';
-import { activeNodes, places, replicaOn, viewOf } from '../server-state.ts';
-import { answering, chosen, databaseParameter, nodeOf, placeFor } from './guards.ts';
+import { activeNodes, databaseIn, places, viewOf } from '../server-state.ts';
+import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
 import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow } from './change.ts';
 import { holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 
 /** Restarts a backup as active although it has a source. ovn-ctl only passes `--active` on after `--`. */
-export const startActiveAction: RecipeAction = {
+export const startActiveAction = nodeAction({
   info: {
     id: 'start-active',
     title: 'Restart NODE with --active',
     help: 'Restarts the server with its source, but as active: it accepts writes until it is demoted. While another server is active, this causes split brain.',
     group: 'Splits',
-    on: 'node',
     parameters: [databaseParameter],
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
   plan: (asked) => restart(asked, true),
-};
+});
 
 /** Restarts a server without its source, as an old active server comes back. */
-export const restartAloneAction: RecipeAction = {
+export const restartAloneAction = nodeAction({
   info: {
     id: 'restart-alone',
     title: 'Restart NODE without --sync-from',
     help: 'Restarts the server without a source, like an old active server that comes back. While another server is active, both accept writes.',
     group: 'Splits',
-    on: 'node',
     parameters: [databaseParameter],
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
   plan: (asked) => restart(asked, false),
-};
+});
 
-function restart(asked: ActionRequest, withSource: boolean): readonly Step[] {
-  const node = nodeOf(asked);
+function restart(asked: NodeActionRequest, withSource: boolean): readonly Step[] {
+  const { node } = asked;
   const which = chosen(asked);
   const view = answering(asked, node, which);
   const sources = sourcesNow(asked, view, node);
@@ -78,27 +77,26 @@ function activeStep(node: string, which: readonly OvnDatabase[]): StepOf<'wait'>
 }
 
 /** Repairs a split: one server keeps its rows, and the others replicate from it. */
-export const repairSplitAction: RecipeAction = {
+export const repairSplitAction = nodeAction({
   info: {
     id: 'mend',
     title: 'Keep the rows of NODE',
     help: 'Repairs a split: this node keeps its rows, and every other active server replicates from it. The warning about the split lists the rows that only one of them has.',
     group: 'Splits',
-    on: 'node',
     parameters: [databaseParameter],
     loses:
       'Clients no longer see the rows that only other active servers have. They are kept in a file on those nodes.',
   },
   plan: mend,
-};
+});
 
-function mend(asked: ActionRequest): readonly Step[] {
-  const node = nodeOf(asked);
+function mend(asked: NodeActionRequest): readonly Step[] {
+  const { node } = asked;
   const view = viewOf(asked);
   const split = chosen(asked).filter((database) => activeNodes(view, database).length > 1);
   if (split.length === 0) throw new LabError('input/invalid', 'There is no split.', { field: 'database' });
   answering(asked, node, split);
-  const passive = split.find((database) => replicaOn(view, database, node)?.leads !== true);
+  const passive = split.find((database) => replicaOn(databaseIn(view, database), node)?.leads !== true);
   if (passive !== undefined) {
     const names = listed(activeNodes(view, passive), 'or');
     throw new LabError('input/invalid', `${node} is not active for ${passive.short}.`, {
@@ -148,6 +146,6 @@ function mend(asked: ActionRequest): readonly Step[] {
 function mendedNodes(view: LabView, node: string, others: readonly string[]): readonly string[] {
   const following = view.nodes
     .map(({ name }) => name)
-    .filter((name) => databases.every((database) => replicaOn(view, database, name)?.sync?.node === node));
+    .filter((name) => databases.every((database) => replicaOn(databaseIn(view, database), name)?.sync?.node === node));
   return [...new Set([node, ...others, ...following])];
 }

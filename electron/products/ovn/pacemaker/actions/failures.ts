@@ -1,21 +1,20 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { clone, pcs, resource } from '../commands.ts';
 import { promotedIn, missingHealth } from '../health.ts';
 import { settingsOf } from '../settings.ts';
 import { unmetResponse } from '../unresponsive.ts';
-import { nodeOf, settled, controlNode } from './members.ts';
+import { memberOf, settled, controlNode } from './members.ts';
 
 /** Typical failures of such a cluster, on purpose. */
 export const failureActions: readonly RecipeAction[] = [
-  {
+  nodeAction({
     info: {
       id: 'kill-server',
       title: 'Kill the database server on NODE',
       help: 'Kills one ovsdb-server with SIGKILL while the node keeps running. Pacemaker notices at its next check, and restarts the server or promotes another.',
       group: 'Failures',
-      on: 'node',
       parameters: [
         {
           key: 'database',
@@ -31,7 +30,7 @@ export const failureActions: readonly RecipeAction[] = [
       ],
     },
     plan: (asked) => {
-      const node = nodeOf(asked);
+      const node = memberOf(asked);
       const by = controlNode(asked);
       const database = asked.settings['database'] === 'sb' ? 'sb' : 'nb';
       const { monitor } = settingsOf(asked.request);
@@ -56,7 +55,7 @@ export const failureActions: readonly RecipeAction[] = [
         },
       ];
     },
-  },
+  }),
   {
     info: {
       id: 'silent-notify',

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../../steps/step.ts';
-import type { ActionRequest } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../recipes/recipe.ts';
 import { on } from '../../../../recipes/commands.ts';
 import { balancer } from '../balancer.ts';
 import { configuredOf } from '../deploy.ts';
@@ -11,9 +11,8 @@ import { unmetResponse } from '../unresponsive.ts';
 /** Milliseconds. A failover takes 5 to 10 s, and stopping a resource up to 20 s (the timeout of its agent). */
 const settleTimeout = 90_000;
 
-/** The node of an action for one node. @throws LabError 'input/invalid' for the balancer, which is not a member; 'internal' without a node, which `readAction` rules out */
-export function nodeOf({ node }: ActionRequest): string {
-  if (node === null) throw new LabError('internal', 'This action needs a node.');
+/** The node of an action. @throws LabError 'input/invalid' for the balancer, which is not a member */
+export function memberOf({ node }: NodeActionRequest): string {
   if (node === balancer)
     throw new LabError('input/invalid', `${node} is not a member of the cluster. Pacemaker does not run on it.`, {
       field: 'node',

@@ -1,26 +1,25 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { actionRemedy, quoted } from '../../../../../shared/verdict/remedy.ts';
-import type { RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { pcs } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
-import { nodeOf, nodeWords, settled, statusOf, controlNode } from './members.ts';
+import { memberOf, nodeWords, settled, statusOf, controlNode } from './members.ts';
 import { compareSteps } from '../keep-rows.ts';
 
 /** Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership. */
 export const nodeActions: readonly RecipeAction[] = [
-  {
+  nodeAction({
     info: {
       id: 'standby',
       title: 'Put NODE in standby',
       help: 'Moves the resources of the node elsewhere, or stops them. The node remains a member and votes.',
       group: 'Nodes',
-      on: 'node',
       parameters: [forceParameter],
     },
     plan: (asked) => {
-      const node = nodeOf(asked);
+      const node = memberOf(asked);
       const by = controlNode(asked);
       const { view } = asked;
       if (statusOf(view, node)?.startsWith('standby') === true)
@@ -46,19 +45,18 @@ export const nodeActions: readonly RecipeAction[] = [
         ),
       ];
     },
-  },
-  {
+  }),
+  nodeAction({
     info: {
       id: 'unstandby',
       title: 'End the standby of NODE',
       help: 'Lets the node run resources again. Its servers come back as backups. The promoted role does not move back.',
       group: 'Nodes',
-      on: 'node',
       parameters: [],
     },
-    hasNothingToDo: (asked) => statusOf(asked.view, nodeOf(asked))?.startsWith('standby') !== true,
+    hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked))?.startsWith('standby') !== true,
     plan: (asked) => {
-      const node = nodeOf(asked);
+      const node = memberOf(asked);
       const by = controlNode(asked);
       return [
         commandsStep('unstandby', `End the standby of ${node}`, [[pcs(by, 'node unstandby', node)]]),
@@ -70,19 +68,18 @@ export const nodeActions: readonly RecipeAction[] = [
         ),
       ];
     },
-  },
-  {
+  }),
+  nodeAction({
     info: {
       id: 'stop-cluster',
       title: 'Stop the cluster on NODE',
       help: 'Moves the resources of the node elsewhere, then stops Pacemaker and Corosync. The node leaves the membership and no longer votes.',
       group: 'Nodes',
-      on: 'node',
       parameters: [forceParameter],
     },
-    hasNothingToDo: (asked) => statusOf(asked.view, nodeOf(asked))?.startsWith('OFFLINE') === true,
+    hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked))?.startsWith('OFFLINE') === true,
     plan: (asked) => {
-      const node = nodeOf(asked);
+      const node = memberOf(asked);
       const by = controlNode(asked, node);
       return [
         ...compareSteps(asked.view, { from: node }, consentTo('stop-cluster', asked)),
@@ -95,21 +92,20 @@ export const nodeActions: readonly RecipeAction[] = [
         ),
       ];
     },
-  },
-  {
+  }),
+  nodeAction({
     info: {
       id: 'start-cluster',
       title: 'Start the cluster on NODE',
       repairs: 'server',
       help: 'Starts Corosync and Pacemaker if they were stopped. The node joins again, and its servers replicate from the promoted ones.',
       group: 'Nodes',
-      on: 'node',
       parameters: [],
     },
-    hasNothingToDo: (asked) => statusOf(asked.view, nodeOf(asked)) === 'online',
+    hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked)) === 'online',
     plan: (asked) => {
       // The command runs on the node itself, because the cluster may not run anywhere else.
-      const node = nodeOf(asked);
+      const node = memberOf(asked);
       return [
         commandsStep('start', `Start the cluster on ${node}`, [[pcs(node, 'cluster start')]]),
         settled(
@@ -120,5 +116,5 @@ export const nodeActions: readonly RecipeAction[] = [
         ),
       ];
     },
-  },
+  }),
 ];

@@ -1,22 +1,21 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { RecipeAction } from '../../../../recipes/recipe.ts';
+import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { clone, pcs, resource, virtualIp } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { unmetResponse } from '../unresponsive.ts';
-import { nodeOf, settled, statusOf, controlNode } from './members.ts';
+import { memberOf, settled, statusOf, controlNode } from './members.ts';
 import { compareSteps } from '../keep-rows.ts';
 
 /** Where resources run, why, and how an operator moves them. */
 export const resourceActions: readonly RecipeAction[] = [
-  {
+  nodeAction({
     info: {
       id: 'move',
       title: 'Promote NODE',
       help: 'Moves the promoted role, and with it the address, to this node. Pacemaker uses a temporary constraint for this.',
       group: 'Resources',
-      on: 'node',
       parameters: [
         {
           key: 'keep',
@@ -30,7 +29,7 @@ export const resourceActions: readonly RecipeAction[] = [
     },
     needs: 'corosync',
     plan: (asked) => {
-      const node = nodeOf(asked);
+      const node = memberOf(asked);
       const by = controlNode(asked);
       const { view } = asked;
       const status = statusOf(view, node);
@@ -70,7 +69,7 @@ export const resourceActions: readonly RecipeAction[] = [
         ),
       ];
     },
-  },
+  }),
   {
     info: {
       id: 'clear',
