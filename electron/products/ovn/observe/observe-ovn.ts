@@ -9,7 +9,7 @@ import { ChassisWatch, type ChassisPaths } from './chassis/watch.ts';
 import { DaemonSource, type Daemon } from './members/daemon-source.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
 import { DatabaseWatch } from './raft/database-watch.ts';
-import { LabNodes } from './lab-nodes.ts';
+import { LabNodes } from '../../../observe/lab-nodes.ts';
 import type { RespondingNode } from './members/member-status.ts';
 import { MembersWatch } from './members/members-watch.ts';
 import { memberTables, type Member } from './members/members.ts';

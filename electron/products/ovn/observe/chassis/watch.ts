@@ -6,7 +6,7 @@ import type { LabSockets } from '../../../../nodes/lab-sockets.ts';
 import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.ts';
 import { ChassisSource } from './source.ts';
 import { ChassisWarnings } from './warnings.ts';
-import type { LabNodes } from '../lab-nodes.ts';
+import type { LabNodes } from '../../../../observe/lab-nodes.ts';
 import { SwitchSource } from './switch-source.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 import { tunnelPairs, tunnelView, type TunnelPair } from './tunnels.ts';

@@ -1,6 +1,6 @@
-import type { ChassisView, NodeState } from '../../../../shared/model/lab.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
-import { detachedAddresses, hostOf, labelledAddresses } from '../../../nodes/addresses.ts';
+import type { ChassisView, NodeState } from '../../shared/model/lab.ts';
+import type { FoundNode } from '../engines/engine.ts';
+import { detachedAddresses, hostOf, labelledAddresses } from '../nodes/addresses.ts';
 
 /** The nodes of a lab as the engine lists them, by name, address and chassis. */
 export class LabNodes {
