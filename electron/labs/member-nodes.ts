@@ -16,7 +16,7 @@ const joinTime = 10_000;
  * The members according to the product or, if it has no list, according to its databases. Null while neither
  * responds.
  */
-export function memberNodes({ members, databases, clients = [] }: Observations): ReadonlySet<string> | null {
+export function memberNodes({ members = [], databases, clients = [] }: Observations): ReadonlySet<string> | null {
   if (members.some((member) => member.answers))
     return new Set(members.filter((member) => member.role !== 'PENDING').map((member) => member.name));
   // If every server responds and none has a copy, there are no members.
@@ -35,7 +35,7 @@ export function outsideNodes(nodes: readonly FoundNode[], observations: Observat
   const members = observations === null ? null : memberNodes(observations);
   if (observations === null || members === null) return new Set();
   const isListed = (node: FoundNode) =>
-    observations.members.some(
+    (observations.members ?? []).some(
       (member) =>
         (member.node ?? member.name) === node.node ||
         [...labelledAddresses(node).values()].some((address) => member.address.startsWith(`${address}:`)),
@@ -58,7 +58,7 @@ export function nonMemberWarnings(
   const members = memberNodes(observations);
   if (members === null || members.size === 0) return [];
   const known = new Set([
-    ...observations.members.map(({ name }) => name),
+    ...(observations.members ?? []).map(({ name }) => name),
     ...observations.warnings.flatMap(({ code, node }) => (isAboutStranger(code) ? (node ?? []) : [])),
   ]);
   return nodes

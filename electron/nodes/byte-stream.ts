@@ -1,6 +1,19 @@
 import { Duplex } from 'node:stream';
 import { LabError } from '../../shared/errors.ts';
-import type { SocketInput, SocketListener } from './node-sockets.ts';
+import type { Millis } from '../../shared/model/lab.ts';
+
+/** Receives what arrives from a socket. `close` is called last. */
+export interface SocketListener {
+  data(bytes: Uint8Array, at: Millis | null): void;
+  absent(): void;
+  close(reason: string): void;
+}
+
+/** Sends data to a socket. Does nothing after its end was reported. */
+export interface SocketInput {
+  write(bytes: Uint8Array): void;
+  close(): void;
+}
 
 /** The reason if the other side has closed the socket normally. */
 const endOfFile = 'end of file';

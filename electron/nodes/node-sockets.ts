@@ -5,7 +5,7 @@ import type { TextStream } from '../../shared/ovsdb/session.ts';
 import type { Attached, Engine } from '../engines/engine.ts';
 import { FrameReader, frameOf } from '../engines/commands/frames.ts';
 import { nodeProgram } from '../engines/commands/program.ts';
-import { byteStream } from './byte-stream.ts';
+import { byteStream, type SocketInput, type SocketListener } from './byte-stream.ts';
 
 /** A unix socket in a node. */
 export interface NodeSocket extends TextStream {
@@ -13,19 +13,6 @@ export interface NodeSocket extends TextStream {
   onAbsent(listener: () => void): void;
   /** @param listener `at`: when the text arrived in the node, for `peer:`; otherwise null */
   onText(listener: (text: string, at?: Millis | null) => void): void;
-}
-
-/** Receives what arrives from a socket. `close` is called last. */
-export interface SocketListener {
-  data(bytes: Uint8Array, at: Millis | null): void;
-  absent(): void;
-  close(reason: string): void;
-}
-
-/** Sends data to a socket. Does nothing after its end was reported. */
-export interface SocketInput {
-  write(bytes: Uint8Array): void;
-  close(): void;
 }
 
 const newline = 10;

@@ -18,8 +18,26 @@ export class LabNodes {
     return this.#all;
   }
 
+  get names(): readonly string[] {
+    return this.#all.map(({ node }) => node);
+  }
+
+  get running(): readonly string[] {
+    return this.#all.filter(({ state }) => state === 'running').map(({ node }) => node);
+  }
+
+  named(name: string): FoundNode | undefined {
+    return this.#all.find(({ node }) => node === name);
+  }
+
+  /** Includes its addresses on networks from which it is disconnected now. */
+  addressesOf(name: string): readonly string[] {
+    const node = this.named(name);
+    return node === undefined ? [] : [...labelledAddresses(node).values()];
+  }
+
   stateOf(name: string): NodeState | undefined {
-    return this.#all.find(({ node }) => node === name)?.state;
+    return this.named(name)?.state;
   }
 
   /** Node with that IP or Raft address; null if it does not belong to the lab. */

@@ -1,6 +1,9 @@
 import type { Millis } from '../../shared/model/lab.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
 
+/** Reports that a problem exists now. @returns whether it has lasted for this many milliseconds */
+export type Lasts = (key: string, ms: number) => boolean;
+
 /**
  * Remembers for how long problems have lasted, for warnings that should not appear because of a short interruption. Every round checks all of them,
  * between `begin` and `end`; a problem that is not checked in a round is over.
@@ -19,6 +22,13 @@ export class Lasting {
   /** In the last round, a problem had not lasted long enough. */
   get waiting(): boolean {
     return this.#due !== null;
+  }
+
+  round<T>(now: Millis, check: (lasts: Lasts) => T): T {
+    this.begin(now);
+    const result = check((key, ms) => this.lasts(key, ms));
+    this.end();
+    return result;
   }
 
   /** Begins a round. */

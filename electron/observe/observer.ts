@@ -15,13 +15,15 @@ import type { Engine, FoundNode } from '../engines/engine.ts';
 /** What an observer knows about a lab. Together with the engine's labels it makes a LabView. */
 export interface Observations {
   readonly databases: readonly DatabaseView[];
-  readonly members: readonly MemberView[];
-  readonly tunnels: readonly TunnelView[];
-  /** Null if the product has no logical network of its own. */
-  readonly logical: LogicalView | null;
+  /** Absent if the product has no list of members. */
+  readonly members?: readonly MemberView[];
+  readonly tunnels?: readonly TunnelView[];
+  /** Absent or null if the product has no logical network of its own. */
+  readonly logical?: LogicalView | null;
   /** All of that network. It is the same object until it changes. */
   readonly network?: LogicalNetwork | undefined;
-  readonly entities: EntitiesView | null;
+  /** What the cluster stores or runs. Absent or null while that is unknown, and if it is not observed. */
+  readonly entities?: EntitiesView | null;
   /** By node: its services as the product lists them, and whether it responds. */
   readonly services: ReadonlyMap<string, readonly string[]>;
   readonly answers: ReadonlyMap<string, Observed>;

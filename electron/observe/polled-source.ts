@@ -13,6 +13,7 @@ export abstract class PolledSource {
   #closed = false;
   #lastAnswerAt: Millis | null = null;
   #stopTimer: () => void = () => {};
+  #reported: string | null = null;
 
   constructor(private readonly now: () => Millis) {}
 
@@ -25,6 +26,11 @@ export abstract class PolledSource {
     return !this.#tried;
   }
 
+  /** Whoever waits for a complete view need not wait for this source. */
+  get settled(): boolean {
+    return !this.asking;
+  }
+
   /** When it last answered; kept while it does not respond. */
   get lastAnswerAt(): Millis | null {
     return this.#lastAnswerAt;
@@ -35,8 +41,11 @@ export abstract class PolledSource {
     if (frozen === this.#frozen) return;
     this.#frozen = frozen;
     this.#stopTimer();
-    if (frozen) this.#answers = false;
-    else void this.poll();
+    if (frozen) {
+      this.#answers = false;
+      // Views show from now on that it does not respond, so the next result is news in any case.
+      this.#reported = null;
+    } else void this.poll();
   }
 
   /** The node has stopped, or was replaced. The last known values are kept. */
@@ -67,6 +76,13 @@ export abstract class PolledSource {
   /** A question has not ended. */
   protected get underWay(): boolean {
     return this.#underWay;
+  }
+
+  /** Whether these values differ from those of the last call, compared as JSON. */
+  protected isNews(...values: readonly unknown[]): boolean {
+    const before = this.#reported;
+    this.#reported = JSON.stringify(values);
+    return this.#reported !== before;
   }
 
   /** Records an answer. */

@@ -131,7 +131,7 @@ export class DaemonSource extends PolledSource {
     return this.options.node;
   }
 
-  get settled(): boolean {
+  override get settled(): boolean {
     const hasStatus = this.#dqlite.settled && (this.#dqlite.status === null || this.#dqliteStatus !== null);
     return !this.asking && (!this.answers || hasStatus);
   }

@@ -24,7 +24,7 @@ export function withUnfinished(observer: Observer, { request, now }: ObserveCont
     },
     current: () => {
       const seen = observer.current();
-      const unfinished = withoutPort(seen.logical, nodes, request, now());
+      const unfinished = withoutPort(seen.logical ?? null, nodes, request, now());
       if (unfinished.length === 0) return seen;
       return {
         ...seen,

@@ -80,7 +80,7 @@ class BalancerObserver implements Observer {
     return {
       ...behind,
       databases,
-      entities: joined(behind.entities, observed, backendEntities(facts, backends)),
+      entities: joined(behind.entities ?? null, observed, backendEntities(facts, backends)),
       services: new Map([...behind.services, [node, facts.answers ? ['haproxy'] : []]]),
       answers: new Map([...behind.answers, [node, observed]]),
       warnings: [...this.#warnings.of(facts, backends, this.#promoted(behind), now()), ...behind.warnings],

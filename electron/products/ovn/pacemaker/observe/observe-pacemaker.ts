@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { EntityView, LogicalView, MemberView, Observed, TunnelView } from '../../../../../shared/model/lab.ts';
+import type { EntityView, MemberView, Observed } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../../engines/engine.ts';
 import { detachedAddresses } from '../../../../nodes/addresses.ts';
@@ -106,11 +106,10 @@ class PacemakerObserver implements Observer {
         };
       });
     return {
+      ...managed,
+      clients: [],
       databases: [corosync, ...databases],
       members,
-      tunnels: managed.tunnels satisfies readonly TunnelView[],
-      logical: managed.logical satisfies LogicalView | null,
-      network: managed.network,
       entities: { ...observed, entities },
       services: new Map(
         this.#found.map(({ node }) => [node, [...this.#services(node), ...(managed.services.get(node) ?? [])]]),
