@@ -3,7 +3,8 @@ import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import type { ServerFacts } from '../../electron/products/postgres/observe/database-view.ts';
 import { primary, standby } from '../fakes/products/postgres-servers.ts';
-import { PostgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
+import { afterLasting } from '../fakes/products/after-lasting.ts';
+import { postgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
@@ -25,13 +26,11 @@ const killed = (facts: ServerFacts): ServerFacts => ({
 /** With the states of the nodes, and with the warnings that the observer has after some seconds. */
 function viewOf(all: readonly ServerFacts[]): LabView {
   const view = postgresView(all);
-  const warnings = new PostgresWarnings(view.name, () => undefined);
-  const at = (now: number) => view.databases.flatMap((database) => warnings.of(database, all, now));
-  at(0);
-  const lasting = at(10_000);
-  warnings.close();
+  const warnings = view.databases.flatMap((database) =>
+    afterLasting(10_000, (lasts) => postgresWarnings({ lab: view.name, database, servers: all }, lasts)),
+  );
   const nodes = view.nodes.map((node, index) => ({ ...node, state: all[index]?.node.state ?? node.state }));
-  return { ...view, nodes, warnings: lasting };
+  return { ...view, nodes, warnings };
 }
 
 const open = (page: Page, all: readonly ServerFacts[]) =>

@@ -1,5 +1,6 @@
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import { observeOpenattic } from './observe/observe-openattic.ts';
+import { observeWith } from '../../observe/observed-lab.ts';
+import { watchOpenattic } from './observe/observe-openattic.ts';
 import { untilEnded } from '../../recipes/commands.ts';
 import { canaryOf } from '../postgres/canary.ts';
 import { networks } from '../postgres/commands.ts';
@@ -79,5 +80,5 @@ export const openattic = defineRecipe({
     startServerAction,
   ],
   canary: canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
-  observe: (context) => observeOpenattic(context, database),
+  observe: observeWith((lab) => watchOpenattic(lab, database)),
 });

@@ -1,5 +1,6 @@
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import { observePostgres } from './observe/observe-postgres.ts';
+import { observeWith } from '../../observe/observed-lab.ts';
+import { watchPostgres } from './observe/observe-postgres.ts';
 import { on } from '../../recipes/commands.ts';
 import { defineRecipe } from '../../recipes/recipe.ts';
 import { canaryOf } from './canary.ts';
@@ -70,5 +71,5 @@ export const postgres = defineRecipe({
     ),
   actions,
   canary: canaryOf(client),
-  observe: (context) => observePostgres(context, database),
+  observe: observeWith((lab) => watchPostgres(lab, database)),
 });

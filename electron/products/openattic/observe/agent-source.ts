@@ -1,9 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
 import { askSocket } from '../../../nodes/ask-socket.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { PolledSource } from '../../../observe/polled-source.ts';
+import type { Poll } from '../../../observe/poll-nodes.ts';
 
 /** Milliseconds between two questions, and the time limit of an answer: the agent itself waits up to 5 s for the database. */
 const intervals = { usual: 1500, timeout: 8000 };
@@ -45,48 +43,13 @@ const status = v.object({
 });
 export type AgentStatus = v.InferOutput<typeof status>;
 
-export interface AgentSourceOptions {
-  readonly sockets: NodeSockets;
-  readonly node: string;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
-}
-
-/** What the management agent of one host knows. */
-export class AgentSource extends PolledSource {
-  #status: AgentStatus | null = null;
-  #shown = '';
-
-  constructor(private readonly options: AgentSourceOptions) {
-    super(options.now);
-    void this.poll();
-  }
-
-  /** The last answer. */
-  get status(): AgentStatus | null {
-    return this.#status;
-  }
-
-  protected async ask(): Promise<void> {
-    const { sockets, node } = this.options;
-    try {
-      const text = await askSocket(sockets, { node, socket, line: 'status', timeout: intervals.timeout });
-      this.#status = v.parse(status, JSON.parse(text));
-      this.heard();
-    } catch (error) {
-      if (!(error instanceof LabError || error instanceof SyntaxError || error instanceof v.ValiError)) throw error;
-      this.silent();
-    }
-  }
-
-  protected asked(): void {
-    const shown = JSON.stringify([this.answers, this.#status]);
-    if (shown === this.#shown) return;
-    this.#shown = shown;
-    this.options.onChange();
-  }
-
-  protected pause(): number {
-    return intervals.usual;
-  }
-}
+/** Asks the management agent of a host what it knows. */
+export const agentPoll: Poll<AgentStatus> = {
+  every: intervals.usual,
+  probe: async ({ node, sockets }) => {
+    const text = await askSocket(sockets, { node, socket, line: 'status', timeout: intervals.timeout });
+    const read = v.safeParse(v.pipe(v.string(), v.parseJson(), status), text);
+    if (!read.success) throw new LabError('source/unreadable', `${node}: ${socket}: ${read.issues[0].message}`);
+    return read.output;
+  },
+};

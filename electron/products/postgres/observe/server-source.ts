@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
 import { PostgresClient } from './postgres-client.ts';
 import { readReport, reportQuery, type ServerReport } from './report.ts';
@@ -18,12 +18,6 @@ const missingFile = /No such file/;
 const socket = '/var/run/postgresql/.s.PGSQL.5432';
 const dataFolder = '/var/lib/postgresql/17/main';
 
-export interface ServerSourceOptions {
-  readonly sockets: NodeSockets;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
-}
-
 /** Why a server does not respond: it has no data, it is stopped, or neither is known. */
 export type Absence = 'none' | 'stopped' | 'unknown';
 
@@ -35,10 +29,9 @@ export class ServerSource extends PolledSource {
   #startsAsPrimary: boolean | null = null;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
-  #shown = '';
   readonly #openedAt: Millis;
 
-  constructor(private readonly options: ServerSourceOptions) {
+  constructor(private readonly options: SourceOptions) {
     super(options.now);
     this.#openedAt = options.now();
     void this.poll();
@@ -63,8 +56,12 @@ export class ServerSource extends PolledSource {
     return this.#refusal;
   }
 
+  override get settled(): boolean {
+    return !this.asking && !this.#isLate;
+  }
+
   /** It does not respond, but may only be slow or starting. */
-  get late(): boolean {
+  get #isLate(): boolean {
     const since = this.lastAnswerAt ?? this.#openedAt;
     return this.open && !this.answers && this.#absence === 'unknown' && this.options.now() - since < lateAfter;
   }
@@ -92,10 +89,8 @@ export class ServerSource extends PolledSource {
   }
 
   protected asked(): void {
-    const shown = JSON.stringify([this.answers, this.#absence, this.startsAsPrimary, this.#refusal, this.#report]);
-    if (shown === this.#shown) return;
-    this.#shown = shown;
-    this.options.onChange();
+    if (this.isNews(this.answers, this.#absence, this.startsAsPrimary, this.#refusal, this.#report))
+      this.options.onChange();
   }
 
   protected pause(): number {

@@ -15,7 +15,7 @@ function after(...reports: readonly (readonly (string | null)[])[]) {
           synchronous: '*',
           standbys: positions.map((behindAt) => ({ ...row, behindAt })),
         });
-        return withStalls([primary, standby('node-2', 1)], place, lasting, index * 2000);
+        return lasting.round(index * 2000, (lasts) => withStalls([primary, standby('node-2', 1)], place, lasts));
       })
       .at(-1) ?? [];
   return { cause: readReplicas(facts, place)[1]?.impaired?.cause, commitsWait: 'outage' in readCommits(facts, place) };

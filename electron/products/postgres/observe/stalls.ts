@@ -1,5 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
-import type { Lasting } from '../../../observe/lasting.ts';
+import type { Lasts } from '../../../observe/lasting.ts';
 import type { AddressBook, ServerFacts } from './database-view.ts';
 
 /** Milliseconds. A working standby confirms a write within a few. A primary has already missed its time limit before this begins. */
@@ -9,16 +8,11 @@ const limits = { standby: 1000, primary: 2000 };
  * Marks servers that hang: a primary that no longer responds, and standbys that confirm none of its new writes. Both sides call such a connection
  * `streaming` for another minute (`wal_sender_timeout`).
  */
-export function withStalls(
-  all: readonly ServerFacts[],
-  { nodeAt }: AddressBook,
-  lasting: Lasting,
-  now: Millis,
-): readonly ServerFacts[] {
+export function withStalls(all: readonly ServerFacts[], { nodeAt }: AddressBook, lasts: Lasts): readonly ServerFacts[] {
   const standbys = all.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
   const isStalled = ({ node, answers, absence, report }: ServerFacts) => {
     if (node.state !== 'running' || report === null) return false;
-    if (!report.recovery) return !answers && absence === 'unknown' && lasting.lasts(node.name, limits.primary);
+    if (!report.recovery) return !answers && absence === 'unknown' && lasts(node.name, limits.primary);
     // After a restart, the primary lists the old connection beside the new one.
     const own = standbys.filter(
       ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,
@@ -27,11 +21,8 @@ export function withStalls(
     return (
       own.length > 0 &&
       positions.every((one) => one != null) &&
-      lasting.lasts(`${node.name} ${positions.join()}`, limits.standby)
+      lasts(`${node.name} ${positions.join()}`, limits.standby)
     );
   };
-  lasting.begin(now);
-  const marked = all.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));
-  lasting.end();
-  return marked;
+  return all.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));
 }
