@@ -1,5 +1,5 @@
 import { observeOvn, type OvnSources } from '../observe/observe-ovn.ts';
-import { withUnfinished } from '../observe/members/members-unfinished.ts';
+import { withUnfinished } from '../observe/unfinished.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { demoParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../info.ts';
 import { untilEnded } from '../../../recipes/commands.ts';

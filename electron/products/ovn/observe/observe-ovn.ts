@@ -6,19 +6,19 @@ import { LabSockets } from '../../../nodes/lab-sockets.ts';
 import { NodeSources, watchedNodes, type WatchedNode } from '../../../observe/node-sources.ts';
 import type { Observations, ObserveContext, Observer } from '../../../observe/observer.ts';
 import { ChassisWatch, type ChassisPaths } from './chassis/watch.ts';
-import { DaemonSource, type Daemon } from './members/daemon-source.ts';
+import { DaemonSource, type Daemon } from './daemon-source.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
 import { DatabaseWatch } from './raft/database-watch.ts';
 import { LabNodes } from '../../../observe/lab-nodes.ts';
-import type { RespondingNode } from './members/member-status.ts';
-import { MembersWatch } from './members/members-watch.ts';
-import { memberTables, type Member } from './members/members.ts';
+import type { RespondingNode } from '../microovn/observe/member-status.ts';
+import { MembersWatch } from '../microovn/observe/members-watch.ts';
+import { memberTables, type Member } from '../microovn/observe/members.ts';
 import { NetworkReader } from './network/reader.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
 import { SyncWarnings } from './sync/warnings.ts';
 import { SyncWatch } from './sync/watch.ts';
 import { TablesWatch, type ContentSource } from './network/tables-watch.ts';
-import { UnjoinedSource } from './members/unjoined-source.ts';
+import { UnjoinedSource } from '../microovn/observe/unjoined-source.ts';
 import { DatabaseWarnings } from './raft/warnings.ts';
 
 /** Where OVN's sources are in a node; the same in every node of a lab. */

@@ -1,4 +1,4 @@
-import { withUnfinished } from '../observe/members/members-unfinished.ts';
+import { withUnfinished } from '../observe/unfinished.ts';
 import { observeOvn } from '../observe/observe-ovn.ts';
 import { nodeLimits } from '../../../../shared/model/request.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';

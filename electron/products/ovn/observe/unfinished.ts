@@ -1,9 +1,9 @@
-import type { LogicalView, Millis, Warning } from '../../../../../shared/model/lab.ts';
-import { advise } from '../../../../../shared/verdict/remedy.ts';
-import type { LabRequest } from '../../../../../shared/model/request.ts';
-import type { FoundNode } from '../../../../engines/engine.ts';
-import { detachedAddresses } from '../../../../nodes/addresses.ts';
-import type { ObserveContext, Observer } from '../../../../observe/observer.ts';
+import type { LogicalView, Millis, Warning } from '../../../../shared/model/lab.ts';
+import { advise } from '../../../../shared/verdict/remedy.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
+import type { FoundNode } from '../../../engines/engine.ts';
+import { detachedAddresses } from '../../../nodes/addresses.ts';
+import type { ObserveContext, Observer } from '../../../observe/observer.ts';
 
 /** Milliseconds after its start in which a node may still be connecting its port. */
 const starting = 10_000;

@@ -1,7 +1,7 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { PolledSource } from '../../../../observe/polled-source.ts';
-import { askDaemon } from '../ovsdb/control-socket.ts';
+import { askDaemon } from './control-socket.ts';
 
 /** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. */
 const limits = { answer: 3000, again: 1000 };

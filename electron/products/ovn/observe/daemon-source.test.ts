@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, it, vi } from 'vitest';
-import { LabError } from '../../../../../shared/errors.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { DaemonSource } from './daemon-source.ts';
 
 const pidFile = '/var/run/ovn/ovn-northd.pid';

@@ -1,7 +1,7 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { MemberView, Observed } from '../../../../../shared/model/lab.ts';
 import { elements, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
-import type { TableRequests } from '../ovsdb/monitors.ts';
+import type { TableRequests } from '../../observe/ovsdb/monitors.ts';
 
 /** The followed tables of the cluster database of our MicroOVN (resources/images/microovn/microovn.ovsschema). */
 export const memberTables: TableRequests = {

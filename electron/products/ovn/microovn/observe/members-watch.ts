@@ -1,6 +1,6 @@
 import { MemberStatus, type RespondingNode } from './member-status.ts';
 import { readMembers, type Member } from './members.ts';
-import type { TablesWatch } from '../network/tables-watch.ts';
+import type { TablesWatch } from '../../observe/network/tables-watch.ts';
 
 export interface MembersOptions {
   /** The followed tables of the cluster database. */

@@ -1,8 +1,8 @@
 import { basename } from 'node:path/posix';
 import { text } from 'node:stream/consumers';
-import { LabError } from '../../../../../shared/errors.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import { nodeTimers } from '../../../lib/node-timers.ts';
 
 /** A daemon that has no socket on which it could be asked, only a pid file. */
 export interface Daemon {

@@ -1,6 +1,6 @@
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { askDaemon } from '../ovsdb/control-socket.ts';
+import { askDaemon } from './control-socket.ts';
 
 /** Milliseconds. `answer`: time limit, which is long because the daemon asks every member first. `again`: until the next question. */
 const limits = { answer: 15_000, again: 5000 };

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { FoundNode } from '../../../../engines/engine.ts';
-import { label } from '../../../../engines/labels.ts';
-import type { Observations, ObserveContext, Observer } from '../../../../observe/observer.ts';
-import { withUnfinished } from './members-unfinished.ts';
+import type { FoundNode } from '../../../engines/engine.ts';
+import { label } from '../../../engines/labels.ts';
+import type { Observations, ObserveContext, Observer } from '../../../observe/observer.ts';
+import { withUnfinished } from './unfinished.ts';
 
 const now = 100_000;
 const names = ['node-1', 'node-2', 'node-3'];
