@@ -3,7 +3,7 @@ import type { RequestInput } from '../shared/model/request.ts';
 import type { RecipeCard, TopicValue } from '../shared/rpc/rpc.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/drill-history.ts';
-import type { JoinedEngine } from './engines/engine.ts';
+import type { Engines } from './engines/engine.ts';
 import type { EnginePlaces } from './engines/routing/engine-places.ts';
 import type { Images } from './images/images.ts';
 import { watchImages } from './recipes/node-images.ts';
@@ -27,7 +27,7 @@ import type { Walkthroughs } from './walkthroughs/walkthroughs.ts';
 const inspectTimeout = 10_000;
 
 export interface HandlerParts {
-  readonly engine: JoinedEngine;
+  readonly engine: Engines;
   readonly health: {
     /** Checks the engine, or searches for one. */
     look(): Promise<EngineHealth>;

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { toWireError } from '../shared/errors.ts';
 import { exitCodeOf } from './cli/process/exit-code.ts';
-import { currentEngine } from './engines/routing/current-engine.ts';
+import { ConnectedEngine } from './engines/routing/connected-engine.ts';
 import { EngineWatch } from './engines/routing/engine-watch.ts';
 import { Images } from './images/images.ts';
 import { slimBase } from './images/mmdebstrap.ts';
@@ -19,12 +19,15 @@ import { recipes } from './products/index.ts';
 const watch = new EngineWatch();
 const stop = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
-const engine = currentEngine(watch);
+const engine = new ConnectedEngine(watch).engine;
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
 
 async function getBase(isOnStdin: boolean): Promise<string> {
   if (isOnStdin)
-    await engine.importImage({ tag: await images.tag('base:trixie'), tar: await slimBase(process.stdin) }, stop.signal);
+    await engine.images.import(
+      { tag: await images.tag('base:trixie'), tar: await slimBase(process.stdin) },
+      stop.signal,
+    );
   return images.ensure('base', () => undefined, stop.signal);
 }
 

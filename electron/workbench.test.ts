@@ -67,10 +67,10 @@ it('serves Home before an engine is found, and reports changes of its health', a
 
 it('builds node images in the background on request, and cancels the build when it closes', async () => {
   const engine = new FakeEngine();
-  engine.images.add('quorate/base:trixie').add('quorate/base:bookworm');
-  const buildImage = engine.buildImage.bind(engine);
+  engine.imageTags.add('quorate/base:trixie').add('quorate/base:bookworm');
+  const buildImage = engine.images.build.bind(engine);
   const [second, given] = [deferred(), deferred<AbortSignal>()];
-  engine.buildImage = (source, onLine, signal) => {
+  engine.images.build = (source, onLine, signal) => {
     if (!source.tag.includes('ovn-active-backup')) return buildImage(source, onLine, signal);
     given.resolve(signal);
     return new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));

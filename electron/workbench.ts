@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { drillsFile, DrillHistory } from './drills/drill-history.ts';
-import type { JoinedEngine } from './engines/engine.ts';
+import type { Engines } from './engines/engine.ts';
 import { EnginePlaces } from './engines/routing/engine-places.ts';
 import type { EngineWatch } from './engines/routing/engine-watch.ts';
 import { thisHost } from './lib/host.ts';
@@ -40,7 +40,7 @@ export const startOptions = (): WorkbenchOptions => ({ makesImages: process.env[
 export interface Workbench {
   readonly handlers: Handlers;
   /** The engines that are available now; calls throw `engine/unreachable` while there is none. */
-  readonly engine: JoinedEngine;
+  readonly engine: Engines;
   /** Ends shells, observers and the search for an engine. Labs stay as they are. */
   close(): Promise<void>;
 }

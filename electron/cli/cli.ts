@@ -1,14 +1,14 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
-import type { Engine } from '../engines/engine.ts';
+import type { LabListing, NodeAccess } from '../engines/engine.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 
 /** What every command of the command line can use. */
 export interface Cli {
   readonly client: Client;
   /** For streams that pass a command's bytes through: `exec` and `shell`. */
-  readonly engine: Engine;
+  readonly engine: LabListing & NodeAccess;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   /** For progress, questions and errors. Only results go to stdout. */

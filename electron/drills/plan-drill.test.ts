@@ -192,8 +192,10 @@ async function afterFault(fault: Fault, more: Partial<Canary> = {}, failing = ''
   const engine = {
     traits: { cli: 'docker' },
     attach: () => Promise.reject(new LabError('engine/unreachable', 'none')),
-    kill: (id: string) => Promise.resolve(void typed.push(`kill ${id}`)),
-    start: (id: string) => Promise.resolve(void typed.push(`start ${id}`)),
+    nodes: {
+      kill: (id: string) => Promise.resolve(void typed.push(`kill ${id}`)),
+      start: (id: string) => Promise.resolve(void typed.push(`start ${id}`)),
+    },
     exec: (id: string, words: readonly string[]) => {
       typed.push(`${id}: ${words.join(' ')}`);
       return Promise.resolve({ exitCode: words.join() === failing ? 1 : 0, stdout: '', stderr: '', timedOut: false });

@@ -34,7 +34,7 @@ export interface PlannedFault {
 export function planFault(
   fault: Fault,
   node: FoundNode,
-  engine: Pick<Engine, 'kill' | 'pause' | 'disconnect' | 'exec' | 'traits'>,
+  engine: Pick<Engine, 'nodes' | 'exec' | 'traits'>,
   server: { readonly kill: NodeCommand; readonly start: NodeCommand | null },
 ): PlannedFault {
   const { cli } = engine.traits;
@@ -50,7 +50,7 @@ export function planFault(
         title: `Kill ${name}`,
         done: `${name} killed`,
         lines: typed('kill'),
-        run: () => engine.kill(node.id),
+        run: () => engine.nodes.kill(node.id),
         remedy: { by: 'start', lines: typed('start') },
       };
     case 'pause':
@@ -59,7 +59,7 @@ export function planFault(
         title: `Pause ${name}`,
         done: `${name} paused`,
         lines: typed('pause'),
-        run: () => engine.pause(node.id),
+        run: () => engine.nodes.pause(node.id),
         remedy: { by: 'resume', lines: typed('resume') },
       };
     case 'cut':
@@ -68,7 +68,7 @@ export function planFault(
         done: `${name} disconnected`,
         lines: typed('cut'),
         run: async () => {
-          for (const { network } of node.attached) await engine.disconnect(node.id, network);
+          for (const { network } of node.attached) await engine.nodes.disconnect(node.id, network);
         },
         remedy: { by: 'restore', lines: typed('restore', false) },
       };

@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { Engine, FoundNode } from '../engines/engine.ts';
+import type { FoundNode, NodeAccess } from '../engines/engine.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { NodeSockets } from '../nodes/node-sockets.ts';
 import type { Canary as CanaryPlan, LabNow } from '../recipes/recipe.ts';
@@ -64,7 +64,7 @@ export function followLab(
 }
 
 /** Opens one command per node, through which all connections from this node go. */
-export function openSockets(engine: Engine, lab: LabNow) {
+export function openSockets(engine: NodeAccess, lab: LabNow) {
   const open = new Map<string, NodeSockets>();
   return {
     of: (node: string): NodeSockets => {

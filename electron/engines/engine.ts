@@ -1,9 +1,8 @@
-import type { EngineHealth } from '../../shared/model/engine.ts';
+import type { EngineHealth, EngineNote } from '../../shared/model/engine.ts';
 import type { LinkState, Millis, NodeState } from '../../shared/model/lab.ts';
-import type { Lack } from './lacks.ts';
 
 /**
- * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths (`docker-needs.ts`).
+ * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths (`docker/needs.ts`).
  * - `net-admin`: create bridges, set addresses. `net-settings`: write `/proc/sys/net` of its own network.
  * - `net-raw`: raw and packet sockets. `tun`: tun devices. `low-ports`: listen on ports below 1024.
  * - `all-files`: change owners, and read and write files of other users. `file-modes`: change modes of other users' files.
@@ -25,6 +24,14 @@ export type Need =
   | 'shared-memory'
   | 'containers'
   | 'other-roots';
+
+/** What Quorate expects of every engine: to grant each need of a node, and these. */
+export type Ability = Need | 'networks' | 'pause' | 'memory-limit' | 'process-limit';
+
+/** Something that an engine cannot do as it is set up. The same words are a note of its health, and the refusal. */
+export interface Lack extends EngineNote {
+  readonly abilities: readonly Ability[];
+}
 
 export interface NetworkSpec {
   /** Full name, unique in the engine, e.g. `microovn-1-mgmt`. */
@@ -88,8 +95,8 @@ export interface FoundNode {
   readonly createdAt: Millis;
   readonly memoryMiB: number;
   readonly labels: Readonly<Record<string, string>>;
-  /** `EngineTraits.patience` of its engine, for those who watch the node. Default 1. */
-  readonly patience?: number;
+  /** `EngineTraits.timeoutFactor` of its engine, for those who watch the node. Default 1. */
+  readonly timeoutFactor?: number;
   /** Only set while several engines are in use. */
   readonly place?: PlaceInUse;
   /** The member of a cluster that it runs on, e.g. `m2`. Missing if the engine is a single machine. */
@@ -191,7 +198,7 @@ export interface EngineTraits {
   /** The command a user would type, with its options, e.g. `docker` or `docker --context far`. */
   readonly cli: string;
   /** How many times as long as in containers on this computer work can take. Limits are multiplied by this. Default 1. */
-  readonly patience?: number;
+  readonly timeoutFactor?: number;
   /** What users should know while nodes start, e.g. `emulated: slow`. */
   readonly note?: string;
   /** What it cannot do as it is set up. Calls that need one of these are refused, and limits are left out. */
@@ -244,39 +251,38 @@ export interface FoundSnapshot extends SnapshotId {
   readonly underWay: SnapshotWork | null;
 }
 
-/**
- * A container engine. It knows nodes and networks, but no products, and never changes objects without Quorate's labels. Every call has a
- * deadline or takes a signal. Errors are LabErrors `engine/*`. Removing something that does not exist succeeds.
- */
-export interface Engine {
-  readonly traits: EngineTraits;
-  health(): Promise<EngineHealth>;
-
-  hasImage(tag: string): Promise<boolean>;
+/** The node images of an engine. */
+export interface EngineImages {
+  has(tag: string): Promise<boolean>;
   /** @throws LabError 'image/unavailable' when no registry has it or none can be reached */
-  pullImage(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
-  importImage(source: ImageSource, signal: AbortSignal): Promise<void>;
+  pull(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
+  import(source: ImageSource, signal: AbortSignal): Promise<void>;
   /** @throws LabError 'image/build-failed' with the end of the log */
-  buildImage(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
+  build(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
   /** @throws LabError 'engine/conflict' while a container uses it */
-  removeImage(tag: string): Promise<void>;
+  remove(tag: string): Promise<void>;
   /** All images named `quorate/…`. */
-  listImages(): Promise<readonly FoundImage[]>;
+  list(): Promise<readonly FoundImage[]>;
   /** Only container engines have this. @throws LabError 'image/unavailable' */
-  imageFiles?(tag: string): Promise<ImageFiles>;
-  /** Only engines with both kinds of nodes have this. @throws LabError 'input/invalid' if it cannot run virtual machines */
-  checkMachines?(): Promise<void>;
+  files?(tag: string): Promise<ImageFiles>;
   /** Makes what nodes with `NodeSpec.vm` start from, of an image in the container engine. */
   prepareDisk?(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
+}
 
+export interface EngineNetworks {
   /** @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
-  createNetwork(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork>;
-  removeNetwork(name: string): Promise<void>;
+  create(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork>;
+  remove(name: string): Promise<void>;
   /** Subnets of all the engine's networks, also those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
+  /** Delays, loses or cuts what one node sends to another. Only virtual machines have this. */
+  setLink?(network: string, link: LinkState): Promise<void>;
+}
 
+/** The life of nodes, from outside. */
+export interface EngineNodes {
   /** Creates a node without starting it. Returns its id. @throws LabError 'engine/conflict' */
-  createNode(spec: NodeSpec, signal: AbortSignal): Promise<string>;
+  create(spec: NodeSpec, signal: AbortSignal): Promise<string>;
   /** Resolves when the first process runs. Starting a running node succeeds. */
   start(id: string): Promise<void>;
   /** SIGTERM, then SIGKILL after `graceSeconds`. */
@@ -285,13 +291,36 @@ export interface Engine {
   pause(id: string): Promise<void>;
   unpause(id: string): Promise<void>;
   /** Removes the node, running or not, with its volumes. `keepVolumes` keeps those of `NodeSpec.volumes` for the next container. */
-  removeNode(id: string, options?: { readonly keepVolumes?: boolean }): Promise<void>;
+  remove(id: string, options?: { readonly keepVolumes?: boolean }): Promise<void>;
   /** Attaches the node to a network with this static address. Succeeds if it is already attached. */
   connect(id: string, network: string, address: string): Promise<void>;
   disconnect(id: string, network: string): Promise<void>;
-  /** Delays, loses or cuts what one node sends to another. Only virtual machines have this. */
-  setLink?(network: Pick<FoundNetwork, 'lab' | 'name'>, link: LinkState): Promise<void>;
+  /** Only engines with both kinds of nodes have this. @throws LabError 'input/invalid' if it cannot run virtual machines */
+  checkMachines?(): Promise<void>;
+}
 
+/** Volumes are created with their nodes (`NodeSpec.volumes`), and can outlive them. */
+export interface EngineVolumes {
+  /** Names of the volumes of a lab. */
+  list(lab: string): Promise<readonly string[]>;
+  remove(name: string): Promise<void>;
+}
+
+export interface EngineSnapshots {
+  /** Begins a snapshot and stores `record`, which only the caller reads. @throws LabError 'engine/conflict' when the name is taken */
+  begin(snapshot: SnapshotId, record: string): Promise<void>;
+  /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
+  save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
+  /** Snapshots of one lab or of all, including labs that no longer exist. `measure`: also try to measure their volumes, which can take long. */
+  list(lab?: string, options?: { readonly measure?: boolean }): Promise<readonly FoundSnapshot[]>;
+  /** Nodes that were restored from it keep their disks. */
+  remove(snapshot: SnapshotId): Promise<void>;
+  /** Records that an operation has started, or with null that it has finished. The record is a volume of the lab and removed with it. */
+  note(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void>;
+}
+
+/** The way into a node, by its id. Observers, terminals and logs need nothing else. */
+export interface NodeAccess {
   /** Returns non-zero exit codes instead of throwing. @throws LabError 'node/not-running' */
   exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult>;
   attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached>;
@@ -302,36 +331,39 @@ export interface Engine {
   ): Promise<void>;
   /** Contents of one file; null if there is no such file. */
   copyFrom(id: string, path: string): Promise<Uint8Array | null>;
+  stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;
+}
 
+/** What exists, and when that changes. */
+export interface LabListing {
+  health(): Promise<EngineHealth>;
   /** Everything with Quorate's labels, of one lab or of all. Does not throw for an unreachable engine: see `missing`. */
   list(lab?: string): Promise<Found>;
   /** The current state of one node; null when it is gone or is not a node of Quorate. @throws LabError 'engine/unreachable' */
   look(id: string): Promise<FoundNode | null>;
   /** Events of nodes and networks with Quorate's labels, until the signal fires or the connection ends (`onEnd`). */
   events(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void>;
-  stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;
-  /** Names of the volumes of a lab. */
-  volumes(lab: string): Promise<readonly string[]>;
-  removeVolume(name: string): Promise<void>;
-
-  /** Begins a snapshot and stores `record`, which only the caller reads. @throws LabError 'engine/conflict' when the name is taken */
-  beginSnapshot(snapshot: SnapshotId, record: string): Promise<void>;
-  /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
-  saveNode(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
-  /** Snapshots of one lab or of all, including labs that no longer exist. `measure`: also try to measure their volumes, which can take long. */
-  listSnapshots(lab?: string, options?: { readonly measure?: boolean }): Promise<readonly FoundSnapshot[]>;
-  /** Nodes that were restored from it keep their disks. */
-  removeSnapshot(snapshot: SnapshotId): Promise<void>;
-  /** Records that an operation has started, or with null that it has finished. The record is a volume of the lab and removed with it. */
-  noteSnapshot(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void>;
-  close(): void;
 }
 
 /**
- * All engines in use, as one: a call about a lab or a node goes to the engine that has it, and the others to the default one. What creates or
- * changes a lab uses that lab's own engine, `of(lab)`.
+ * What labs run on. It knows nodes and networks, but no products, and never changes objects without Quorate's labels.
+ * Every call has a deadline or takes a signal. Errors are LabErrors `engine/*`. Removing something that does not exist
+ * succeeds.
  */
-export interface JoinedEngine extends Engine {
+export interface Engine extends LabListing, NodeAccess {
+  readonly traits: EngineTraits;
+  readonly images: EngineImages;
+  readonly networks: EngineNetworks;
+  readonly nodes: EngineNodes;
+  readonly volumes: EngineVolumes;
+  readonly snapshots: EngineSnapshots;
+  close(): void;
+}
+
+/** All engines in use. They are read together. What creates or changes a lab takes that lab's own engine. */
+export interface Engines extends LabListing, NodeAccess {
+  readonly networks: Pick<EngineNetworks, 'subnets'>;
+  readonly snapshots: Pick<EngineSnapshots, 'list'>;
   /**
    * The engine at a place (`Place.name`), by default the one that was found first. Connects to it if necessary.
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`

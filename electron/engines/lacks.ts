@@ -1,14 +1,5 @@
-import type { EngineNote } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { Engine, Need } from './engine.ts';
-
-/** What Quorate expects of every engine: to grant each need of a node, and these. */
-export type Ability = Need | 'networks' | 'pause' | 'memory-limit' | 'process-limit';
-
-/** Something that an engine cannot do as it is set up. The same words are a note of its health, and the refusal. */
-export interface Lack extends EngineNote {
-  readonly abilities: readonly Ability[];
-}
+import type { Ability, Engine, Lack } from './engine.ts';
 
 type Asked = Pick<Engine, 'traits'>;
 

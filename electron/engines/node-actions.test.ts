@@ -47,14 +47,16 @@ function deps(...nodes: FoundNode[]): NodeActionDeps {
     };
   return {
     engine: {
-      start: write('start'),
-      stop: write('stop'),
-      kill: write('kill'),
-      pause: write('pause'),
-      unpause: write('unpause'),
-      connect: write('connect'),
-      disconnect: write('disconnect'),
-      listSnapshots: () => Promise.resolve(snapshots),
+      nodes: {
+        start: write('start'),
+        stop: write('stop'),
+        kill: write('kill'),
+        pause: write('pause'),
+        unpause: write('unpause'),
+        connect: write('connect'),
+        disconnect: write('disconnect'),
+      },
+      snapshots: { list: () => Promise.resolve(snapshots) },
     },
     labs: { find: () => Promise.resolve({ nodes, networks: [], missing: [] }) },
   };

@@ -2,14 +2,14 @@ import { assertNever, LabError } from '../../shared/errors.ts';
 import { graceSeconds } from '../../shared/node-lines.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { NodeAction } from '../../shared/rpc/rpc.ts';
-import type { Engine, Found, FoundNode } from './engine.ts';
+import type { EngineNodes, EngineSnapshots, Found, FoundNode } from './engine.ts';
 import { label } from './labels.ts';
 
 export interface NodeActionDeps {
-  readonly engine: Pick<
-    Engine,
-    'start' | 'stop' | 'kill' | 'pause' | 'unpause' | 'connect' | 'disconnect' | 'listSnapshots'
-  >;
+  readonly engine: {
+    readonly nodes: Omit<EngineNodes, 'create' | 'remove'>;
+    readonly snapshots: Pick<EngineSnapshots, 'list'>;
+  };
   readonly labs: { find(lab: string): Promise<Found> };
 }
 
@@ -50,33 +50,33 @@ async function act(deps: NodeActionDeps, node: FoundNode, action: NodeAction): P
   const isUp = node.state === 'running' || node.state === 'paused';
   switch (action) {
     case 'stop':
-      if (isUp) await engine.stop(node.id, graceSeconds);
+      if (isUp) await engine.nodes.stop(node.id, graceSeconds);
       return;
     case 'kill':
-      if (isUp) await engine.kill(node.id);
+      if (isUp) await engine.nodes.kill(node.id);
       return;
     case 'start':
       if (node.state === 'paused') throw refusal(node, 'is paused', 'resume');
-      if (node.state !== 'running') await engine.start(node.id);
+      if (node.state !== 'running') await engine.nodes.start(node.id);
       return;
     case 'restart':
       if (node.state === 'paused') throw refusal(node, 'is paused', 'resume');
-      if (isUp) await engine.stop(node.id, graceSeconds);
-      await engine.start(node.id);
+      if (isUp) await engine.nodes.stop(node.id, graceSeconds);
+      await engine.nodes.start(node.id);
       return;
     case 'pause':
       if (!isUp) throw refusal(node, 'is not running', 'start');
-      if (node.state === 'running') await engine.pause(node.id);
+      if (node.state === 'running') await engine.nodes.pause(node.id);
       return;
     case 'resume':
       if (!isUp) throw refusal(node, 'is not running', 'start');
       if (node.state === 'paused') await resume(engine, node);
       return;
     case 'cut':
-      for (const { network } of node.attached) await engine.disconnect(node.id, network);
+      for (const { network } of node.attached) await engine.nodes.disconnect(node.id, network);
       return;
     case 'restore':
-      await restore(deps, node);
+      await reconnect(deps, node);
       return;
     default:
       assertNever(action);
@@ -87,20 +87,20 @@ async function act(deps: NodeActionDeps, node: FoundNode, action: NodeAction): P
  * Resumes a paused node, unless a snapshot is being taken, maybe by another backend. The nodes are paused then, so that all are saved at the same
  * moment. They stay paused if that backend is killed.
  */
-async function resume(engine: Pick<Engine, 'unpause' | 'listSnapshots'>, { id, lab, node }: FoundNode): Promise<void> {
-  const taking = (await engine.listSnapshots(lab)).find(({ underWay }) => underWay === 'take');
-  if (taking === undefined) return engine.unpause(id);
+async function resume(engine: NodeActionDeps['engine'], { id, lab, node }: FoundNode): Promise<void> {
+  const taking = (await engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'take');
+  if (taking === undefined) return engine.nodes.unpause(id);
   throw new LabError('lab/busy', `${node} is paused because the snapshot ${taking.name} is being taken.`, {
     fix: `Wait until this has ended. If Quorate was killed meanwhile: \`quorate finish ${lab}\``,
   });
 }
 
 /** Attaches the node to the networks of its label that are missing, with the same addresses. */
-async function restore(deps: NodeActionDeps, node: FoundNode): Promise<void> {
+async function reconnect(deps: NodeActionDeps, node: FoundNode): Promise<void> {
   const missing = Object.entries(addressesOf(node)).filter(
     ([network]) => !node.attached.some((attached) => attached.network === network),
   );
-  for (const [network, address] of missing) await deps.engine.connect(node.id, network, address);
+  for (const [network, address] of missing) await deps.engine.nodes.connect(node.id, network, address);
 }
 
 /** Addresses by network, e.g. `{"a-mgmt":"172.28.0.11"}`. Ignores values of an unknown format, which another version may have written. */

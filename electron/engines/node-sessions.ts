@@ -44,7 +44,7 @@ exit 1
 export interface NodeProcess {
   /** Value of the variable that marks its processes. */
   readonly mark: string;
-  /** Reads its output, framed as `docker-demux.ts` says unless it has a tty; writes its input. */
+  /** Reads its output, framed as `commands/demux.ts` says unless it has a tty; writes its input. */
   readonly stream: Duplex;
   /** Its code is null while it runs, and if it is not known how it ended. */
   exitCode(): Promise<{ readonly running: boolean; readonly code: number | null }>;

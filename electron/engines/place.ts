@@ -1,5 +1,5 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
-import type { Engine } from './engine.ts';
+import type { Engine, EngineImages } from './engine.ts';
 import type { Host } from '../lib/host.ts';
 
 /** Somewhere labs can run, e.g. Docker on this machine. */
@@ -14,9 +14,9 @@ export interface Place {
   look?(): Promise<EngineHealth>;
   /**
    * Connects to its engine. Takes at most some seconds, and does not throw: if it fails, `health` says why and what helps.
-   * @param containers the default container engine, which has the node images
+   * @param containers the node images, which the default container engine has
    */
-  connect(containers: Engine): Promise<Detected>;
+  connect(containers: EngineImages): Promise<Detected>;
 }
 
 /** Finds the places of one kind. Only reads files, so that it is quick. */

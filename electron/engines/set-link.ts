@@ -1,10 +1,10 @@
 import { LabError } from '../../shared/errors.ts';
 import type { CallInput } from '../../shared/rpc/rpc.ts';
-import type { Engine, Found } from './engine.ts';
+import type { Engines, Found } from './engine.ts';
 import { label } from './labels.ts';
 
 export interface LinkDeps {
-  readonly engine: Pick<Engine, 'setLink'>;
+  readonly engine: Pick<Engines, 'of'>;
   readonly labs: { find(lab: string): Promise<Found> };
 }
 
@@ -27,7 +27,8 @@ export async function setLink({ engine, labs }: LinkDeps, input: CallInput<'link
   const roles = networks.map(({ labels }) => labels[label.role] ?? '');
   const chosen = networks.filter((_one, index) => network === undefined || roles[index] === network);
   if (chosen.length === 0) throw unknown(lab, 'network', network ?? '', 'network', roles);
-  for (const { name } of chosen) await engine.setLink?.({ lab, name }, { from, to, delayMs, loss });
+  const own = await engine.of(lab);
+  for (const { name } of chosen) await own.networks.setLink?.(name, { from, to, delayMs, loss });
 }
 
 function unknown(lab: string, what: string, name: string, field: string, known: readonly string[]): LabError {

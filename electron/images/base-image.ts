@@ -28,7 +28,7 @@ export interface BaseImageOptions {
 /** The best existing base image of this suite, or of any if `suite` is null; null if there is none. */
 export async function findBaseImage(engine: Engine, suite: Suite | null): Promise<string | null> {
   for (const name of suite === null ? suites : [suite]) {
-    for (const tag of [`quorate/base:${name}`, `debian:${name}-slim`]) if (await engine.hasImage(tag)) return tag;
+    for (const tag of [`quorate/base:${name}`, `debian:${name}-slim`]) if (await engine.images.has(tag)) return tag;
   }
   return null;
 }
@@ -66,10 +66,10 @@ export async function ensureBaseImage(
   };
   for (const suite of options.suite === null ? suites : [options.suite]) {
     const pulled = `debian:${suite}-slim`;
-    if (await attempt(`Pull ${pulled}`, () => engine.pullImage(pulled, onLine, signal))) return pulled;
+    if (await attempt(`Pull ${pulled}`, () => engine.images.pull(pulled, onLine, signal))) return pulled;
     if (bootstrap === undefined) continue;
     const tag = `quorate/base:${suite}`;
-    const build = () => bootstrap(suite, (tar) => engine.importImage({ tag, tar }, signal), onLine, signal);
+    const build = () => bootstrap(suite, (tar) => engine.images.import({ tag, tar }, signal), onLine, signal);
     if (await attempt(`Bootstrap Debian (${suite}) with ${program}`, build)) return tag;
   }
   throw new LabError('image/unavailable', 'The base image is missing, and could be neither pulled nor built.', {

@@ -28,7 +28,7 @@ describe('Images', () => {
   const built = () => engine.calls.filter((call) => call.startsWith('buildImage'));
 
   it('builds the parent first, and nothing twice', async () => {
-    engine.images.add('quorate/base:trixie');
+    engine.imageTags.add('quorate/base:trixie');
     expect(await images.state('microovn')).toBe('to-build');
     const tag = await images.ensure('microovn', quiet, signal);
     expect(tag).toMatch(/^quorate\/microovn:[0-9a-f]{8}$/);
@@ -44,10 +44,10 @@ describe('Images', () => {
   });
 
   it('shares one build between two callers, and cancels it only when both are aborted', async () => {
-    engine.images.add('quorate/base:trixie');
+    engine.imageTags.add('quorate/base:trixie');
     const aborts = [new AbortController(), new AbortController()];
     let given: AbortSignal | undefined;
-    engine.buildImage = (source, _onLine, abort) => {
+    engine.images.build = (source, _onLine, abort) => {
       engine.calls.push(`buildImage ${source.tag}`);
       given = abort;
       return new Promise((_resolve, reject) =>
@@ -66,9 +66,9 @@ describe('Images', () => {
   });
 
   it("uses Debian's own image if it can be pulled", async () => {
-    engine.pullImage = (tag, onLine) => {
+    engine.images.pull = (tag, onLine) => {
       onLine(`pulling ${tag}`);
-      engine.images.add(tag);
+      engine.imageTags.add(tag);
       return Promise.resolve();
     };
     const lines: string[] = [];
@@ -100,7 +100,7 @@ describe('Images', () => {
   );
 
   it('reports a failed build for the image and its children, with a remedy, until it is built', async () => {
-    engine.images.add('quorate/base:trixie');
+    engine.imageTags.add('quorate/base:trixie');
     const detail = "Temporary failure resolving 'mirror.example'";
     engine.fail('buildImage', 1, new LabError('image/build-failed', 'Not built.', { detail }));
     await expect(images.prebuild('ovn', quiet, signal)).rejects.toThrow('Not built.');
@@ -114,21 +114,21 @@ describe('Images', () => {
   it('forgets that the base image was unavailable when the user has loaded one', async () => {
     await expect(images.prebuild('ovn', quiet, signal)).rejects.toMatchObject({ code: 'image/unavailable' });
     expect(await images.failure('microovn')).toMatchObject({ code: 'image/unavailable' });
-    engine.images.add('quorate/base:trixie');
+    engine.imageTags.add('quorate/base:trixie');
     expect(await images.failure('microovn')).toBeNull();
   });
 
   it('interrupts the background builds that a deploy does not need, and starts them again afterwards', async () => {
     await mkdir(join(resources, 'lxd'));
     await writeFile(join(resources, 'lxd', 'Dockerfile'), 'ARG PARENT\nFROM ${PARENT}\n');
-    engine.images.add('quorate/base:trixie');
+    engine.imageTags.add('quorate/base:trixie');
     const running = new Map<string, () => void>();
     const started: string[] = [];
-    engine.buildImage = ({ tag }, _onLine, abort) => {
+    engine.images.build = ({ tag }, _onLine, abort) => {
       const name = /\/(.*):/.exec(tag)?.[1] ?? '';
       started.push(name);
       return new Promise<void>((resolve, reject) => {
-        running.set(name, () => resolve(void engine.images.add(tag)));
+        running.set(name, () => resolve(void engine.imageTags.add(tag)));
         abort.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')));
       }).finally(() => running.delete(name));
     };
@@ -148,42 +148,45 @@ describe('Images', () => {
   it('builds only on the Debian release that an image names', async () => {
     await mkdir(join(resources, 'lxd'));
     await writeFile(join(resources, 'lxd', 'Dockerfile'), 'ARG PARENT=quorate/base:bookworm\nFROM ${PARENT}\n');
-    engine.images.add('quorate/base:trixie');
+    engine.imageTags.add('quorate/base:trixie');
     const pulled: string[] = [];
-    engine.pullImage = (tag) => {
+    engine.images.pull = (tag) => {
       pulled.push(tag);
-      engine.images.add(tag);
+      engine.imageTags.add(tag);
       return Promise.resolve();
     };
     const tag = await images.tag('lxd');
     expect(await images.ensure('lxd', quiet, signal)).toBe(tag);
     expect(pulled).toEqual(['debian:bookworm-slim']);
     expect([await images.state('base:bookworm'), await images.state('base')]).toEqual(['ready', 'ready']);
-    engine.images.delete('quorate/base:trixie');
+    engine.imageTags.delete('quorate/base:trixie');
     expect(await images.state('base:trixie')).toBe('to-build');
     expect(await images.tag('base:bookworm')).toBe('quorate/base:bookworm');
     await expect(images.tag('base:sid')).rejects.toMatchObject({ code: 'input/unknown' });
   });
 
   it('finds images of earlier versions, and removes those that no container uses', async () => {
-    engine.images.add('quorate/base:trixie');
+    engine.imageTags.add('quorate/base:trixie');
     const before = [await images.tag('ovn'), await images.tag('microovn')];
     await images.ensure('microovn', quiet, signal);
     expect(await images.old()).toEqual([]);
     await writeFile(join(resources, 'ovn', 'more'), 'x');
     const now = await images.ensure('ovn', quiet, signal);
-    engine.images.add('quorate/contract:test').add('other/ovn:3f2a9c81');
+    engine.imageTags.add('quorate/contract:test').add('other/ovn:3f2a9c81');
     const limits = { memoryMiB: 64, pids: 50, needs: [], environment: {}, networks: [], labels: {} };
-    await engine.createNode({ ...limits, name: 'a-node-1', lab: 'a', node: 'node-1', image: before[0] ?? '' }, signal);
+    await engine.nodes.create(
+      { ...limits, name: 'a-node-1', lab: 'a', node: 'node-1', image: before[0] ?? '' },
+      signal,
+    );
     expect(await images.old()).toEqual([
       { tag: before[1], usedBy: [] },
       { tag: before[0], usedBy: ['a-node-1'] },
     ]);
     expect(await images.removeOld()).toEqual([{ tag: before[1], why: '' }]);
-    expect([...engine.images].toSorted()).toEqual(
+    expect([...engine.imageTags].toSorted()).toEqual(
       [before[0], now, 'quorate/base:trixie', 'quorate/contract:test', 'other/ovn:3f2a9c81'].toSorted(),
     );
-    await engine.removeNode((await engine.list('a')).nodes[0]?.id ?? '');
+    await engine.nodes.remove((await engine.list('a')).nodes[0]?.id ?? '');
     engine.fail('removeImage', 1, new LabError('engine/conflict', 'In use.'));
     expect(await images.removeOld()).toEqual([{ tag: before[0], why: 'In use.' }]);
   });

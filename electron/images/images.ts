@@ -65,7 +65,7 @@ export class Images {
     if (this.building.includes(name)) return 'building';
     const base = baseOf(name);
     try {
-      const found = base === null ? this.engine.hasImage(tag) : findBaseImage(this.engine, base.suite);
+      const found = base === null ? this.engine.images.has(tag) : findBaseImage(this.engine, base.suite);
       const present = ((await found) ?? false) !== false;
       return present ? 'ready' : 'to-build';
     } catch (error) {
@@ -108,7 +108,7 @@ export class Images {
   ): Promise<string> {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const tag = await this.tag(name);
-    if (await engine.hasImage(tag)) return tag;
+    if (await engine.images.has(tag)) return tag;
     return this.order.first(await this.lineage(name), () => this.join(name, engine, onLine, signal));
   }
 
@@ -134,7 +134,7 @@ export class Images {
     const folders = await readdir(this.resources, { withFileTypes: true });
     const names = folders.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
     const present = new Set(await Promise.all(names.map((name) => this.tag(name))));
-    return (await this.engine.listImages()).filter(({ tag }) => builtTag.test(tag) && !present.has(tag));
+    return (await this.engine.images.list()).filter(({ tag }) => builtTag.test(tag) && !present.has(tag));
   }
 
   /**
@@ -152,7 +152,7 @@ export class Images {
   /** Returns why the image could not be removed, e.g. because a container uses it by now; `''` if it was removed. */
   private async remove(tag: string): Promise<string> {
     try {
-      await this.engine.removeImage(tag);
+      await this.engine.images.remove(tag);
       return '';
     } catch (error) {
       if (error instanceof LabError) return error.message;
@@ -195,13 +195,13 @@ export class Images {
       return present ?? this.attempt(name, engine, signal, () => ensureBaseImage(options, onLine, signal));
     }
     const tag = await this.tag(name);
-    if (await engine.hasImage(tag)) return tag;
+    if (await engine.images.has(tag)) return tag;
     const build = async () => {
       const context = await readContext(this.folder(name), name);
       const parent = await this.join(context.parent, engine, onLine, signal);
       const tar = Readable.from([await packContext(context, parent)]);
       onLine(`Build ${tag}`);
-      await this.attempt(name, engine, signal, () => engine.buildImage({ tag, tar }, onLine, signal));
+      await this.attempt(name, engine, signal, () => engine.images.build({ tag, tar }, onLine, signal));
       return tag;
     };
     return engine === this.engine ? this.whileBuilding(name, build) : build();

@@ -8,6 +8,6 @@ export async function prepareImage(
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  if (vm) await engine.prepareDisk?.(await images.ensure(image, onLine, signal), onLine, signal);
+  if (vm) await engine.images.prepareDisk?.(await images.ensure(image, onLine, signal), onLine, signal);
   else await images.ensure(image, onLine, signal, engine);
 }

@@ -6,7 +6,7 @@ import { Inventory } from './inventory.ts';
 
 it('keeps a new lab when an older listing without it arrives late', async () => {
   const engine = new FakeEngine();
-  engine.images.add('i');
+  engine.imageTags.add('i');
   const late = deferred<Found>();
   const before = await engine.list();
   const list = (lab?: string) => (lab === undefined ? late.promise : FakeEngine.prototype.list.call(engine, lab));
@@ -17,9 +17,9 @@ it('keeps a new lab when an older listing without it arrives late', async () => 
   await vi.waitFor(() => expect(engine.calls).toContain('events'));
 
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
-  await engine.createNetwork(network, signal);
+  await engine.networks.create(network, signal);
   const node = { name: 'a-node-1', lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [], labels: {} };
-  await engine.createNode({ ...node, memoryMiB: 1, pids: 1, environment: {} }, signal);
+  await engine.nodes.create({ ...node, memoryMiB: 1, pids: 1, environment: {} }, signal);
   const held = () => {
     const { nodes = [], networks = [] } = inventory.labs.get('a') ?? {};
     return [...nodes, ...networks].map(({ name }) => name);
@@ -34,7 +34,7 @@ it('keeps a new lab when an older listing without it arrives late', async () => 
 it('lists everything again before it answers if the events ended during the listing', async () => {
   const engine = new FakeEngine();
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
-  await engine.createNetwork(network, new AbortController().signal);
+  await engine.networks.create(network, new AbortController().signal);
   const before: Found = { nodes: [], networks: [], missing: [] };
   let listings = 0;
   engine.list = async () => {

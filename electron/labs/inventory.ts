@@ -1,6 +1,6 @@
 import { compareNames } from '../../shared/text/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { Engine, EngineEvent, Found, FoundNode } from '../engines/engine.ts';
+import type { EngineEvent, Found, FoundNode, LabListing } from '../engines/engine.ts';
 import { NewestAnswers } from './newest-answers.ts';
 
 const resubscribe = { first: 250, most: 5000 };
@@ -26,7 +26,7 @@ export class Inventory {
   #subscribed = false;
 
   constructor(
-    private readonly engine: Engine,
+    private readonly engine: LabListing,
     private readonly on: {
       readonly event: (event: EngineEvent) => void;
       /** The current objects of a lab; empty if it is gone. */

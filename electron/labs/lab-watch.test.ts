@@ -51,11 +51,11 @@ test('sends the first change immediately, and combines the next ones', async () 
 test('shows how a node ended, and that a node is disconnected', async () => {
   await lab.labs.summaries();
   const { views } = lab.look();
-  await lab.engine.kill(lab.idOf('node-1'));
+  await lab.engine.nodes.kill(lab.idOf('node-1'));
   await vi.waitFor(() =>
     expect(latest(views).nodes[0]).toMatchObject({ state: 'stopped', ended: 'killed', exitCode: 137 }),
   );
-  await lab.engine.disconnect(lab.idOf('node-2'), 'a-mgmt');
+  await lab.engine.nodes.disconnect(lab.idOf('node-2'), 'a-mgmt');
   await vi.waitFor(() =>
     expect(latest(views).nodes[1]).toMatchObject({
       cut: true,
@@ -79,8 +79,8 @@ test.each([
 test('a watch ends when the lab is destroyed, and immediately if there is no such lab', async () => {
   await lab.labs.summaries();
   const { ends } = lab.look();
-  for (const id of lab.ids) await lab.engine.removeNode(id);
-  await lab.engine.removeNetwork('a-mgmt');
+  for (const id of lab.ids) await lab.engine.nodes.remove(id);
+  await lab.engine.networks.remove('a-mgmt');
   await vi.waitFor(() => expect(ends).toEqual([null]));
   expect(lab.script.open).toBe(0);
   const none: (WireError | null)[] = [];

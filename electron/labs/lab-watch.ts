@@ -3,7 +3,7 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabState, LabView, Millis, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { Endings } from './endings.ts';
-import type { Engine, Found, FoundNode } from '../engines/engine.ts';
+import type { Found, FoundNode, NodeAccess } from '../engines/engine.ts';
 import { FirstWrites } from './first-writes.ts';
 import { labelledRequest, labView } from './lab-view.ts';
 import { withLostContainers } from './lost-containers.ts';
@@ -23,7 +23,7 @@ export interface Watcher {
 
 export interface LabWatchParts {
   readonly lab: string;
-  readonly engine: Engine;
+  readonly engine: NodeAccess;
   readonly recipes: ReadonlyMap<string, Recipe>;
   readonly endings: Endings;
   readonly recorder: Recorder;

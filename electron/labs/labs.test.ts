@@ -69,7 +69,7 @@ test('sends a new listener no list while a slow engine is still being listed', a
   lab.labs.watchList((labs) => lists.push(labs.length));
   await vi.waitFor(() => expect(listing).toHaveBeenCalled());
   first.mockClear();
-  await lab.engine.pause(lab.idOf('node-1'));
+  await lab.engine.nodes.pause(lab.idOf('node-1'));
   await vi.waitFor(() => expect(first).toHaveBeenCalled());
   expect(lists).toEqual([]);
   slow.resolve(await lab.engine.list());
@@ -78,8 +78,8 @@ test('sends a new listener no list while a slow engine is still being listed', a
 
 test('records node events while the lab is not watched', async () => {
   await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes[1]?.state).toBe('running'));
-  await lab.engine.pause(lab.idOf('node-1'));
-  await lab.engine.disconnect(lab.idOf('node-2'), 'a-mgmt');
+  await lab.engine.nodes.pause(lab.idOf('node-1'));
+  await lab.engine.nodes.disconnect(lab.idOf('node-2'), 'a-mgmt');
   const lines: string[] = [];
   lab.labs.watchEvents('a', (events) =>
     lines.push(...events.map(({ action, actor_name }) => `${action} ${actor_name}`)),

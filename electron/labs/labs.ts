@@ -4,7 +4,7 @@ import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { Endings } from './endings.ts';
-import type { Engine, Found } from '../engines/engine.ts';
+import type { Found, LabListing, NodeAccess } from '../engines/engine.ts';
 import { Inventory } from './inventory.ts';
 import { labSummary } from './lab-list.ts';
 import { LabWatch, type Watcher } from './lab-watch.ts';
@@ -16,7 +16,7 @@ const listFrame = 33;
 
 /** The labs of one engine: their list, their views while they are watched, and their event history. */
 export class Labs {
-  readonly #engine: Engine;
+  readonly #engine: LabListing & NodeAccess;
   readonly #recipes: ReadonlyMap<string, Recipe>;
   readonly #now: () => Millis;
   readonly #endings = new Endings();
@@ -26,7 +26,7 @@ export class Labs {
   readonly #listeners = new Set<(labs: readonly LabSummary[]) => void>();
   #listTimer: NodeJS.Timeout | null = null;
 
-  constructor(deps: { engine: Engine; recipes: ReadonlyMap<string, Recipe>; now?: () => number }) {
+  constructor(deps: { engine: LabListing & NodeAccess; recipes: ReadonlyMap<string, Recipe>; now?: () => number }) {
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
@@ -115,12 +115,12 @@ export class Labs {
    */
   async inspect(lab: string, options: { timeout: number; warnings?: true }): Promise<LabView> {
     const { nodes } = await this.find(lab);
-    const patience = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.patience ?? 1));
+    const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     await this.#inventory.refresh(lab);
     return new Promise((resolve, reject) => {
       const watch = this.#watch(lab);
       let last: LabView | null = null;
-      const timer = setTimeout(() => finish(), options.timeout * patience);
+      const timer = setTimeout(() => finish(), options.timeout * timeoutFactor);
       const finish = () => {
         clearTimeout(timer);
         undo();

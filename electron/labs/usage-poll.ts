@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Millis, NodeUsage } from '../../shared/model/lab.ts';
-import type { Engine, FoundNode } from '../engines/engine.ts';
+import type { FoundNode, NodeAccess } from '../engines/engine.ts';
 
 const interval = 4000;
 /** An engine needs a second or two per measurement. A low number leaves it time for other requests. */
@@ -15,7 +15,7 @@ export class UsagePoll {
 
   constructor(
     private readonly options: {
-      readonly engine: Engine;
+      readonly engine: NodeAccess;
       readonly now: () => Millis;
       readonly onChange: () => void;
     },

@@ -22,13 +22,14 @@ const timeout = 10_000;
 /** Lists the logs that a running node has, with one process. @throws LabError 'node/not-running' | 'command/failed' | 'engine/*' */
 export async function filesOfRunning(
   engine: Reader,
-  { id, patience = 1 }: FoundNode,
+  { id, timeoutFactor = 1 }: FoundNode,
   logs: readonly LogFile[],
   signal: AbortSignal,
 ): Promise<readonly NodeFile[]> {
   const run = async (...command: readonly string[]) => {
-    const result = await engine.exec(id, command, { timeout: timeout * patience, signal });
-    if (result.timedOut) throw new LabError('command/failed', `No response within ${(timeout * patience) / 1000} s.`);
+    const result = await engine.exec(id, command, { timeout: timeout * timeoutFactor, signal });
+    if (result.timedOut)
+      throw new LabError('command/failed', `No response within ${(timeout * timeoutFactor) / 1000} s.`);
     return result;
   };
   const listed = await run('stat', '--format=%i %s %.3Y %u %g %n', '--', ...logs.map(({ path }) => path));

@@ -1,11 +1,11 @@
-import type { Engine, FoundNode } from '../engines/engine.ts';
+import type { FoundNode, NodeAccess } from '../engines/engine.ts';
 import { NodeSockets } from './node-sockets.ts';
 
 /** The sockets of all nodes of a lab. Its sources share them, so that each node runs a single program for them. */
 export class LabSockets {
   readonly #byId = new Map<string, NodeSockets>();
 
-  constructor(private readonly engine: Engine) {}
+  constructor(private readonly engine: NodeAccess) {}
 
   /** @param id the engine's id of the node */
   of(id: string): NodeSockets {
@@ -15,8 +15,8 @@ export class LabSockets {
   }
 
   /** Gives slow nodes more time. To be called before their sources ask the first question. */
-  setPatience(nodes: readonly Pick<FoundNode, 'id' | 'patience'>[]): void {
-    for (const { id, patience } of nodes) if (patience !== undefined) this.of(id).patience = patience;
+  setPatience(nodes: readonly Pick<FoundNode, 'id' | 'timeoutFactor'>[]): void {
+    for (const { id, timeoutFactor: patience } of nodes) if (patience !== undefined) this.of(id).patience = patience;
   }
 
   /** Closes the sockets of all other nodes, and of those that are gone. */

@@ -101,12 +101,12 @@ test('all sockets end with their node, and a new socket starts the program again
   await listen('echo', (socket) => socket.pipe(socket));
   const first = record(sockets.open(path('echo')));
   await vi.waitFor(() => expect(node.programs.started).toBe(1));
-  await node.engine.kill(node.id);
+  await node.engine.nodes.kill(node.id);
   node.killProgram();
   await vi.waitFor(() => expect(first.closed).not.toBeNull(), 3000);
   const stopped = record(sockets.open(path('echo')));
   await vi.waitFor(() => expect(stopped.closed).toMatch(/not run/), 3000);
-  await node.engine.start(node.id);
+  await node.engine.nodes.start(node.id);
   const next = sockets.open(path('echo'));
   const fromNext = record(next);
   next.write('back');

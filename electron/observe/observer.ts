@@ -10,7 +10,7 @@ import type {
 } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { Engine, FoundNode } from '../engines/engine.ts';
+import type { FoundNode, NodeAccess } from '../engines/engine.ts';
 
 /** What an observer knows about a lab. Together with the engine's labels it makes a LabView. */
 export interface Observations {
@@ -38,7 +38,7 @@ export interface Observations {
 
 export interface ObserveContext {
   readonly request: LabRequest;
-  readonly engine: Engine;
+  readonly engine: NodeAccess;
   /** Called immediately after every change. */
   readonly onChange: () => void;
   readonly now: () => Millis;

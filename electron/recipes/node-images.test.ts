@@ -41,10 +41,10 @@ test('watchImages reports an image as missing, building, ready and failed', asyn
   await mkdir(join(resources, 'ovn'));
   await writeFile(join(resources, 'ovn', 'Dockerfile'), 'ARG PARENT\nFROM ${PARENT}\n');
   const engine = new FakeEngine();
-  engine.images.add('quorate/base:trixie');
+  engine.imageTags.add('quorate/base:trixie');
   const build = deferred();
-  const buildImage = engine.buildImage.bind(engine);
-  engine.buildImage = async (...words) => {
+  const buildImage = engine.images.build.bind(engine);
+  engine.images.build = async (...words) => {
     await build.promise;
     return buildImage(...words);
   };
@@ -64,7 +64,7 @@ test('watchImages reports an image as missing, building, ready and failed', asyn
   build.resolve();
   await made;
   await vi.waitFor(() => expect(reported).toEqual(['to-build', 'building', 'ready']));
-  engine.images.delete(await images.tag('ovn'));
+  engine.imageTags.delete(await images.tag('ovn'));
   engine.fail('buildImage', 1, new LabError('image/build-failed', 'Not built.'));
   await expect(images.prebuild('ovn', () => {}, new AbortController().signal)).rejects.toThrow('Not built.');
   await vi.waitFor(() => expect(reported.at(-1)).toMatchObject({ message: 'Not built.' }));

@@ -28,20 +28,20 @@ let client: RpcClient;
 let before: unknown;
 
 /** All objects in the engine. */
-const everything = async () => ({ ...(await engine.list()), subnets: await engine.subnets() });
+const everything = async () => ({ ...(await engine.list()), subnets: await engine.networks.subnets() });
 
 beforeAll(async () => {
   const { signal } = new AbortController();
   const request = { name: 'mine', recipe: 'ovn-raft', nodes: 1, memoryMiB: 256, settings: {} };
   const mine = { lab: 'mine', labels: labLabels(request, { role: 'mgmt' }) };
-  await engine.createNetwork(
+  await engine.networks.create(
     { ...mine, name: 'mine-mgmt', role: 'mgmt', subnet: '172.28.0.0/24', internal: false },
     signal,
   );
-  engine.images.add('i');
+  engine.imageTags.add('i');
   const limits = { memoryMiB: 256, pids: 100, needs: [], environment: {}, networks: [] };
   const labels = labLabels(request, { role: 'node', node: 'node-1' });
-  await engine.createNode({ ...mine, ...limits, labels, name: 'mine-node-1', node: 'node-1', image: 'i' }, signal);
+  await engine.nodes.create({ ...mine, ...limits, labels, name: 'mine-node-1', node: 'node-1', image: 'i' }, signal);
   before = await everything();
   const detected = { health: ready, engine, close: () => Promise.resolve() };
   workbench = createWorkbench({ watch: new EngineWatch(() => Promise.resolve(detected)) });

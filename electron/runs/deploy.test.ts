@@ -101,8 +101,8 @@ describe('deploying ovn-raft', () => {
       if (node === 'node-1' && words[0] === 'sv') formed.resolve();
       return {};
     });
-    const start = fake.engine.start.bind(fake.engine);
-    fake.engine.start = async (id) => {
+    const start = fake.engine.nodes.start.bind(fake.engine);
+    fake.engine.nodes.start = async (id) => {
       if ((await fake.engine.look(id))?.node === 'node-2') await formed.promise;
       return start(id);
     };
@@ -151,8 +151,8 @@ describe('deploying ovn-raft', () => {
       message: expect.stringContaining('does not belong to Quorate'),
     });
     await fake.runs.undo(run.id);
-    expect(await fake.engine.subnets()).toEqual([{ name: 'a-mgmt', subnet: '10.9.0.0/24' }]);
-    await fake.engine.removeNetwork('a-mgmt');
+    expect(await fake.engine.networks.subnets()).toEqual([{ name: 'a-mgmt', subnet: '10.9.0.0/24' }]);
+    await fake.engine.networks.remove('a-mgmt');
 
     const [one, other] = [fake.runs, fake.makeRuns()];
     const begun = await Promise.all(

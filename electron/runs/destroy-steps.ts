@@ -29,7 +29,7 @@ export function destroySteps(engine: Engine, lab: string, { found, volumes, snap
       run: async ({ signal }) => {
         // The engine continues to save nodes for a process that was killed.
         if (volumes.includes(snapshotNote(lab))) await setTimeout(lateSave, undefined, { signal });
-        for (const name of snapshots) await engine.removeSnapshot({ lab, name });
+        for (const name of snapshots) await engine.snapshots.remove({ lab, name });
       },
     },
   ];

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import { currentEngine } from '../engines/routing/current-engine.ts';
+import { ConnectedEngine } from '../engines/routing/connected-engine.ts';
 import type { Detected } from '../engines/place.ts';
 import { EngineWatch } from '../engines/routing/engine-watch.ts';
 import { engineNames } from './engine-names.ts';
@@ -20,13 +20,13 @@ const denied: EngineHealth = {
 
 /** An engine as the backend knows it before it was ever looked for. */
 const notLookedFor = (found: Omit<Detected, 'close'>) =>
-  currentEngine(new EngineWatch(() => Promise.resolve({ ...found, close: () => Promise.resolve() })));
+  new ConnectedEngine(new EngineWatch(() => Promise.resolve({ ...found, close: () => Promise.resolve() }))).engine;
 
 it('waits for the search for an engine, and names each lab once', async () => {
   const fake = new FakeEngine();
   for (const [lab, role] of ['b mgmt', 'a mgmt', 'b underlay'].map((words) => words.split(' ') as [string, string])) {
     const spec = { name: `${lab}-${role}`, lab, role, internal: false, labels: {} };
-    await fake.createNetwork({ ...spec, subnet: `10.${fake.calls.length}.0.0/24` }, new AbortController().signal);
+    await fake.networks.create({ ...spec, subnet: `10.${fake.calls.length}.0.0/24` }, new AbortController().signal);
   }
   const engine = notLookedFor({ engine: fake, health: await fake.health() });
   expect((await engine.list()).missing).not.toEqual([]);

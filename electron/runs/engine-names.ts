@@ -1,9 +1,9 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { Engine } from '../engines/engine.ts';
+import type { Engines, LabListing } from '../engines/engine.ts';
 
 /** Names of all labs in the engine. @throws LabError 'engine/unreachable' | 'engine/denied' with the fix */
-export async function engineNames(engine: Engine): Promise<readonly string[]> {
+export async function engineNames(engine: LabListing): Promise<readonly string[]> {
   let found = await engine.list();
   if (found.missing.length > 0) {
     const health = await engine.health();
@@ -19,9 +19,12 @@ export async function engineNames(engine: Engine): Promise<readonly string[]> {
  * @param requested the name that the user chose
  * @throws LabError 'input/taken' if it is that of a destroyed lab with snapshots | 'engine/*'
  */
-export async function takenNames(engine: Engine, requested: string | undefined): Promise<readonly string[]> {
+export async function takenNames(
+  engine: LabListing & Pick<Engines, 'snapshots'>,
+  requested: string | undefined,
+): Promise<readonly string[]> {
   const names = await engineNames(engine);
-  const destroyed = (await engine.listSnapshots()).map(({ lab }) => lab).filter((lab) => !names.includes(lab));
+  const destroyed = (await engine.snapshots.list()).map(({ lab }) => lab).filter((lab) => !names.includes(lab));
   if (requested !== undefined && destroyed.includes(requested))
     throw new LabError('input/taken', `There are still snapshots of an earlier lab named ${requested}.`, {
       field: 'name',

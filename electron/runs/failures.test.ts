@@ -73,11 +73,11 @@ describe('a deploy in which one call of the engine fails', () => {
       (await fake.engine.list('a')).nodes.map((node) => [node.state, ...node.attached.map(({ network }) => network)]);
     const all = ['running', 'a-mgmt', 'a-underlay'];
     const halfMade = (await fake.engine.list('a')).nodes.find(({ state }) => state === 'created');
-    await fake.engine.disconnect(halfMade?.id ?? '', 'a-underlay');
+    await fake.engine.nodes.disconnect(halfMade?.id ?? '', 'a-underlay');
     const { runId } = await fake.runs.finish('a');
     expect((await fake.runs.done(runId)).state).toBe('done');
     expect(await attached()).toEqual([all, all]);
-    await fake.engine.disconnect(halfMade?.id ?? '', 'a-underlay');
+    await fake.engine.nodes.disconnect(halfMade?.id ?? '', 'a-underlay');
     const again = await fake.runs.finish('a');
     await fake.runs.done(again.runId);
     expect((await attached()).map(({ length }) => length).toSorted()).toEqual([2, 3]);
@@ -106,7 +106,7 @@ describe('a deploy in which one call of the engine fails', () => {
       'removeNetwork a-mgmt',
       'removeNetwork a-underlay',
     ]);
-    expect((await fake.engine.subnets()).map(({ name }) => name)).toEqual(['b-mgmt']);
+    expect((await fake.engine.networks.subnets()).map(({ name }) => name)).toEqual(['b-mgmt']);
   });
 
   it('reports what a destroy could not remove, and can be retried', async () => {

@@ -16,8 +16,8 @@ export interface Inventory {
 export async function takeInventory(engine: Engine, lab: string): Promise<Inventory> {
   const [found, volumes, snapshots] = await Promise.all([
     engine.list(lab),
-    engine.volumes(lab),
-    engine.listSnapshots(lab),
+    engine.volumes.list(lab),
+    engine.snapshots.list(lab),
   ]);
   return { found, volumes, snapshots: snapshots.map(({ name }) => name) };
 }

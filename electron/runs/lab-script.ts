@@ -1,5 +1,5 @@
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Engines, Found } from '../engines/engine.ts';
 import type { Step } from '../steps/step.ts';
 import { toScript } from '../steps/to-script.ts';
 import { subnetsOf } from '../engines/subnets.ts';
@@ -13,7 +13,7 @@ import type { SubnetChoice } from './subnet-choice.ts';
 
 /** The plan of a lab, or of a recipe's default lab where name and subnets are free now, as a POSIX shell script. */
 export async function labScript(
-  deps: RunsDeps,
+  deps: Omit<RunsDeps, 'engine'> & { readonly engine: Engines },
   free: SubnetChoice,
   target: { readonly lab: string } | { readonly recipe: string },
 ): Promise<string> {
@@ -24,13 +24,14 @@ export async function labScript(
       ? readRequest({ recipe: target.recipe }, { recipes, taken: await engineNames(engine) })
       : requestOf(target.lab, found);
   const steps = await planDeploy(deps, free, request, found);
+  const { traits } = await ('lab' in target ? engine.of(target.lab) : engine.at());
   // A script needs an engine that makes networks. It deploys the same lab on this computer.
-  const cli = engine.traits.kind === 'incus' ? 'docker' : engine.traits.cli;
+  const cli = traits.kind === 'incus' ? 'docker' : traits.cli;
   const { title } = recipeOf(recipes, request.recipe).info;
   return toScript(steps, {
     lab: request.name,
     cli,
-    lacks: engine.traits.lacks,
+    lacks: traits.lacks,
     title: `${title}: ${request.nodes} nodes`,
   });
 }

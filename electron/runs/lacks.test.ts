@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Ability } from '../engines/lacks.ts';
+import type { Ability } from '../engines/engine.ts';
 import { ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 function toyWithout(...abilities: readonly Ability[]): ToyRuns {

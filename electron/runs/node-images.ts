@@ -22,7 +22,7 @@ export interface LabImages {
 }
 
 export async function imagesOf(
-  { engine, images }: { readonly engine: Pick<Engine, 'listImages'>; readonly images: Pick<Images, 'tag'> },
+  { engine, images }: { readonly engine: Pick<Engine, 'images'>; readonly images: Pick<Images, 'tag'> },
   recipe: Pick<Recipe, 'image' | 'upgrade'>,
   found: Pick<Found, 'nodes'>,
 ): Promise<LabImages> {
@@ -30,7 +30,7 @@ export async function imagesOf(
   const usual = await imageOf(recipe.image);
   if (recipe.upgrade === undefined) return { usual, next: null, upgraded: [] };
   const next = await imageOf(recipe.upgrade.image);
-  return { usual, next, upgraded: nodesWithImage(found.nodes, await engine.listImages(), next) };
+  return { usual, next, upgraded: nodesWithImage(found.nodes, await engine.images.list(), next) };
 }
 
 const repository = (tag: string) => tag.replace(/:[^:]*$/, '');

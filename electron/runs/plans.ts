@@ -83,7 +83,7 @@ export class Plans {
 
   /** Completes a lab; `recovery/finish.ts` explains how. */
   async finish(lab: string, from?: number): Promise<RunPlan> {
-    const restoring = (await this.deps.engine.listSnapshots(lab)).find(({ underWay }) => underWay === 'restore');
+    const restoring = (await this.deps.engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'restore');
     if (restoring !== undefined)
       return {
         ...(await planRestore(this.deps, lab, restoring.name)),
@@ -143,7 +143,7 @@ export class Plans {
     const added = recipe.addMember({ ...present, image: image.tag, node });
     // Another version of Quorate can have deployed the lab, with other images.
     const { vm } = present.request;
-    return !vm && (await this.deps.engine.hasImage(image.tag)) ? added : [imageStep(image, vm), ...added];
+    return !vm && (await this.deps.engine.images.has(image.tag)) ? added : [imageStep(image, vm), ...added];
   }
 
   async #removeSteps(lab: string, node: string, force: boolean): Promise<readonly Step[]> {

@@ -40,7 +40,7 @@ export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecip
 
 /** What the engine has of a lab, and a fresh view. Also works if its recipe is unknown or its networks are missing. */
 export async function inspectLab(
-  deps: RunsDeps,
+  deps: Pick<RunsDeps, 'labs' | 'recipes'>,
   lab: string,
 ): Promise<{ readonly found: Found; readonly view: LabView }> {
   const view = await deps.labs.inspect(lab, { timeout: inspectTimeout });

@@ -27,10 +27,10 @@ describe('a run', () => {
   });
 
   it('waits for a network that the engine is creating when it is cancelled, to undo that, too', async () => {
-    const create = fake.engine.createNetwork.bind(fake.engine);
+    const create = fake.engine.networks.create.bind(fake.engine);
     const asked = deferred();
     let made: Promise<unknown> | null = null;
-    fake.engine.createNetwork = (spec, signal) => {
+    fake.engine.networks.create = (spec, signal) => {
       made = new Promise((resolve) => setTimeout(resolve, 50)).then(() => create(spec, AbortSignal.timeout(9000)));
       asked.resolve();
       const given = new Promise<never>((_resolve, reject) => {
@@ -63,11 +63,11 @@ describe('a run', () => {
       return (await fake.runs.done(runId)).receipt;
     };
     await fake.deploy('ovn-raft', 1);
-    await fake.engine.beginSnapshot({ lab: 'a', name: 'before-upgrade' }, '{}');
+    await fake.engine.snapshots.begin({ lab: 'a', name: 'before-upgrade' }, '{}');
     expect(await destroy(true)).toMatchObject({ remained: [], keptSnapshots: ['before-upgrade'] });
     await fake.runs.removeSnapshot('a', 'before-upgrade');
     await fake.deploy('ovn-raft', 1);
-    await fake.engine.beginSnapshot({ lab: 'a', name: 'before-upgrade' }, '{}');
+    await fake.engine.snapshots.begin({ lab: 'a', name: 'before-upgrade' }, '{}');
     const removed = await destroy(false);
     expect(removed?.removed).toContainEqual({ kind: 'snapshot', name: 'before-upgrade' });
     expect(removed).not.toHaveProperty('keptSnapshots');
@@ -75,7 +75,7 @@ describe('a run', () => {
 
   it('builds the image for an added node if another version of Quorate deployed the lab', async () => {
     await fake.deploy('ovn-raft', 2);
-    fake.engine.images.delete('quorate/ovn:1');
+    fake.engine.imageTags.delete('quorate/ovn:1');
     const { runId } = await fake.runs.addMember('a');
     const run = await fake.runs.done(runId);
     expect([run.state, run.steps[0]?.id]).toEqual(['done', 'image']);

@@ -4,7 +4,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { FollowUp, LabRequest, RequestInput } from '../../shared/model/request.ts';
 import type { RunKind, RunView } from '../../shared/model/run.ts';
 import { takeTitle, type Snapshot } from '../../shared/model/snapshot.ts';
-import type { Engine, JoinedEngine } from '../engines/engine.ts';
+import type { Engine, Engines } from '../engines/engine.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
 import { readRequest } from '../requests/request.ts';
@@ -39,7 +39,7 @@ export class Runs {
   readonly #subnets: SubnetChoice;
   readonly #listeners = new Set<(runs: readonly RunView[]) => void>();
 
-  constructor(private readonly deps: RunsDeps & { readonly engine: JoinedEngine }) {
+  constructor(private readonly deps: Omit<RunsDeps, 'engine'> & { readonly engine: Engines }) {
     this.#subnets = new SubnetChoice(deps.engine);
   }
 
@@ -135,8 +135,8 @@ export class Runs {
 
   /** Saves all nodes of a lab at the same moment. @throws LabError 'input/*' before anything is saved */
   async takeSnapshot(lab: string, asked?: string): Promise<{ readonly runId: string; readonly name: string }> {
-    const { engine } = this.deps;
     this.#refuseBusy(lab);
+    const engine = await this.deps.engine.of(lab);
     await clearInterrupted(engine, lab);
     const name = await nameOfNew(engine, lab, asked);
     const runId = await this.#change('take-snapshot', lab, takeTitle(lab, name), (_plans, deps) =>
@@ -153,7 +153,8 @@ export class Runs {
   /** @throws LabError 'input/unknown', 'lab/busy' */
   async removeSnapshot(lab: string, name: string): Promise<void> {
     this.#refuseBusy(lab);
-    await this.deps.engine.removeSnapshot(await findSnapshot(this.deps.engine, lab, name));
+    const engine = await this.deps.engine.of(lab);
+    await engine.snapshots.remove(await findSnapshot(engine, lab, name));
   }
 
   /** Resolves when the run has stopped and was undone. */
@@ -205,9 +206,7 @@ export class Runs {
 
   /** The plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
   async script(target: { readonly lab: string } | { readonly recipe: string }): Promise<string> {
-    const { engine } = this.deps;
-    const own = 'lab' in target ? await engine.of(target.lab) : engine;
-    return labScript({ ...this.deps, engine: own }, this.#subnets, target);
+    return labScript(this.deps, this.#subnets, target);
   }
 
   /** Starts a run whose plan depends on the nodes. @param title for the time until it is planned */

@@ -1,4 +1,4 @@
-import type { Engine } from '../engines/engine.ts';
+import type { Engines } from '../engines/engine.ts';
 import { chooseSubnets, chosenRange, hostSubnets, overlaps } from '../engines/subnets.ts';
 import type { Subnets } from '../engines/subnets.ts';
 
@@ -6,7 +6,7 @@ import type { Subnets } from '../engines/subnets.ts';
 export class SubnetChoice {
   readonly #chosen = new Map<string, Subnets>();
 
-  constructor(private readonly engine: Pick<Engine, 'subnets'>) {}
+  constructor(private readonly engine: Pick<Engines, 'networks'>) {}
 
   /** The subnets chosen for a lab, as CIDRs. */
   of(lab: string): readonly string[] {
@@ -25,7 +25,7 @@ export class SubnetChoice {
   /** A subnet for each network that neither this machine nor the engine uses. @param avoid CIDRs */
   async free(roles: readonly string[], avoid: readonly string[]): Promise<Subnets> {
     const chosen = chosenRange();
-    const [host, engine] = await Promise.all([hostSubnets(), this.engine.subnets()]);
+    const [host, engine] = await Promise.all([hostSubnets(), this.engine.networks.subnets()]);
     const others = avoid.map((subnet) => ({ subnet, name: 'another lab' }));
     if (chosen === null) return chooseSubnets([...host, ...engine, ...others], roles);
     // Who names a range knows the routes.
@@ -38,7 +38,7 @@ export class SubnetChoice {
    */
   async whenListed(taken: readonly string[]): Promise<void> {
     for (const until = Date.now() + 1000; Date.now() < until; await new Promise((resolve) => setTimeout(resolve, 50))) {
-      const subnets = (await this.engine.subnets()).map(({ subnet }) => subnet);
+      const subnets = (await this.engine.networks.subnets()).map(({ subnet }) => subnet);
       if (taken.some((cidr) => overlaps(cidr, subnets))) return;
     }
   }

@@ -17,9 +17,9 @@ const step = (id: string, beside?: true): Step => ({
 /** An engine with a running node. */
 async function engineWithNode(traits = {}): Promise<FakeEngine> {
   const engine = new FakeEngine(traits);
-  engine.images.add('i');
+  engine.imageTags.add('i');
   const spec = { name: 'a-node-1', lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [], labels: {} };
-  await engine.start(await engine.createNode({ ...spec, memoryMiB: 1, pids: 1, environment: {} }, signal));
+  await engine.nodes.start(await engine.nodes.create({ ...spec, memoryMiB: 1, pids: 1, environment: {} }, signal));
   return engine;
 }
 
@@ -47,7 +47,7 @@ it('runs a step in parallel with the previous one, and the next step after both'
 });
 
 it('gives a slow engine more time', async () => {
-  const engine = await engineWithNode({ patience: 5 });
+  const engine = await engineWithNode({ timeoutFactor: 5 });
   const timeouts: number[] = [];
   engine.onExec = ({ options }) => {
     timeouts.push(options.timeout);

@@ -1,7 +1,6 @@
-import type { NetworkSpec, NodeSpec } from '../engines/engine.ts';
+import type { Ability, Lack, NetworkSpec, NodeSpec } from '../engines/engine.ts';
 import { needsWords } from '../engines/docker/needs.ts';
 import { networkOptions } from '../engines/docker/network-options.ts';
-import type { Ability, Lack } from '../engines/lacks.ts';
 import { label } from '../engines/labels.ts';
 import { savedImage, savedVolume } from '../engines/snapshot-names.ts';
 import { assertNever } from '../../shared/errors.ts';

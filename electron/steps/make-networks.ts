@@ -19,7 +19,7 @@ export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord,
     else {
       await track(command, execution, () =>
         createAndRecord(record, network.name, execution, (signal) =>
-          execution.engine.createNetwork(network, signal),
+          execution.engine.networks.create(network, signal),
         ).catch((error: unknown) => explainConflict(error, network.name, execution)),
       );
     }

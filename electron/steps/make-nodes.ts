@@ -23,10 +23,10 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
     if (id !== undefined && networks.length === 0) return skipCommand(command);
     if (id !== undefined)
       return track(command, execution, async () => {
-        for (const { name, address } of networks) await execution.engine.connect(id, name, address);
+        for (const { name, address } of networks) await execution.engine.nodes.connect(id, name, address);
       });
     return track(command, execution, async () => {
-      const create = (signal: AbortSignal) => execution.engine.createNode(spec, signal);
+      const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
       execution.ids.set(spec.node, await createAndRecord(record, spec.name, execution, create));
     });
   });
@@ -38,7 +38,7 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
       const isIdle = labels[label.idle] !== undefined;
       const command = record.commands[count + index];
       if (execution.running.has(node) || isIdle) await skipCommand(command);
-      else await track(command, execution, () => execution.engine.start(idOf(execution, node)));
+      else await track(command, execution, () => execution.engine.nodes.start(idOf(execution, node)));
       if (isIdle) return;
       execution.running.add(node);
       execution.starting.get(node)?.resolve(true);

@@ -16,7 +16,7 @@ let notes: string[];
 
 beforeEach(async () => {
   engine = new FakeEngine();
-  engine.images.add('i');
+  engine.imageTags.add('i');
   execs = [];
   answers = [];
   notes = [];
@@ -25,8 +25,11 @@ beforeEach(async () => {
     return answers.shift() ?? {};
   };
   const node = { name: 'a-node-1', lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [], labels: {} };
-  const id = await engine.createNode({ ...node, memoryMiB: 1, pids: 1, environment: {} }, new AbortController().signal);
-  await engine.start(id);
+  const id = await engine.nodes.create(
+    { ...node, memoryMiB: 1, pids: 1, environment: {} },
+    new AbortController().signal,
+  );
+  await engine.nodes.start(id);
 });
 
 const commands = (...chain: readonly Omit<NodeCommand, 'node'>[]): Extract<Step, { kind: 'commands' }> => ({
@@ -262,8 +265,8 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   const ids = ['node-2', 'node-3', 'node-1'];
   const spec = { lab: 'a', image: 'i', networks: [], needs: [], labels: {}, memoryMiB: 1, pids: 1, environment: {} };
   const states: string[][] = [];
-  const start = engine.start.bind(engine);
-  vi.spyOn(engine, 'start').mockImplementation(async (id) => {
+  const start = engine.nodes.start;
+  vi.spyOn(engine.nodes, 'start').mockImplementation(async (id) => {
     const { nodes } = await engine.list('b');
     states.push(nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
     await start(id);
@@ -275,7 +278,7 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   const options = { signal: new AbortController().signal, changed: () => undefined };
   await execute(record, deps, options);
   expect(states).toEqual([[], ['node-1'], ['node-1']]);
-  for (const { id } of (await engine.list('b')).nodes) await engine.removeNode(id, { keepVolumes: false });
+  for (const { id } of (await engine.list('b')).nodes) await engine.nodes.remove(id, { keepVolumes: false });
   states.length = 0;
   await execute(new ExecutionRecord([step], 'docker', 'b'), deps, options);
   expect(states).toEqual([[], [], []]);

@@ -12,8 +12,8 @@ import { track } from './track.ts';
 
 /** Runs one step. Nothing is still running when it returns or throws. @throws LabError */
 export async function runStep(record: StepRecord, execution: Execution): Promise<void> {
-  const patience = execution.engine.traits.patience ?? 1;
-  const step = { ...record.step, timeout: record.step.timeout * patience };
+  const timeoutFactor = execution.engine.traits.timeoutFactor ?? 1;
+  const step = { ...record.step, timeout: record.step.timeout * timeoutFactor };
   switch (step.kind) {
     case 'image':
       return ensureImage(step, record, execution);
@@ -104,7 +104,7 @@ async function cutPower(step: StepOf<'power-cut'>, record: StepRecord, execution
   await allEnded(
     step.nodes.map((node, index) =>
       track(record.commands[index], execution, async () => {
-        await execution.engine.kill(idOf(execution, node));
+        await execution.engine.nodes.kill(idOf(execution, node));
         execution.running.delete(node);
       }),
     ),
@@ -140,12 +140,12 @@ async function removeAll(
     step.kind === 'remove-nodes'
       ? step.nodes.map((node) => async () => {
           const id = execution.ids.get(node);
-          if (id !== undefined) await engine.removeNode(id, { keepVolumes: step.keepVolumes === true });
+          if (id !== undefined) await engine.nodes.remove(id, { keepVolumes: step.keepVolumes === true });
           execution.ids.delete(node);
           execution.running.delete(node);
         })
       : step.kind === 'remove-networks'
-        ? step.networks.map((name) => () => engine.removeNetwork(name))
-        : step.volumes.map((name) => () => engine.removeVolume(name));
+        ? step.networks.map((name) => () => engine.networks.remove(name))
+        : step.volumes.map((name) => () => engine.volumes.remove(name));
   await allEnded(removals.map((remove, index) => track(record.commands[index], execution, remove)));
 }

@@ -1,6 +1,6 @@
 import { shellLine } from '../../shared/text/shell-line.ts';
 import { assertNever, LabError } from '../../shared/errors.ts';
-import type { Lack } from '../engines/lacks.ts';
+import type { Lack } from '../engines/engine.ts';
 import { commandParts, variableName } from './command-line.ts';
 import { createLines, ledger } from './ledger.ts';
 import { engineLine } from '../lib/shell-words.ts';

@@ -30,11 +30,11 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
     // Keep containers that took over existing data: they may have upgraded it, and then the old container could not read it.
     const stays = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
     const ours = found.nodes.filter(({ name }) => record.made.includes(name) && !stays.has(name));
-    await Promise.all(ours.map(({ id }) => execution.engine.removeNode(id)));
+    await Promise.all(ours.map(({ id }) => execution.engine.nodes.remove(id)));
   }
   if (step.kind === 'networks') {
     const ours = found.networks.filter((network) => record.made.includes(network.name));
-    await Promise.all(ours.map((network) => execution.engine.removeNetwork(network.name)));
+    await Promise.all(ours.map((network) => execution.engine.networks.remove(network.name)));
   }
   record.made = [];
   return true;
@@ -55,11 +55,11 @@ export async function succeeds(command: NodeCommand | undefined, execution: Exec
   }
 }
 
-const timeoutIn = ({ engine }: Execution) => commandTimeout * (engine.traits.patience ?? 1);
+const timeoutIn = ({ engine }: Execution) => commandTimeout * (engine.traits.timeoutFactor ?? 1);
 
 async function startNodes(nodes: readonly string[], execution: Execution): Promise<boolean> {
   const ids = nodes.flatMap((node) => execution.ids.get(node) ?? []);
-  await Promise.all(ids.map((id) => execution.engine.start(id)));
+  await Promise.all(ids.map((id) => execution.engine.nodes.start(id)));
   return true;
 }
 
@@ -67,9 +67,9 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: Execution): 
   const { nodes } = await execution.engine.list(execution.lab);
   const gone = specs.filter(({ node }) => !nodes.some((one) => one.node === node));
   for (const spec of gone) {
-    const id = await execution.engine.createNode({ ...spec, takesOver: true }, AbortSignal.timeout(creationTimeout));
+    const id = await execution.engine.nodes.create({ ...spec, takesOver: true }, AbortSignal.timeout(creationTimeout));
     execution.ids.set(spec.node, id);
-    await execution.engine.start(id);
+    await execution.engine.nodes.start(id);
   }
   return gone.length > 0;
 }

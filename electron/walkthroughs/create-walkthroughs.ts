@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import { stateFolder } from '../lib/user-folders.ts';
-import type { Engine } from '../engines/engine.ts';
+import type { LabListing, NodeAccess } from '../engines/engine.ts';
 import { thisHost } from '../lib/host.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import type { Labs } from '../labs/labs.ts';
@@ -16,7 +16,7 @@ import { Walkthroughs } from './walkthroughs.ts';
 /** The walkthroughs of a workbench. Their progress is stored beside the history of drills. */
 export function createWalkthroughs(parts: {
   readonly client: Pick<Client, 'call' | 'subscribe'>;
-  readonly engine: Engine;
+  readonly engine: LabListing & NodeAccess;
   readonly labs: Labs;
   readonly recipes: ReadonlyMap<string, Recipe>;
   readonly terminals: LabShells;

@@ -61,7 +61,7 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
   await buildImage(engine, image);
   const lab = 'bench-many';
   const network = { name: `${lab}-mgmt`, lab, role: 'mgmt', subnet: '10.215.0.0/24', internal: true, labels: {} };
-  await engine.createNetwork(network, signal);
+  await engine.networks.create(network, signal);
   const spec = (number: number): NodeSpec => ({
     name: `${lab}-node-${number}`,
     lab,
@@ -80,8 +80,8 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
   for (const count of [3, 10, 30]) {
     const began = performance.now();
     const specs = Array.from({ length: count }, (_, index) => spec(index + 1));
-    const ids = await Promise.all(specs.map((one) => engine.createNode(one, new AbortController().signal)));
-    await Promise.all(ids.map((id) => engine.start(id)));
+    const ids = await Promise.all(specs.map((one) => engine.nodes.create(one, new AbortController().signal)));
+    await Promise.all(ids.map((id) => engine.nodes.start(id)));
     const started = performance.now();
     await engine.list(lab);
     const listed = performance.now();
@@ -90,11 +90,11 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
     where.push(
       `${count} nodes: started in ${Math.round(started - began)} ms, listed in ${Math.round(listed - started)} ms`,
     );
-    await Promise.all(ids.map((id) => engine.removeNode(id)));
+    await Promise.all(ids.map((id) => engine.nodes.remove(id)));
   }
   // They end with the cluster.
   for (let number = 1; number <= stopped; number += 2)
-    await Promise.all([number, number + 1].map((one) => engine.createNode(spec(one), signal)));
+    await Promise.all([number, number + 1].map((one) => engine.nodes.create(spec(one), signal)));
   const asked = performance.now();
   await engine.list(lab);
   const took = performance.now() - asked;

@@ -1,7 +1,7 @@
 import { chromiumPath } from '../chromium.ts';
 import { chromium, type Page } from '@playwright/test';
 import { StringDecoder } from 'node:string_decoder';
-import type { Engine } from '../../electron/engines/engine.ts';
+import type { NodeAccess } from '../../electron/engines/engine.ts';
 import { nodeTimers } from '../../electron/lib/node-timers.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
 import { startDoor } from './bench-backend.ts';
@@ -67,7 +67,7 @@ export async function benchLeader(): Promise<Result[]> {
 }
 
 /** Calls `onLeads` whenever this node's server says that it leads, and immediately if it already does. */
-async function monitor(engine: Engine, id: string, onLeads: () => void): Promise<JsonRpcSession> {
+async function monitor(engine: NodeAccess, id: string, onLeads: () => void): Promise<JsonRpcSession> {
   const attached = await engine.attach(id, ['socat', '-', 'UNIX-CONNECT:/var/run/ovn/ovnnb_db.sock'], { tty: false });
   const decoder = new StringDecoder();
   const session = new JsonRpcSession(

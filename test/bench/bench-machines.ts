@@ -53,12 +53,12 @@ async function deployDirectly({ client, workbench }: Subject): Promise<number> {
   );
   const begun = performance.now();
   for (const network of plan.flatMap((step) => (step.kind === 'networks' ? step.networks : [])))
-    await engine.createNetwork(network, signal);
+    await engine.networks.create(network, signal);
   const started = plan
     .flatMap((step) => (step.kind === 'nodes' ? step.nodes : []))
     .map(async (spec) => {
-      const id = await engine.createNode(spec, signal);
-      await engine.start(id);
+      const id = await engine.nodes.create(spec, signal);
+      await engine.nodes.start(id);
       const lines = commands.filter(({ node }) => node === spec.node).map(({ words }) => shellLine(words.map(String)));
       const { exitCode, stderr } = await engine.exec(id, ['sh', '-ec', lines.join('\n')], { timeout: 300_000 });
       if (exitCode !== 0) throw new Error(`${spec.node}: ${stderr}`);

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { currentEngine } from '../../electron/engines/routing/current-engine.ts';
+import { ConnectedEngine } from '../../electron/engines/routing/connected-engine.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/products/index.ts';
@@ -24,7 +24,7 @@ export class KillLab {
     if (recipe === undefined) throw new Error(`No recipe ${kind}.`);
     this.name = name;
     this.recipe = recipe;
-    this.engine = currentEngine(this.#watch);
+    this.engine = new ConnectedEngine(this.#watch).engine;
   }
 
   open(): Promise<unknown> {
@@ -40,8 +40,8 @@ export class KillLab {
   /** Names of the lab's containers, networks, volumes and snapshots. */
   async left(): Promise<readonly string[]> {
     const { nodes, networks } = await this.engine.list(this.name);
-    const volumes = await this.engine.volumes(this.name);
-    const snapshots = await this.engine.listSnapshots(this.name);
+    const volumes = await this.engine.volumes.list(this.name);
+    const snapshots = await this.engine.snapshots.list(this.name);
     return [...nodes, ...networks, ...snapshots].map(({ name }) => name).concat(volumes);
   }
 

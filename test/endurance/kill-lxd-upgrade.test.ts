@@ -23,7 +23,7 @@ test(
     const mark = `/var/lib/${recipe}/kept-by-test`;
     /** Creates the state after the fourth step, in case the signal did not arrive exactly then. */
     const removed = async (node: string) => {
-      await engine.removeNode((await found(node))?.id ?? '', { keepVolumes: true });
+      await engine.nodes.remove((await found(node))?.id ?? '', { keepVolumes: true });
       const { state, warnings } = await lab.inspect();
       const [first] = warnings.filter(({ code }) => code === 'member/no-container');
       expect({ state, node: first?.node }).toEqual({ state: 'incomplete', node });
@@ -31,7 +31,7 @@ test(
       expect((await quorate('exec', name, node, '--', 'ls', mark)).stdout.trim()).toBe(mark);
     };
     const images = async () => {
-      const ours = (await engine.listImages()).filter(({ usedBy }) =>
+      const ours = (await engine.images.list()).filter(({ usedBy }) =>
         usedBy.some((user) => user.startsWith(`${name}-`)),
       );
       return ours.map(({ tag }) => tag.replace(/:.*/, '')).toSorted();

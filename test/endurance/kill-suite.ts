@@ -92,7 +92,7 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
       await formed();
       await killedAt(lab, nodes, ['snapshot', 'take', name, 'late']);
       await lab.destroyed();
-      expect(await lab.engine.listSnapshots(name)).toEqual([]);
+      expect(await lab.engine.snapshots.list(name)).toEqual([]);
     });
 
     test(

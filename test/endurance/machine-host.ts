@@ -118,8 +118,8 @@ async function hostImage(signal: AbortSignal): Promise<string> {
     const tag = parent.replace('incus', 'test-host');
     const text = `FROM ${parent}\nRUN apt-get update && apt-get install -y --no-install-recommends ${packages} && apt-get clean\n`;
     const tar = Readable.from([await packTar([{ path: 'Dockerfile', content: Buffer.from(text), mode: 0o644 }])]);
-    if (!(await engine.hasImage(tag))) await engine.buildImage({ tag, tar }, () => undefined, signal);
-    await ensureImageDisk(engine, folders, tag, signal);
+    if (!(await engine.images.has(tag))) await engine.images.build({ tag, tar }, () => undefined, signal);
+    await ensureImageDisk(engine.images, folders, tag, signal);
     return tag;
   } finally {
     engine.close();

@@ -43,20 +43,20 @@ test('every killed daemon is restarted', async () => {
 });
 
 test('a cluster recovers after all nodes were stopped at the same time', async () => {
-  await Promise.all(each.map((k) => nodes.engine.stop(nodes.id(k), 10)));
-  await Promise.all(each.map((k) => nodes.engine.start(nodes.id(k))));
+  await Promise.all(each.map((k) => nodes.engine.nodes.stop(nodes.id(k), 10)));
+  await Promise.all(each.map((k) => nodes.engine.nodes.start(nodes.id(k))));
   await Promise.all(each.map((k) => nodes.ok(k, 'microovn', 'waitready', '-t', '30')));
   await settles();
 });
 
 test('commands fail with an error message without a majority, and work again with one', async () => {
-  await Promise.all([2, 3].map((k) => nodes.engine.kill(nodes.id(k))));
+  await Promise.all([2, 3].map((k) => nodes.engine.nodes.kill(nodes.id(k))));
   const words = 'Error: Failed to get cluster members: context deadline exceeded\n';
   await nodes.lists(1, words);
   const began = Date.now();
   expect(await nodes.fails(1, 'microovn', 'cluster', 'add', 'node-9')).toContain('context deadline exceeded');
   expect(Date.now() - began).toBeLessThan(30_000);
-  await Promise.all([2, 3].map((k) => nodes.engine.start(nodes.id(k))));
+  await Promise.all([2, 3].map((k) => nodes.engine.nodes.start(nodes.id(k))));
   await settles();
 });
 
@@ -84,14 +84,14 @@ test('a node whose join was interrupted can join', async () => {
 });
 
 test('a voter that stays offline is replaced, and has no vote when it comes back', async () => {
-  await nodes.engine.kill(nodes.id(3));
+  await nodes.engine.nodes.kill(nodes.id(3));
   await nodes.lists(
     1,
     'node-1 voter ONLINE, node-2 voter ONLINE, node-3 spare UNREACHABLE, node-4 voter ONLINE',
     60_000,
   );
   await nodes.settles(() => nodes.servers(4, 'cluster'), '11 12 14');
-  await nodes.engine.start(nodes.id(3));
+  await nodes.engine.nodes.start(nodes.id(3));
   await nodes.lists(3, 'node-1 voter ONLINE, node-2 voter ONLINE, node-3 stand-by ONLINE, node-4 voter ONLINE', 60_000);
   await nodes.settles(
     () => nodes.ok(3, 'ovsdb-client', 'list-dbs', 'unix:/var/snap/microovn/common/run/cluster/db.sock'),
@@ -120,7 +120,7 @@ test('there are three voters again after a database server was removed by hand',
 });
 
 test('an offline member can only be removed with --force', async () => {
-  await nodes.engine.kill(nodes.id(4));
+  await nodes.engine.nodes.kill(nodes.id(4));
   expect(await nodes.fails(1, 'microovn', 'cluster', 'remove', 'node-4')).toMatch(
     /^Error: .*https:\/\/10\.235\.1\.14:6686\/core\/internal\/hooks\//,
   );
@@ -130,7 +130,7 @@ test('an offline member can only be removed with --force', async () => {
 });
 
 test('a member that was removed by force says what to do when it comes back, and can then join again', async () => {
-  await nodes.engine.start(nodes.id(4));
+  await nodes.engine.nodes.start(nodes.id(4));
   await nodes.ok(4, 'microovn', 'waitready', '-t', '30');
   const words =
     'node-4 was removed from the cluster by force. To let it join again, reset it first with ' +

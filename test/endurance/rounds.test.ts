@@ -29,10 +29,11 @@ const client = new RpcClient(near);
 
 beforeAll(() => client.call('engine.look', {}));
 afterAll(async () => {
-  const { nodes, networks } = await workbench.engine.list(lab);
-  for (const { id } of nodes) await workbench.engine.removeNode(id);
-  for (const name of await workbench.engine.volumes(lab)) await workbench.engine.removeVolume(name);
-  for (const { name } of networks) await workbench.engine.removeNetwork(name);
+  const engine = await workbench.engine.of(lab);
+  const { nodes, networks } = await engine.list(lab);
+  for (const { id } of nodes) await engine.nodes.remove(id);
+  for (const name of await engine.volumes.list(lab)) await engine.volumes.remove(name);
+  for (const { name } of networks) await engine.networks.remove(name);
   client.close();
   await workbench.close();
 });

@@ -9,8 +9,8 @@ export function testCommands(at: ContractLab): void {
     let id = '';
     beforeAll(async () => {
       await at.twoNetworks();
-      id = await at.engine.createNode(at.spec('node-1'), signal);
-      await at.engine.start(id);
+      id = await at.engine.nodes.create(at.spec('node-1'), signal);
+      await at.engine.nodes.start(id);
     });
     afterAll(() => at.clear());
 
@@ -36,7 +36,7 @@ export function testCommands(at: ContractLab): void {
       const began = Date.now();
       const result = await at.engine.exec(id, ['sleep', '4241'], { timeout: 300 });
       expect(result).toMatchObject({ timedOut: true });
-      expect(Date.now() - began).toBeLessThan(3000 * at.patience);
+      expect(Date.now() - began).toBeLessThan(3000 * at.timeoutFactor);
     });
 
     it('ends a command when its signal fires', async () => {
@@ -72,10 +72,10 @@ export function testCommands(at: ContractLab): void {
     it('an attached command ends without an exit code if the node is killed', async () => {
       const attached = await at.engine.attach(id, ['cat'], { tty: false });
       const ended = new Promise<number | null>((resolve) => attached.onEnd(resolve));
-      await at.engine.kill(id);
+      await at.engine.nodes.kill(id);
       expect(await ended).toBeNull();
       await expect(at.engine.attach(id, ['cat'], { tty: false })).rejects.toMatchObject({ code: 'node/not-running' });
-      await at.engine.start(id);
+      await at.engine.nodes.start(id);
     });
 
     it('copies files into and out of a node', async () => {

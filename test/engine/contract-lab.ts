@@ -30,8 +30,8 @@ export class ContractLab {
   }
 
   /** How many times as long as on Docker anything may take. */
-  get patience(): number {
-    return this.engine.traits.patience ?? 1;
+  get timeoutFactor(): number {
+    return this.engine.traits.timeoutFactor ?? 1;
   }
 
   /** How a node's first process ended, as far as the engine tells: Incus does not. */
@@ -79,8 +79,8 @@ export class ContractLab {
   }
 
   async twoNetworks(): Promise<void> {
-    await this.engine.createNetwork(this.network('mgmt', 31), signal);
-    await this.engine.createNetwork(this.network('underlay', 32, true), signal);
+    await this.engine.networks.create(this.network('mgmt', 31), signal);
+    await this.engine.networks.create(this.network('underlay', 32, true), signal);
   }
 
   /** A node as the engine lists it. */
@@ -92,12 +92,12 @@ export class ContractLab {
 
   async removeNodes(): Promise<void> {
     const { nodes } = await this.engine.list(this.lab);
-    await Promise.all(nodes.map(({ id }) => this.engine.removeNode(id)));
+    await Promise.all(nodes.map(({ id }) => this.engine.nodes.remove(id)));
   }
 
   async clear(): Promise<void> {
     await this.removeNodes();
-    for (const each of (await this.engine.list(this.lab)).networks) await this.engine.removeNetwork(each.name);
+    for (const each of (await this.engine.list(this.lab)).networks) await this.engine.networks.remove(each.name);
   }
 
   #opened(): Subject {

@@ -10,62 +10,62 @@ export function testData(at: ContractLab): void {
     const data = { name: `${lab}-node-1-data`, path: '/var/lib/data' };
     const withData = (change: Partial<NodeSpec> = {}) => at.spec('node-1', { volumes: [data], ...change });
     const content = async (id: string) => {
-      await at.engine.start(id);
+      await at.engine.nodes.start(id);
       const bytes = await at.engine.copyFrom(id, '/var/lib/data/a');
       return bytes === null ? null : Buffer.from(bytes).toString();
     };
     beforeAll(() => at.twoNetworks());
     afterEach(async () => {
       await at.removeNodes();
-      for (const volume of await at.engine.volumes(lab)) await at.engine.removeVolume(volume);
+      for (const volume of await at.engine.volumes.list(lab)) await at.engine.volumes.remove(volume);
     });
     afterAll(() => at.clear());
 
     it('is kept without its container on request, and otherwise removed with it', async () => {
-      const first = await at.engine.createNode(withData(), signal);
-      await at.engine.start(first);
+      const first = await at.engine.nodes.create(withData(), signal);
+      await at.engine.nodes.start(first);
       await at.engine.copyInto(first, [{ path: '/var/lib/data/a', content: 'kept', mode: 0o600 }]);
-      expect(await at.engine.volumes(lab)).toEqual([data.name]);
-      await at.engine.removeNode(first, { keepVolumes: true });
-      expect(await at.engine.volumes(lab)).toEqual([data.name]);
+      expect(await at.engine.volumes.list(lab)).toEqual([data.name]);
+      await at.engine.nodes.remove(first, { keepVolumes: true });
+      expect(await at.engine.volumes.list(lab)).toEqual([data.name]);
 
-      const second = await at.engine.createNode(withData({ takesOver: true }), signal);
+      const second = await at.engine.nodes.create(withData({ takesOver: true }), signal);
       expect(await content(second)).toBe('kept');
-      await at.engine.removeNode(second);
-      expect(await at.engine.volumes(lab)).toEqual([]);
+      await at.engine.nodes.remove(second);
+      expect(await at.engine.volumes.list(lab)).toEqual([]);
     });
 
     it('keeps the label of a node that was added later, and can be read before the new container runs', async () => {
       const added = async (id: string) => (await at.engine.look(id))?.labels[label.added];
-      const first = await at.engine.createNode(withData({ labels: { [label.added]: 'yes' } }), signal);
-      await at.engine.start(first);
+      const first = await at.engine.nodes.create(withData({ labels: { [label.added]: 'yes' } }), signal);
+      await at.engine.nodes.start(first);
       await at.engine.copyInto(first, [{ path: '/var/lib/data/a', content: 'kept', mode: 0o600 }]);
-      await at.engine.removeNode(first, { keepVolumes: true });
-      const second = await at.engine.createNode(withData({ takesOver: true }), signal);
+      await at.engine.nodes.remove(first, { keepVolumes: true });
+      const second = await at.engine.nodes.create(withData({ takesOver: true }), signal);
       expect(await added(second)).toBe('yes');
       const bytes = await at.engine.copyFrom(second, '/var/lib/data/a');
       expect(Buffer.from(bytes ?? []).toString()).toBe('kept');
-      await at.engine.removeNode(second);
-      expect(await added(await at.engine.createNode(withData({ takesOver: true }), signal))).toBeUndefined();
+      await at.engine.nodes.remove(second);
+      expect(await added(await at.engine.nodes.create(withData({ takesOver: true }), signal))).toBeUndefined();
     });
 
     it('is empty for a new node, even if an old volume of that name exists', async () => {
-      const first = await at.engine.createNode(withData(), signal);
-      await at.engine.start(first);
+      const first = await at.engine.nodes.create(withData(), signal);
+      await at.engine.nodes.start(first);
       await at.engine.copyInto(first, [{ path: '/var/lib/data/a', content: 'old', mode: 0o600 }]);
-      await at.engine.removeNode(first, { keepVolumes: true });
-      expect(await content(await at.engine.createNode(withData(), signal))).toBeNull();
+      await at.engine.nodes.remove(first, { keepVolumes: true });
+      expect(await content(await at.engine.nodes.create(withData(), signal))).toBeNull();
     });
 
     it('cannot be taken over by another node, and is removed if its node cannot be created', async () => {
-      const first = await at.engine.createNode(withData(), signal);
+      const first = await at.engine.nodes.create(withData(), signal);
       const other = at.spec('node-2', { volumes: [data], takesOver: true });
-      await expect(at.engine.createNode(other, signal)).rejects.toMatchObject({ code: 'engine/conflict' });
-      await at.engine.removeNode(first);
-      await expect(at.engine.createNode(withData({ image: 'quorate/none:1' }), signal)).rejects.toMatchObject({
+      await expect(at.engine.nodes.create(other, signal)).rejects.toMatchObject({ code: 'engine/conflict' });
+      await at.engine.nodes.remove(first);
+      await expect(at.engine.nodes.create(withData({ image: 'quorate/none:1' }), signal)).rejects.toMatchObject({
         code: 'image/unavailable',
       });
-      expect(await at.engine.volumes(lab)).toEqual([]);
+      expect(await at.engine.volumes.list(lab)).toEqual([]);
     });
   });
 }

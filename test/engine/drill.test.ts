@@ -54,8 +54,8 @@ async function leader(): Promise<string> {
  */
 async function repairAll(): Promise<void> {
   for (const { id, state } of (await lab.engine.list(name)).nodes) {
-    if (state === 'paused') await lab.engine.unpause(id);
-    if (state === 'stopped') await lab.engine.start(id);
+    if (state === 'paused') await lab.engine.nodes.unpause(id);
+    if (state === 'stopped') await lab.engine.nodes.start(id);
   }
   for (const node of await lab.nodes())
     await until(async () => {

@@ -75,7 +75,7 @@ eachSubject(engines, ({ name }) => {
   async function left(): Promise<readonly string[]> {
     const { engine, close } = await opened();
     const { nodes, networks } = await engine.list(lab);
-    const volumes = await engine.volumes(lab);
+    const volumes = await engine.volumes.list(lab);
     await close();
     return [...nodes.map((node) => node.name), ...networks.map((network) => network.name), ...volumes];
   }
@@ -84,7 +84,7 @@ eachSubject(engines, ({ name }) => {
   async function copyImage(folder: string): Promise<void> {
     const { engine, close } = await opened();
     const tag = await new Images({ engine, resources }).tag(folder);
-    const isThere = await engine.hasImage(tag);
+    const isThere = await engine.images.has(tag);
     await close();
     if (isThere || name === 'docker') return;
     const save = spawn('docker', ['save', tag], { stdio: ['ignore', 'pipe', 'ignore'] });

@@ -67,9 +67,9 @@ it('another user can neither see the lab nor kill its nodes', async () => {
   await cluster.hosts.ok(1, 'incus project create other -c restricted=true');
   const access = await cluster.addRemote('other', 'other');
   for (const project of ['other', 'tests']) {
-    const engine = createIncusEngine({ ...access, project }, cluster.hosts.engine);
+    const engine = createIncusEngine({ ...access, project }, cluster.hosts.engine.images);
     expect((await engine.list()).nodes).toEqual([]);
-    await expect(engine.kill(`${lab}-node-1`)).rejects.toThrow(project === 'other' ? 'not found' : 'permission');
+    await expect(engine.nodes.kill(`${lab}-node-1`)).rejects.toThrow(project === 'other' ? 'not found' : 'permission');
     engine.close();
   }
 });

@@ -16,17 +16,17 @@ eachSubject(await findSubjects(), ({ open }) => {
     close = () => subject.close();
   });
   afterAll(async () => {
-    await engine.removeImage(tag);
+    await engine.images.remove(tag);
     await close();
   });
 
   it('an imported file system becomes an image with exactly this name and tag', async () => {
     const tar = Readable.from([await packTar([{ path: 'etc/a', content: Buffer.from('a'), mode: 0o644 }])]);
-    await engine.importImage({ tag, tar }, new AbortController().signal);
+    await engine.images.import({ tag, tar }, new AbortController().signal);
     const [name = ''] = tag.split(':');
-    expect((await engine.listImages()).map((image) => image.tag).filter((each) => each.startsWith(name))).toEqual([
+    expect((await engine.images.list()).map((image) => image.tag).filter((each) => each.startsWith(name))).toEqual([
       tag,
     ]);
-    expect(await engine.hasImage(tag)).toBe(true);
+    expect(await engine.images.has(tag)).toBe(true);
   });
 });

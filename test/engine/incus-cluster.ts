@@ -100,7 +100,7 @@ export class IncusCluster {
   }
 
   async engine(): Promise<Engine> {
-    return createIncusEngine(await this.addRemote('tests'), this.hosts.engine);
+    return createIncusEngine(await this.addRemote('tests'), this.hosts.engine.images);
   }
 
   async close(): Promise<void> {
@@ -123,7 +123,7 @@ export const incusCluster: SubjectSource = {
       image,
       close: async () => {
         engine.close();
-        await cluster.hosts.engine.removeImage(image);
+        await cluster.hosts.engine.images.remove(image);
         await cluster.close();
       },
     };

@@ -84,13 +84,13 @@ const left = async (lab: string) => {
   return [
     ...nodes.map(({ name }) => name),
     ...networks.map(({ name }) => name),
-    ...(await engine.volumes(lab)),
+    ...(await engine.volumes.list(lab)),
   ].toSorted();
 };
 
 async function removeAll(): Promise<void> {
   for (const lab of [one, other]) if ((await left(lab)).length > 0) await quorate('destroy', lab, '--yes');
-  await engine.removeNetwork(foreign);
+  await engine.networks.remove(foreign);
 }
 
 /** Names and ids of all objects. They stay the same unless an object is removed and created again. */
@@ -122,7 +122,7 @@ it.each(pairs)(
   'two labs of $recipe that are deployed at the same time, next to an existing network, do not affect each other',
   { timeout: 240_000 },
   async ({ recipe, roles, list, secret, token, join, asks }) => {
-    const used = [...(await hostSubnets()), ...(await engine.subnets())];
+    const used = [...(await hostSubnets()), ...(await engine.networks.subnets())];
     // Occupy the last of the subnets that would be chosen next, so that a recipe with two must skip the whole pair.
     const next = chooseSubnets(used, roles);
     await run('docker', ['network', 'create', '--subnet', `${next[roles.at(-1) ?? '']}.0/24`, foreign]);
@@ -162,7 +162,7 @@ it.each(pairs)(
     await answer('destroy', one, '--yes');
     expect(await left(one)).toEqual([]);
     expect({ found: identity(await engine.list(other)), health: await health(other) }).toEqual(before);
-    expect((await engine.subnets()).filter(({ name }) => name === foreign)).toHaveLength(1);
+    expect((await engine.networks.subnets()).filter(({ name }) => name === foreign)).toHaveLength(1);
   },
 );
 

@@ -13,7 +13,7 @@ export function testLife(at: ContractLab): void {
     afterAll(() => at.clear());
 
     it('is created with its labels and static addresses, but not started', async () => {
-      const id = await at.engine.createNode(at.spec('node-1'), signal);
+      const id = await at.engine.nodes.create(at.spec('node-1'), signal);
       expect(await at.found(id)).toMatchObject({
         name: `${lab}-node-1`,
         lab,
@@ -35,19 +35,21 @@ export function testLife(at: ContractLab): void {
     });
 
     it('is listed as a user of its image, which cannot be removed meanwhile', async () => {
-      const users = async () => (await at.engine.listImages()).find(({ tag }) => tag === at.image)?.usedBy;
+      const users = async () => (await at.engine.images.list()).find(({ tag }) => tag === at.image)?.usedBy;
       expect(await users()).not.toContain(`${lab}-node-1`);
-      await at.engine.createNode(at.spec('node-1'), signal);
+      await at.engine.nodes.create(at.spec('node-1'), signal);
       expect(await users()).toContain(`${lab}-node-1`);
-      await expect(at.engine.removeImage(at.image)).rejects.toMatchObject({ code: 'engine/conflict' });
-      expect(await at.engine.hasImage(at.image)).toBe(true);
+      await expect(at.engine.images.remove(at.image)).rejects.toMatchObject({ code: 'engine/conflict' });
+      expect(await at.engine.images.has(at.image)).toBe(true);
     });
 
     it('is not created if its name is taken or its image is missing', async () => {
-      await at.engine.createNode(at.spec('node-1'), signal);
-      await expect(at.engine.createNode(at.spec('node-1'), signal)).rejects.toMatchObject({ code: 'engine/conflict' });
+      await at.engine.nodes.create(at.spec('node-1'), signal);
+      await expect(at.engine.nodes.create(at.spec('node-1'), signal)).rejects.toMatchObject({
+        code: 'engine/conflict',
+      });
       const noImage = at.spec('node-2', { image: 'quorate/none:00000000' });
-      await expect(at.engine.createNode(noImage, signal)).rejects.toMatchObject({ code: 'image/unavailable' });
+      await expect(at.engine.nodes.create(noImage, signal)).rejects.toMatchObject({ code: 'image/unavailable' });
       expect((await at.engine.list(lab)).nodes.map(({ node }) => node)).toEqual(['node-1']);
     });
 
@@ -57,70 +59,71 @@ export function testLife(at: ContractLab): void {
         { name: `${lab}-none`, address: '10.213.1.1' },
       ];
       // Docker checks this when the node starts, Podman when it is created.
-      const begin = async () => at.engine.start(await at.engine.createNode(at.spec('node-1', { networks }), signal));
+      const begin = async () =>
+        at.engine.nodes.start(await at.engine.nodes.create(at.spec('node-1', { networks }), signal));
       await expect(begin()).rejects.toMatchObject({ code: 'engine/not-found' });
     });
 
     it('can be started, stopped, killed and removed, each also twice in a row', async () => {
       const before = Date.now();
-      const id = await at.engine.createNode(at.spec('node-1'), signal);
-      await at.engine.start(id);
-      await at.engine.start(id);
+      const id = await at.engine.nodes.create(at.spec('node-1'), signal);
+      await at.engine.nodes.start(id);
+      await at.engine.nodes.start(id);
       const running = await at.found(id);
       expect(running).toMatchObject({ state: 'running', exitCode: null });
       // With Docker Desktop, the engine can have a different clock.
       expect(running.since).toBeGreaterThanOrEqual(before - 1000);
-      await at.engine.stop(id, 5);
-      await at.engine.stop(id, 5);
+      await at.engine.nodes.stop(id, 5);
+      await at.engine.nodes.stop(id, 5);
       expect(await at.found(id)).toMatchObject({ state: 'stopped', exitCode: at.exitCode(143) });
-      await at.engine.start(id);
+      await at.engine.nodes.start(id);
       expect((await at.found(id)).state).toBe('running');
-      await at.engine.kill(id);
-      await at.engine.kill(id);
+      await at.engine.nodes.kill(id);
+      await at.engine.nodes.kill(id);
       expect(await at.found(id)).toMatchObject({
         state: 'stopped',
         exitCode: at.exitCode(137),
         attached: running.attached,
       });
-      await at.engine.removeNode(id);
-      await at.engine.removeNode(id);
+      await at.engine.nodes.remove(id);
+      await at.engine.nodes.remove(id);
       expect((await at.engine.list(lab)).nodes).toEqual([]);
     });
 
     it('can be paused and resumed; while it is paused, it runs no commands, but can be killed and removed', async () => {
-      const id = await at.engine.createNode(at.spec('node-1'), signal);
-      await expect(at.engine.pause(id)).rejects.toMatchObject({ code: 'node/not-running' });
-      await at.engine.start(id);
-      await at.engine.pause(id);
-      await at.engine.pause(id);
+      const id = await at.engine.nodes.create(at.spec('node-1'), signal);
+      await expect(at.engine.nodes.pause(id)).rejects.toMatchObject({ code: 'node/not-running' });
+      await at.engine.nodes.start(id);
+      await at.engine.nodes.pause(id);
+      await at.engine.nodes.pause(id);
       expect((await at.found(id)).state).toBe('paused');
       await expect(at.engine.exec(id, ['true'], { timeout: 5000 })).rejects.toMatchObject({ code: 'node/not-running' });
-      await at.engine.unpause(id);
-      await at.engine.unpause(id);
+      await at.engine.nodes.unpause(id);
+      await at.engine.nodes.unpause(id);
       expect((await at.found(id)).state).toBe('running');
-      await at.engine.pause(id);
-      await at.engine.kill(id);
+      await at.engine.nodes.pause(id);
+      await at.engine.nodes.kill(id);
       expect(await at.found(id)).toMatchObject({ state: 'stopped', exitCode: at.exitCode(137) });
-      await at.engine.start(id);
-      await at.engine.pause(id);
-      await at.engine.removeNode(id);
+      await at.engine.nodes.start(id);
+      await at.engine.nodes.pause(id);
+      await at.engine.nodes.remove(id);
       expect((await at.engine.list(lab)).nodes).toEqual([]);
     });
 
     it('gets the same address back after it was disconnected from a network, even if it is stopped', async () => {
-      const id = await at.engine.createNode(at.spec('node-1'), signal);
-      await at.engine.start(id);
+      const id = await at.engine.nodes.create(at.spec('node-1'), signal);
+      await at.engine.nodes.start(id);
       const whole = (await at.found(id)).attached;
-      await at.engine.disconnect(id, mgmt);
-      await at.engine.disconnect(id, mgmt);
+      await at.engine.nodes.disconnect(id, mgmt);
+      await at.engine.nodes.disconnect(id, mgmt);
       expect((await at.found(id)).attached).toEqual([{ network: underlay, address: `${net}.32.11` }]);
-      await at.engine.connect(id, mgmt, `${net}.31.11`);
-      await at.engine.connect(id, mgmt, `${net}.31.11`);
+      await at.engine.nodes.connect(id, mgmt, `${net}.31.11`);
+      await at.engine.nodes.connect(id, mgmt, `${net}.31.11`);
       expect((await at.found(id)).attached).toEqual(whole);
-      await at.engine.kill(id);
-      await at.engine.disconnect(id, underlay);
-      await at.engine.connect(id, underlay, `${net}.32.11`);
-      await at.engine.start(id);
+      await at.engine.nodes.kill(id);
+      await at.engine.nodes.disconnect(id, underlay);
+      await at.engine.nodes.connect(id, underlay, `${net}.32.11`);
+      await at.engine.nodes.start(id);
       expect((await at.found(id)).attached).toEqual(whole);
     });
 
@@ -135,14 +138,14 @@ export function testLife(at: ContractLab): void {
       );
       const steps: (readonly [string, () => Promise<unknown>])[] = [];
       let id = '';
-      steps.push(['create', async () => (id = await at.engine.createNode(at.spec('node-1'), signal))]);
-      steps.push(['start', () => at.engine.start(id)]);
-      steps.push(['disconnect', () => at.engine.disconnect(id, mgmt)]);
-      steps.push(['connect', () => at.engine.connect(id, mgmt, `${net}.31.11`)]);
-      steps.push(['pause', () => at.engine.pause(id)]);
-      steps.push(['unpause', () => at.engine.unpause(id)]);
-      steps.push(['die', () => at.engine.kill(id)]);
-      steps.push(['destroy', () => at.engine.removeNode(id)]);
+      steps.push(['create', async () => (id = await at.engine.nodes.create(at.spec('node-1'), signal))]);
+      steps.push(['start', () => at.engine.nodes.start(id)]);
+      steps.push(['disconnect', () => at.engine.nodes.disconnect(id, mgmt)]);
+      steps.push(['connect', () => at.engine.nodes.connect(id, mgmt, `${net}.31.11`)]);
+      steps.push(['pause', () => at.engine.nodes.pause(id)]);
+      steps.push(['unpause', () => at.engine.nodes.unpause(id)]);
+      steps.push(['die', () => at.engine.nodes.kill(id)]);
+      steps.push(['destroy', () => at.engine.nodes.remove(id)]);
       let from = 0;
       for (const [action, act] of steps) {
         await act();
@@ -162,12 +165,12 @@ export function testLife(at: ContractLab): void {
       }
       stop.abort();
       const seen = events.length;
-      await at.engine.createNode(at.spec('node-2'), signal);
+      await at.engine.nodes.create(at.spec('node-2'), signal);
       expect([events.length, ends]).toEqual([seen, 0]);
     });
 
     it('is listed with its own lab and with all labs, but not with another one', async () => {
-      const id = await at.engine.createNode(at.spec('node-1'), signal);
+      const id = await at.engine.nodes.create(at.spec('node-1'), signal);
       expect((await at.engine.list(`${lab}-other`)).nodes).toEqual([]);
       const all = await at.engine.list();
       expect(all.missing).toEqual([]);

@@ -40,7 +40,7 @@ export class LxdNodes {
     const nodes = new LxdNodes(engine, new Images({ engine, resources }), dialects[kind], net);
     const { lab } = nodes;
     const network = { name: `${lab}-mgmt`, lab, role: 'mgmt', subnet: `${net}.0/24`, internal };
-    await engine.createNetwork({ ...network, labels: { [label.lab]: lab } }, AbortSignal.timeout(30_000));
+    await engine.networks.create({ ...network, labels: { [label.lab]: lab } }, AbortSignal.timeout(30_000));
     return nodes;
   }
 
@@ -53,7 +53,7 @@ export class LxdNodes {
     const node = `node-${k}`;
     const { lab } = this;
     const signal = AbortSignal.timeout(110_000);
-    const id = await this.engine.createNode(
+    const id = await this.engine.nodes.create(
       {
         name: `${lab}-${node}`,
         lab,
@@ -71,7 +71,7 @@ export class LxdNodes {
       signal,
     );
     this.#ids.set(k, id);
-    await this.engine.start(id);
+    await this.engine.nodes.start(id);
   }
 
   id(k: number): string {
@@ -129,8 +129,8 @@ profiles:
   }
 
   async close(): Promise<void> {
-    for (const id of this.#ids.values()) await this.engine.removeNode(id);
-    await this.engine.removeNetwork(`${this.lab}-mgmt`);
+    for (const id of this.#ids.values()) await this.engine.nodes.remove(id);
+    await this.engine.networks.remove(`${this.lab}-mgmt`);
     this.engine.close();
   }
 }

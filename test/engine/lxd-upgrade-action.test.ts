@@ -21,14 +21,18 @@ beforeAll(async () => {
 afterAll(async () => {
   await quorate('destroy', lab, '--yes');
   const { nodes, networks } = await engine.list(lab);
-  const left = [...nodes.map(({ name }) => name), ...networks.map(({ name }) => name), ...(await engine.volumes(lab))];
+  const left = [
+    ...nodes.map(({ name }) => name),
+    ...networks.map(({ name }) => name),
+    ...(await engine.volumes.list(lab)),
+  ];
   engine.close();
   expect(left).toEqual([]);
 });
 
 it('an upgrade of Incus, member by member, shows which ones are Blocked', { timeout: 400_000 }, async () => {
   expect(await quorate('deploy', 'incus', '--name', lab, '--nodes', '2')).toMatchObject({ exitCode: 0 });
-  expect(await engine.volumes(lab)).toEqual([`${lab}-node-1-data`, `${lab}-node-2-data`]);
+  expect(await engine.volumes.list(lab)).toEqual([`${lab}-node-1-data`, `${lab}-node-2-data`]);
   await quorate('exec', lab, 'node-1', '--', 'incus', 'config', 'set', 'user.kept', 'yes');
 
   const first = await quorate('do', lab, 'upgrade', 'node-2', '--yes');
@@ -51,7 +55,7 @@ it('an upgrade of Incus, member by member, shows which ones are Blocked', { time
 it('finishing a lab replaces lost containers with the right version, but not those of removed members', async () => {
   const version = async () => (await quorate('exec', lab, 'node-1', '--', 'incus', '--version')).stdout;
   const before = await version();
-  for (const { id } of (await engine.list(lab)).nodes) await engine.removeNode(id, { keepVolumes: true });
+  for (const { id } of (await engine.list(lab)).nodes) await engine.nodes.remove(id, { keepVolumes: true });
   expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0 });
   expect(await version()).toBe(before);
   await shows(...online);
@@ -61,8 +65,8 @@ it('finishing a lab replaces lost containers with the right version, but not tho
   expect(removed).toMatchObject({ exitCode: 0 });
   const { nodes } = await engine.list(lab);
   for (const { id, node } of nodes)
-    await (node === 'node-2' ? engine.removeNode(id, { keepVolumes: true }) : engine.stop(id, 10));
-  expect(await engine.volumes(lab)).toContain(`${lab}-node-2-data`);
+    await (node === 'node-2' ? engine.nodes.remove(id, { keepVolumes: true }) : engine.nodes.stop(id, 10));
+  expect(await engine.volumes.list(lab)).toContain(`${lab}-node-2-data`);
   expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0 });
   await shows(['node-1', 'Online', 'Fully operational']);
   expect((await engine.list(lab)).nodes.map(({ node }) => node)).toEqual(['node-1']);

@@ -48,8 +48,8 @@ it('an upgrade of LXD, member by member, keeps the data', { timeout: 400_000 }, 
       `${admin.join(' ')} sql global 'SELECT schema, api_extensions FROM nodes ORDER BY id' | tr -dc '0-9\\n' | grep .`,
     );
   const upgrade = async (k: number) => {
-    await cluster.engine.stop(cluster.id(k), 20);
-    await cluster.engine.removeNode(cluster.id(k), { keepVolumes: true });
+    await cluster.engine.nodes.stop(cluster.id(k), 20);
+    await cluster.engine.nodes.remove(cluster.id(k), { keepVolumes: true });
     await cluster.add(k, { needs, image: 'lxd-next', takesOver: true });
   };
   expect(await members(1)).toEqual([

@@ -176,11 +176,11 @@ test('with two members, the only voter passes its vote to the other one when it 
 
 test('with two members, the only voter cannot leave while the other one is paused, and the last member cannot leave at all', async () => {
   const [voter, spare] = await ofTwo([2, 3]);
-  await nodes.engine.pause(nodes.id(spare));
+  await nodes.engine.nodes.pause(nodes.id(spare));
   expect(await nodes.fails(voter, 'microovn', 'cluster', 'remove', `node-${voter}`)).toBe(
     'Error: Found no voters to transfer leadership to',
   );
-  await nodes.engine.unpause(nodes.id(spare));
+  await nodes.engine.nodes.unpause(nodes.id(spare));
   expect(await ofTwo([2, 3])).toEqual([voter, spare]);
   await nodes.ok(voter, 'microovn', 'cluster', 'remove', `node-${spare}`);
   await nodes.lists(voter, `node-${voter} voter ONLINE`);

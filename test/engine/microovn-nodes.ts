@@ -29,7 +29,7 @@ export class MicroovnNodes {
       const name = `${nodes.lab}-${role}`;
       const subnet = `${net}.${third}.0/24`;
       const labels = { [label.lab]: nodes.lab, [label.role]: role };
-      await engine.createNetwork({ name, lab: nodes.lab, role, subnet, internal: role !== 'mgmt', labels }, signal);
+      await engine.networks.create({ name, lab: nodes.lab, role, subnet, internal: role !== 'mgmt', labels }, signal);
     }
     await Promise.all(Array.from({ length: count }, (_, i) => nodes.add(i + 1)));
     return nodes;
@@ -39,7 +39,7 @@ export class MicroovnNodes {
   async add(k: number): Promise<void> {
     const node = `node-${k}`;
     const [mgmt, underlay] = [`${this.net}.1.${10 + k}`, `${this.net}.2.${10 + k}`];
-    const id = await this.engine.createNode(
+    const id = await this.engine.nodes.create(
       {
         name: `${this.lab}-${node}`,
         lab: this.lab,
@@ -58,7 +58,7 @@ export class MicroovnNodes {
       AbortSignal.timeout(30_000),
     );
     this.#ids.set(node, id);
-    await this.engine.start(id);
+    await this.engine.nodes.start(id);
     await this.ok(k, 'microovn', 'waitready', '-t', '30');
   }
 
@@ -187,8 +187,8 @@ export class MicroovnNodes {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#ids.values()].map((id) => this.engine.removeNode(id)));
-    for (const role of ['mgmt', 'underlay']) await this.engine.removeNetwork(`${this.lab}-${role}`);
+    await Promise.all([...this.#ids.values()].map((id) => this.engine.nodes.remove(id)));
+    for (const role of ['mgmt', 'underlay']) await this.engine.networks.remove(`${this.lab}-${role}`);
     this.engine.close();
   }
 }

@@ -26,12 +26,12 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
   };
   /** Command lines of all processes in the node. */
   const processes = () => run('head -v -c 4096 /proc/[0-9]*/cmdline 2>/dev/null | tr "\\0" " "; true');
-  const patience = () => current().engine.traits.patience ?? 1;
+  const timeoutFactor = () => current().engine.traits.timeoutFactor ?? 1;
   const isGone = (words: string) =>
     until(
       async () => ((await processes()).split('\n').some((line) => line.startsWith(words)) ? null : true),
       () => words,
-      4000 * patience(),
+      4000 * timeoutFactor(),
     );
   const gather = (attached: Attached) => {
     const got = { text: '', bytes: 0, ended: new Promise<number | null>((resolve) => attached.onEnd(resolve)) };
@@ -202,7 +202,7 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       attached.pause();
       const began = Date.now();
       await attached.kill();
-      expect(Date.now() - began).toBeLessThan(3000 * patience());
+      expect(Date.now() - began).toBeLessThan(3000 * timeoutFactor());
       await isGone('yes');
     });
 

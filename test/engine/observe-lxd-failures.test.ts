@@ -15,13 +15,13 @@ test('shows that a paused node does not respond, and when it last did', async ()
   await healthy();
   const before = Date.now();
   const name = aFollower();
-  await engine.pause(node(name).id);
+  await engine.nodes.pause(node(name).id);
   await seen((now) => (now.nodes.find((one) => one.name === name)?.state === 'paused' ? null : 'not paused yet'));
   expect(replica(name)).toMatchObject({ kind: 'frozen', answers: false, role: 'voter' });
   expect(quorumOf(database())).toMatchObject({ state: 'quorum', answering: 2, canLose: 0 });
   expect(node(name).answers).toMatchObject({ answers: false, observedAt: expect.any(Number) });
   expect(node(name).answers.observedAt).toBeGreaterThan(before - 5000);
-  await engine.unpause(node(name).id);
+  await engine.nodes.unpause(node(name).id);
   await healthy();
 });
 
@@ -64,7 +64,7 @@ test('still observes a disconnected node', async () => {
   await healthy();
   const leader = currentLeader();
   const { id, addresses } = node(leader);
-  for (const { network } of addresses) await engine.disconnect(id, network);
+  for (const { network } of addresses) await engine.nodes.disconnect(id, network);
   await seen((now) => {
     // This is true from the first view on, before the servers notice it.
     if (now.nodes.some((one) => one.cut)) expect(quorumOf(database(now))).toMatchObject({ answering: 2, canLose: 0 });
@@ -73,13 +73,13 @@ test('still observes a disconnected node', async () => {
   });
   expect(replica(leader)).toMatchObject({ cut: true, answers: true, leads: null, role: 'voter' });
   expect(node(leader)).toMatchObject({ cut: true, state: 'running', answers: { answers: true } });
-  for (const { network, address } of addresses) await engine.connect(id, network, address);
+  for (const { network, address } of addresses) await engine.nodes.connect(id, network, address);
   await healthy();
 });
 
 test('without quorum, shows no leader, the last known roles, and when LXD last responded', async () => {
   await healthy();
-  for (const one of ['node-1', 'node-2']) await engine.kill(node(one).id);
+  for (const one of ['node-1', 'node-2']) await engine.nodes.kill(node(one).id);
   await seen((now) => {
     const { state, leader } = quorumOf(database(now));
     if (state !== 'lost' || leader !== null) return `${state}, ${leader ?? 'nobody'} leads`;
@@ -118,7 +118,7 @@ test('without quorum, shows no leader, the last known roles, and when LXD last r
   expect(replica('node-3', first)).toMatchObject({ role: 'voter', answers: true });
   expect(quorumOf(database(first))).toMatchObject({ state: 'lost', voters: 3, answering: 1 });
   fresh.close();
-  for (const one of ['node-1', 'node-2']) await engine.start(node(one).id);
+  for (const one of ['node-1', 'node-2']) await engine.nodes.start(node(one).id);
   await healthy();
 });
 

@@ -20,10 +20,10 @@ import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
 /** Tests the observation of a real OVN cluster with three nodes. */
 const lab = 'obs-see';
 const places = new EnginePlaces();
-const engine = noticingReturns(joinEngines(places), () => void broughtBack.set(lab, checkTunnels));
+const engine = noticingReturns(places.main, () => void broughtBack.set(lab, checkTunnels));
 const labs = new Labs({ engine, recipes });
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
-const runs = new Runs({ engine, labs, images, recipes, closeTerminals: () => 0 });
+const runs = new Runs({ engine: joinEngines(places), labs, images, recipes, closeTerminals: () => 0 });
 let latest: LabView | null = null;
 let unwatch = () => {};
 const events: LabEvent[] = [];
@@ -59,9 +59,9 @@ afterEach(async () => {
   for (const found of (await engine.list(lab)).nodes) {
     const { id, state } = found;
     for (const [network, address] of labelledAddresses(found))
-      if (detachedAddresses(found).includes(address)) await engine.connect(id, network, address);
-    if (state === 'paused') await engine.unpause(id);
-    if (state === 'stopped') await engine.start(id);
+      if (detachedAddresses(found).includes(address)) await engine.nodes.connect(id, network, address);
+    if (state === 'paused') await engine.nodes.unpause(id);
+    if (state === 'stopped') await engine.nodes.start(id);
   }
 });
 
@@ -149,7 +149,7 @@ test('shows a new leader within 500 ms after its own database reports it', async
     );
   });
   const killed = Date.now();
-  await engine.kill(node(leader).id);
+  await engine.nodes.kill(node(leader).id);
   const knew = await Promise.race(witnesses.map(({ led }) => led));
   const saw = await shown;
   await Promise.all(witnesses.map(({ attached }) => attached.kill()));
@@ -160,14 +160,14 @@ test('shows a new leader within 500 ms after its own database reports it', async
   await seen((now) => (now.nodes.find(({ name }) => name === leader)?.ended === 'killed' ? null : 'not ended yet'));
   expect(replica('nb', leader)).toMatchObject({ kind: 'gone', answers: false });
   expect(events.map(({ action }) => action)).toEqual(expect.arrayContaining(['die', 'no-leader', 'leader', 'term']));
-  await engine.start(node(leader).id);
+  await engine.nodes.start(node(leader).id);
   await isHealthy();
 });
 
 test('a paused node does not respond, and has the time of its last answer', async () => {
   await isHealthy();
   const before = Date.now();
-  await engine.pause(node('node-3').id);
+  await engine.nodes.pause(node('node-3').id);
   await seen((now) => (now.nodes.find(({ name }) => name === 'node-3')?.state === 'paused' ? null : 'not paused yet'));
   const { answers, observedAt, kind } = replica('nb', 'node-3');
   expect({ answers, kind, nodeAnswers: node('node-3').answers.answers }).toEqual({
@@ -177,7 +177,7 @@ test('a paused node does not respond, and has the time of its last answer', asyn
   });
   expect(observedAt).toBeGreaterThan(before - 5000);
   expect(observedAt).toBeLessThan(Date.now());
-  await engine.unpause(node('node-3').id);
+  await engine.nodes.unpause(node('node-3').id);
   await isHealthy();
 });
 
@@ -198,7 +198,7 @@ test.each(['leader', 'follower'])('a %s that is cut off is still observed', asyn
   await isHealthy();
   const name = database(view(), 'nb').replicas.find((one) => one.role === role)?.node ?? expect.fail(`no ${role}`);
   const { id, addresses } = node(name);
-  for (const { network } of addresses) await engine.disconnect(id, network);
+  for (const { network } of addresses) await engine.nodes.disconnect(id, network);
   await seen((now) => {
     const nb = database(now, 'nb');
     const cut = nb.replicas.find((one) => one.node === name);
@@ -210,14 +210,14 @@ test.each(['leader', 'follower'])('a %s that is cut off is still observed', asyn
   expect(node(name)).toMatchObject({ cut: true, state: 'running', answers: { answers: true } });
   expect(view().tunnels.filter(({ state }) => state === 'down')).toHaveLength(2);
   expect(quorumOf(database(view(), 'nb')).leader).not.toBe(name);
-  for (const { network, address } of addresses) await engine.connect(id, network, address);
+  for (const { network, address } of addresses) await engine.nodes.connect(id, network, address);
   await isHealthy();
   expect(events.map(({ action }) => action)).toEqual(expect.arrayContaining(['cut', 'restore']));
 });
 
 test('without quorum there is no leader, and the topology is out of date', async () => {
   await isHealthy();
-  for (const name of ['node-1', 'node-2']) await engine.kill(node(name).id);
+  for (const name of ['node-1', 'node-2']) await engine.nodes.kill(node(name).id);
   await seen((now) => {
     const bad = now.databases.filter((one) => quorumOf(one).state !== 'lost' || quorumOf(one).leader !== null);
     if (bad.length > 0) return `${bad.map(({ id }) => id).join()} not lost yet`;
@@ -232,7 +232,7 @@ test('without quorum there is no leader, and the topology is out of date', async
     nb: { answers: false, observedAt: expect.any(Number) },
   });
   expect(verdictOf(view(), Date.now()).text).toBe('OVN NB and OVN SB have no quorum');
-  for (const name of ['node-1', 'node-2']) await engine.start(node(name).id);
+  for (const name of ['node-1', 'node-2']) await engine.nodes.start(node(name).id);
   await isHealthy();
 });
 

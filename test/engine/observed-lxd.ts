@@ -45,11 +45,11 @@ export interface ObservedLxd {
 export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   const name = `see-${kind}-${process.pid}`;
   const places = new EnginePlaces();
-  const engine = joinEngines(places);
+  const engine = places.main;
   const recipes = new Map([lxd, incus].map((recipe) => [recipe.info.kind, recipe]));
   const labs = new Labs({ engine, recipes });
   const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
-  const runs = new Runs({ engine, labs, images, recipes, closeTerminals: () => 0 });
+  const runs = new Runs({ engine: joinEngines(places), labs, images, recipes, closeTerminals: () => 0 });
   const events: LabEvent[] = [];
   let latest: LabView | null = null;
   let unwatch = () => {};
@@ -81,9 +81,9 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
     for (const found of (await engine.list(name)).nodes) {
       const { id, state } = found;
       for (const [network, address] of labelledAddresses(found))
-        if (detachedAddresses(found).includes(address)) await engine.connect(id, network, address);
-      if (state === 'paused') await engine.unpause(id);
-      if (state === 'stopped') await engine.start(id);
+        if (detachedAddresses(found).includes(address)) await engine.nodes.connect(id, network, address);
+      if (state === 'paused') await engine.nodes.unpause(id);
+      if (state === 'stopped') await engine.nodes.start(id);
       await engine.exec(id, ['sv', 'up', service], { timeout: 5000 });
       await engine.exec(id, ['pkill', '-CONT', '-x', daemon], { timeout: 5000 });
     }

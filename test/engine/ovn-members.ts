@@ -31,10 +31,10 @@ export function membersChange({ service, file, control, protocol }: NorthboundSe
       const { engine, labs, runs, name, done } = lab.open;
       const down = (await labs.find(name)).nodes.find(({ node }) => node === 'node-5');
       if (down === undefined) throw new Error('There is no node-5.');
-      await engine.kill(down.id);
+      await engine.nodes.kill(down.id);
       await done(runs.addMember(name));
       expect(await lab.open.nodes()).toEqual(['node-1', 'node-2', 'node-3', 'node-5']);
-      await engine.start(down.id);
+      await engine.nodes.start(down.id);
       await lab.repaired();
     });
 

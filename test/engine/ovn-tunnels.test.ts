@@ -74,9 +74,9 @@ describe.each([
     const warned = new Set<string>();
     const note = ({ warnings }: LabView) => warnings.forEach(({ code }) => warned.add(code));
     onTestFinished(lab.labs.watch(name, note, () => undefined));
-    await lab.engine.kill(id);
+    await lab.engine.nodes.kill(id);
     await shows('up down down');
-    await lab.engine.start(id);
+    await lab.engine.nodes.start(id);
     await shows('up up up');
     expect([...warned].filter((code) => /^(tunnel|chassis)\//.test(code))).toEqual([]);
   });

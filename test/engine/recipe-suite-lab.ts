@@ -80,9 +80,9 @@ export async function openLab(
     close: async () => {
       broughtBack.delete(name);
       const { nodes, networks } = await engine.list(name);
-      for (const { id } of nodes) await engine.removeNode(id);
-      for (const volume of await engine.volumes(name)) await engine.removeVolume(volume);
-      for (const network of networks) await engine.removeNetwork(network.name);
+      for (const { id } of nodes) await engine.nodes.remove(id);
+      for (const volume of await engine.volumes.list(name)) await engine.volumes.remove(volume);
+      for (const network of networks) await engine.networks.remove(network.name);
       labs.close();
       await detected.close();
     },

@@ -29,7 +29,7 @@ describe.each(['ssh', 'tls'] as const)('an engine behind %s', (way) => {
 
   afterAll(async () => {
     const { engine } = found;
-    for (const { id } of (await engine?.list(lab))?.nodes ?? []) await engine?.removeNode(id);
+    for (const { id } of (await engine?.list(lab))?.nodes ?? []) await engine?.nodes.remove(id);
     await found.close();
     await server.close();
     await rm(folder, { recursive: true });
@@ -47,11 +47,11 @@ describe.each(['ssh', 'tls'] as const)('an engine behind %s', (way) => {
     const image = `quorate/${lab}:test`;
     await buildImage(engine, image);
     const limits = { needs: [], memoryMiB: 64, pids: 64, environment: {}, labels: {} };
-    const id = await engine.createNode(
+    const id = await engine.nodes.create(
       { name: `${lab}-node-1`, lab, node: 'node-1', image, networks: [], ...limits },
       signal,
     );
-    await engine.start(id);
+    await engine.nodes.start(id);
     const results = await Promise.all(
       Array.from({ length: 20 }, (_, index) => engine.exec(id, ['echo', String(index)], { timeout: 30_000 })),
     );
@@ -61,8 +61,8 @@ describe.each(['ssh', 'tls'] as const)('an engine behind %s', (way) => {
     terminal.write(Buffer.from('hello\n'));
     expect(await echoed).toContain('hello');
     await terminal.kill();
-    await engine.removeNode(id);
-    await engine.removeImage(image);
+    await engine.nodes.remove(id);
+    await engine.images.remove(image);
     expect(seen).toEqual(expect.arrayContaining(['create', 'start', 'destroy']));
     if (way === 'ssh') expect(server.connections()).toBe(1);
   });

@@ -24,13 +24,13 @@ export function testSnapshots(at: ContractLab): void {
     return files.map((bytes) => (bytes === null ? 'none' : Buffer.from(bytes).toString()));
   }
   async function savedNode(): Promise<string> {
-    const id = await at.engine.createNode(spec(), signal);
-    await at.engine.start(id);
+    const id = await at.engine.nodes.create(spec(), signal);
+    await at.engine.nodes.start(id);
     await write(id, 'then');
-    await at.engine.beginSnapshot(first, '{"a": "b c"}');
-    await at.engine.pause(id);
-    await at.engine.saveNode(id, first, signal);
-    await at.engine.unpause(id);
+    await at.engine.snapshots.begin(first, '{"a": "b c"}');
+    await at.engine.nodes.pause(id);
+    await at.engine.snapshots.save(id, first, signal);
+    await at.engine.nodes.unpause(id);
     return id;
   }
 
@@ -38,18 +38,18 @@ export function testSnapshots(at: ContractLab): void {
     beforeAll(() => at.twoNetworks());
     afterEach(async () => {
       await at.removeNodes();
-      for (const snapshot of await at.engine.listSnapshots(lab)) await at.engine.removeSnapshot(snapshot);
-      for (const volume of await at.engine.volumes(lab)) await at.engine.removeVolume(volume);
+      for (const snapshot of await at.engine.snapshots.list(lab)) await at.engine.snapshots.remove(snapshot);
+      for (const volume of await at.engine.volumes.list(lab)) await at.engine.volumes.remove(volume);
     });
     afterAll(() => at.clear());
 
     it('brings a node back as it was, with its disk and its volume', async () => {
       const id = await savedNode();
       await write(id, 'later');
-      await at.engine.removeNode(id);
-      const restored = await at.engine.createNode(spec({ snapshot: 'first' }), signal);
+      await at.engine.nodes.remove(id);
+      const restored = await at.engine.nodes.create(spec({ snapshot: 'first' }), signal);
       expect(await read(restored)).toEqual(['then', 'then']);
-      await at.engine.start(restored);
+      await at.engine.nodes.start(restored);
       expect(await read(restored)).toEqual(['then', 'then']);
       expect((await at.found(restored)).labels).toMatchObject({ 'io.quorate.test': 'yes' });
     });
@@ -57,36 +57,36 @@ export function testSnapshots(at: ContractLab): void {
     it('is listed with its record, its nodes and their size, also when its lab is gone', async () => {
       await savedNode();
       await at.removeNodes();
-      const [found, ...more] = await at.engine.listSnapshots(lab);
+      const [found, ...more] = await at.engine.snapshots.list(lab);
       expect(more).toEqual([]);
       expect(found).toMatchObject({ ...first, record: '{"a": "b c"}', underWay: null, saved: [{ node: 'node-1' }] });
       expect(found?.saved[0]?.bytes).toBeGreaterThan(0);
       expect((await at.engine.list(lab)).nodes).toEqual([]);
-      expect(await at.engine.volumes(lab)).toEqual([]);
-      expect(await at.engine.listSnapshots(`${lab}-other`)).toEqual([]);
+      expect(await at.engine.volumes.list(lab)).toEqual([]);
+      expect(await at.engine.snapshots.list(`${lab}-other`)).toEqual([]);
     });
 
     it('can be listed by several callers at the same time', async () => {
       await savedNode();
-      const lists = await Promise.all([1, 2, 3].map(() => at.engine.listSnapshots(lab)));
+      const lists = await Promise.all([1, 2, 3].map(() => at.engine.snapshots.list(lab)));
       expect(lists.map(({ length }) => length)).toEqual([1, 1, 1]);
     });
 
     it('is the only one of its name in a lab', async () => {
-      await at.engine.beginSnapshot(first, '');
-      await expect(at.engine.beginSnapshot(first, '')).rejects.toMatchObject({ code: 'engine/conflict' });
+      await at.engine.snapshots.begin(first, '');
+      await expect(at.engine.snapshots.begin(first, '')).rejects.toMatchObject({ code: 'engine/conflict' });
     });
 
     it('can be removed while a node runs on it, and leaves that node its files', async () => {
       const id = await savedNode();
-      await at.engine.removeNode(id);
-      const restored = await at.engine.createNode(spec({ snapshot: 'first' }), signal);
-      await at.engine.start(restored);
-      await at.engine.removeSnapshot(first);
-      expect(await at.engine.listSnapshots(lab)).toEqual([]);
+      await at.engine.nodes.remove(id);
+      const restored = await at.engine.nodes.create(spec({ snapshot: 'first' }), signal);
+      await at.engine.nodes.start(restored);
+      await at.engine.snapshots.remove(first);
+      expect(await at.engine.snapshots.list(lab)).toEqual([]);
       expect((await at.found(restored)).state).toBe('running');
       expect(await read(restored)).toEqual(['then', 'then']);
-      await at.engine.removeSnapshot(first);
+      await at.engine.snapshots.remove(first);
     });
 
     it('does not treat a container that someone else creates from a saved disk as a node', async ({ skip }) => {
@@ -105,26 +105,26 @@ export function testSnapshots(at: ContractLab): void {
 
     it('can be taken of a restored node, and outlives the snapshot that node came from', async () => {
       const id = await savedNode();
-      await at.engine.removeNode(id);
-      const restored = await at.engine.createNode(spec({ snapshot: 'first' }), signal);
+      await at.engine.nodes.remove(id);
+      const restored = await at.engine.nodes.create(spec({ snapshot: 'first' }), signal);
       // Podman writes into a volume only while its node runs.
-      await at.engine.start(restored);
+      await at.engine.nodes.start(restored);
       await write(restored, 'second');
       const second = { lab, name: 'second' };
-      await at.engine.beginSnapshot(second, '');
-      await at.engine.saveNode(restored, second, signal);
-      await at.engine.removeNode(restored);
-      await at.engine.removeSnapshot(first);
-      const again = await at.engine.createNode(spec({ snapshot: 'second' }), signal);
+      await at.engine.snapshots.begin(second, '');
+      await at.engine.snapshots.save(restored, second, signal);
+      await at.engine.nodes.remove(restored);
+      await at.engine.snapshots.remove(first);
+      const again = await at.engine.nodes.create(spec({ snapshot: 'second' }), signal);
       expect(await read(again)).toEqual(['second', 'second']);
     });
 
     it('records that it is being taken or restored until that ends', async () => {
-      const underWay = async () => (await at.engine.listSnapshots(lab)).map((one) => one.underWay);
-      await at.engine.beginSnapshot(first, '');
+      const underWay = async () => (await at.engine.snapshots.list(lab)).map((one) => one.underWay);
+      await at.engine.snapshots.begin(first, '');
       expect(await underWay()).toEqual([null]);
       for (const work of ['take', 'restore', null] as const) {
-        await at.engine.noteSnapshot(first, work);
+        await at.engine.snapshots.note(first, work);
         expect(await underWay()).toEqual([work]);
       }
     });

@@ -51,7 +51,7 @@ export async function findSubjects(): Promise<readonly SubjectSource[]> {
 function openFake(): Promise<Subject> {
   const engine = new FakeEngine();
   const image = imageFor('fake');
-  engine.images.add(image);
+  engine.imageTags.add(image);
   engine.onExec = async ({ command, options, killed }) => {
     const [program, ...words] = command;
     if (program === 'cat') return { stdout: options.stdin ?? '' };
@@ -75,7 +75,7 @@ async function detect(name: 'docker' | 'podman' | 'vm') {
   await buildCli();
   const containers = await detectEngine();
   if (containers.engine === null) return containers;
-  const machines = await vmPlace(thisHost()).connect(containers.engine);
+  const machines = await vmPlace(thisHost()).connect(containers.engine.images);
   return { ...machines, close: () => machines.close().then(() => containers.close()) };
 }
 
@@ -89,7 +89,7 @@ async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
     engine,
     image,
     close: async () => {
-      await engine.removeImage(image);
+      await engine.images.remove(image);
       await close();
     },
   };
@@ -105,7 +105,7 @@ export async function buildImage(engine: Engine, tag: string): Promise<void> {
   const base = await ensureBaseImage({ engine, canBootstrap, suite: null }, () => undefined, signal);
   const text = `FROM ${base}\nLABEL io.quorate.test-image=${tag}\nCMD ["sleep","infinity"]\n`;
   const context = await packTar([{ path: 'Dockerfile', content: Buffer.from(text), mode: 0o644 }]);
-  await engine.buildImage({ tag, tar: Readable.from([context]) }, () => undefined, signal);
+  await engine.images.build({ tag, tar: Readable.from([context]) }, () => undefined, signal);
 }
 
 /** Copies the base image from Docker if it is there, so that Podman does not have to build it. */

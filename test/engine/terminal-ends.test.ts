@@ -76,7 +76,7 @@ it('a terminal waits while its node is stopped, and gets a new shell when the no
   const one = node.page(terminalId);
   one.type('echo old-\x24((40+2))\r');
   await one.saw('old-42');
-  await node.engine.kill(node.id);
+  await node.engine.nodes.kill(node.id);
   await untilIs(
     () => states.at(-1),
     (state) => state === 'waiting',
@@ -86,7 +86,7 @@ it('a terminal waits while its node is stopped, and gets a new shell when the no
   const early = await node.open('opened while down');
   expect(early.state).toBe('waiting');
 
-  await node.engine.start(node.id);
+  await node.engine.nodes.start(node.id);
   await untilIs(
     () => node.terminals.list(node.lab).map((info) => info.state),
     (all) => all.every((state) => state === 'open'),
@@ -99,8 +99,8 @@ it('a terminal waits while its node is stopped, and gets a new shell when the no
   two.type('echo early-\x24((40+2))\r');
   await two.saw('early-42');
 
-  await node.engine.stop(node.id, 0);
-  await node.engine.start(node.id);
+  await node.engine.nodes.stop(node.id, 0);
+  await node.engine.nodes.start(node.id);
   await untilIs(
     () => states,
     (all) => all.length === 5,

@@ -26,11 +26,11 @@ export function useNode() {
     const signal = new AbortController().signal;
     await buildImage(engine, image);
     const labels = labLabels(request, { role: 'mgmt' });
-    await engine.createNetwork(
+    await engine.networks.create(
       { name: network, lab, role: 'mgmt', subnet: `${subnet}.0/24`, internal: true, labels },
       signal,
     );
-    nodeId = await engine.createNode(
+    nodeId = await engine.nodes.create(
       {
         name: `${lab}-node-1`,
         lab,
@@ -45,13 +45,13 @@ export function useNode() {
       },
       signal,
     );
-    await engine.start(nodeId);
+    await engine.nodes.start(nodeId);
   });
 
   afterAll(async () => {
-    await engine.removeNode(nodeId);
-    await engine.removeNetwork(network);
-    await engine.removeImage(image);
+    await engine.nodes.remove(nodeId);
+    await engine.networks.remove(network);
+    await engine.images.remove(image);
     engine.close();
   });
 

@@ -1,4 +1,5 @@
 import type { Engine } from '../../electron/engines/engine.ts';
+import { forward } from '../../electron/engines/routing/forward.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { until } from './until.ts';
 
@@ -49,23 +50,23 @@ export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec)
 export const broughtBack = new Map<string, () => Promise<void>>();
 
 /** The same engine, which calls `onReturn` when a node is started again, resumed, reconnected or restored from a snapshot. */
-export function noticingReturns<E extends Engine>(engine: E, onReturn: () => void): E {
+export function noticingReturns(engine: Engine, onReturn: () => void): Engine {
   /** Nodes that are yet to run for the first time. */
   const fresh = new Set<string>();
-  const noticing: Pick<Engine, 'createNode' | 'start' | 'unpause' | 'connect'> = {
-    createNode: async (spec, signal) => {
-      const id = await engine.createNode(spec, signal);
+  const nodes = forward(() => engine.nodes, {
+    create: async (spec, signal) => {
+      const id = await engine.nodes.create(spec, signal);
       if (spec.snapshot === undefined) fresh.add(id);
       return id;
     },
     start: (id) => {
       if (!fresh.delete(id)) onReturn();
-      return engine.start(id);
+      return engine.nodes.start(id);
     },
-    unpause: (id) => engine.unpause(id).then(onReturn),
-    connect: (...asked) => engine.connect(...asked).then(onReturn),
-  };
+    unpause: (id) => engine.nodes.unpause(id).then(onReturn),
+    connect: (...asked) => engine.nodes.connect(...asked).then(onReturn),
+  });
   // A spread would read `traits`, which throws while no engine has been found yet.
-  const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(engine)) as E;
-  return Object.assign(copy, noticing);
+  const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(engine)) as Engine;
+  return Object.assign(copy, { nodes });
 }

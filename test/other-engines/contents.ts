@@ -55,8 +55,8 @@ export async function copyImages(
       if (await hasImage(to.api, await images.tag(name))) continue;
       await copyImage(machine, to.api, await images.ensure(name, () => undefined, AbortSignal.timeout(900_000)));
     }
-    for (const { tag, usedBy } of await to.engine.listImages())
-      if (usedBy.length === 0 && !(await engine.hasImage(tag))) await to.engine.removeImage(tag);
+    for (const { tag, usedBy } of await to.engine.images.list())
+      if (usedBy.length === 0 && !(await engine.images.has(tag))) await to.engine.images.remove(tag);
   } finally {
     await close();
   }

@@ -101,7 +101,7 @@ export function labLife(
       await run('destroy', lab, '--yes');
       const { engine } = other();
       expect(await engine.list(lab)).toEqual({ nodes: [], networks: [], missing: [] });
-      expect([...(await engine.volumes(lab)), ...(await engine.listSnapshots(lab))]).toEqual([]);
+      expect([...(await engine.volumes.list(lab)), ...(await engine.snapshots.list(lab))]).toEqual([]);
     });
   });
 }

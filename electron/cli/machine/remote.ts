@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { thisHost } from '../../lib/host.ts';
-import { createIncusEngine } from '../../engines/incus/incus.ts';
+import { remoteHealth } from '../../engines/incus/incus.ts';
 import { Remotes, type Remote } from '../../engines/incus/remotes.ts';
 import { addRemote, fingerprintOf, removeRemote } from '../../engines/incus/trust.ts';
 import { KeptLabs } from '../../engines/routing/kept-labs.ts';
@@ -29,16 +29,7 @@ export async function addRemoteVerb(
 /** `quorate remote list`, with the state of each cluster. */
 export async function listRemotes(cli: Cli): Promise<void> {
   const remotes = await new Remotes(thisHost()).list();
-  const all = await Promise.all(
-    remotes.map(async (remote) => {
-      const engine = createIncusEngine(remote, cli.engine);
-      try {
-        return infoOf(remote, await engine.health());
-      } finally {
-        engine.close();
-      }
-    }),
-  );
+  const all = await Promise.all(remotes.map(async (remote) => infoOf(remote, await remoteHealth(remote))));
   const rows = all.map(({ place, project, addresses, message }) => [place, project, addresses[0] ?? '', message]);
   print(cli, all, () => (rows.length === 0 ? [] : table([['ENGINE', 'PROJECT', 'ADDRESS', 'STATE'], ...rows])));
   if (rows.length === 0) note(cli, 'There are no remotes. Add one: quorate remote add NAME TOKEN');

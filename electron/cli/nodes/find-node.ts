@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Engine, FoundNode } from '../../engines/engine.ts';
+import type { FoundNode, LabListing } from '../../engines/engine.ts';
 import { needEngine, type Cli } from '../cli.ts';
 import { unknownLab } from '../labs/unknown-lab.ts';
 
@@ -13,7 +13,7 @@ export async function runningNode(cli: Cli, lab: string, name: string): Promise<
 }
 
 /** The same, if an engine has responded. */
-export async function runningNodeOf(engine: Engine, lab: string, name: string): Promise<FoundNode> {
+export async function runningNodeOf(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
   const { nodes, missing } = await engine.list(lab);
   if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
   if (nodes.length === 0) throw unknownLab(lab);

@@ -35,7 +35,7 @@ export interface EngineService {
   /** Starts an engine that Quorate itself runs again if nothing listens on its socket any more. */
   readonly revive?: () => Promise<unknown>;
   /** All time limits are multiplied by this. Default 1. */
-  readonly patience?: number;
+  readonly timeoutFactor?: number;
 }
 
 const agentOptions = { keepAlive: true, maxFreeSockets: 8, scheduling: 'lifo' } as const;
@@ -110,7 +110,7 @@ export class DockerApi {
 
   async #attempt(call: EngineCall, kind: CallKind): Promise<unknown> {
     const { signal } = call;
-    const timeout = (call.timeout ?? 30_000) * (this.service.patience ?? 1);
+    const timeout = (call.timeout ?? 30_000) * (this.service.timeoutFactor ?? 1);
     // Loading it can take long on a busy machine. That must not count.
     const modem = await (this.#modem ??= openModem(this.address, this.#agent));
     if (signal?.aborted === true) throw cancelled();

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Engine, EngineTraits } from '../engine.ts';
+import type { Ability, Engine, EngineTraits, Lack } from '../engine.ts';
 import type { DockerAddress } from './address.ts';
 import { DockerApi, type EngineService } from './api.ts';
 import { DockerEvents } from './events.ts';
@@ -12,7 +12,7 @@ import { connect, createNetwork, disconnect, removeNetwork, subnets } from './ne
 import { createNode, kill, pause, removeNode, start, stop, unpause } from './nodes.ts';
 import { Pauses } from './pauses.ts';
 import { dockerSessions } from './sessions.ts';
-import { lackOf, refuseLacking, type Ability, type Lack } from '../lacks.ts';
+import { lackOf, refuseLacking } from '../lacks.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attach } from '../commands/attach.ts';
 import { exec } from '../commands/exec.ts';
@@ -58,40 +58,52 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       return found.health;
     },
 
-    hasImage: (tag) => hasImage(api, tag),
-    pullImage: (tag, onLine, signal) => pullImage(api, tag, onLine, signal),
-    importImage: (source, signal) => importImage(api, source, signal),
-    buildImage: async (source, onLine, signal) => buildImage(api, await buildArguments(), source, onLine, signal),
-    removeImage: (tag) => removeImage(api, tag),
-    listImages: () => listImages(api),
-    imageFiles: (tag) => imageFiles(api, tag),
-
-    createNetwork: async (spec, signal) => {
-      refuse('networks');
-      return createNetwork(api, kind, spec, signal);
+    images: {
+      has: (tag) => hasImage(api, tag),
+      pull: (tag, onLine, signal) => pullImage(api, tag, onLine, signal),
+      import: (source, signal) => importImage(api, source, signal),
+      build: async (source, onLine, signal) => buildImage(api, await buildArguments(), source, onLine, signal),
+      remove: (tag) => removeImage(api, tag),
+      list: () => listImages(api),
+      files: (tag) => imageFiles(api, tag),
     },
-    removeNetwork: (name) => removeNetwork(api, name),
-    subnets: () => subnets(api),
-
-    createNode: async (spec, signal) => {
-      refuse(...spec.needs);
-      const limits = {
-        memoryMiB: can('memory-limit') ? spec.memoryMiB : 0,
-        pids: can('process-limit') ? spec.pids : 0,
-      };
-      return createNode(api, kind, { ...spec, ...limits }, signal);
+    networks: {
+      create: async (spec, signal) => {
+        refuse('networks');
+        return createNetwork(api, kind, spec, signal);
+      },
+      remove: (name) => removeNetwork(api, name),
+      subnets: () => subnets(api),
     },
-    start: (id) => start(api, id),
-    stop: (id, graceSeconds) => stop(api, id, graceSeconds),
-    kill: (id) => kill(api, id),
-    pause: async (id) => {
-      refuse('pause');
-      return pauses.pause(id, () => pause(api, id));
+    nodes: {
+      create: async (spec, signal) => {
+        refuse(...spec.needs);
+        const limits = {
+          memoryMiB: can('memory-limit') ? spec.memoryMiB : 0,
+          pids: can('process-limit') ? spec.pids : 0,
+        };
+        return createNode(api, kind, { ...spec, ...limits }, signal);
+      },
+      start: (id) => start(api, id),
+      stop: (id, graceSeconds) => stop(api, id, graceSeconds),
+      kill: (id) => kill(api, id),
+      pause: async (id) => {
+        refuse('pause');
+        return pauses.pause(id, () => pause(api, id));
+      },
+      unpause: (id) => unpause(api, id),
+      remove: (id, options) => removeNode(api, id, options),
+      connect: (id, network, address) => connect(api, id, network, address),
+      disconnect: (id, network) => disconnect(api, id, network),
     },
-    unpause: (id) => unpause(api, id),
-    removeNode: (id, options) => removeNode(api, id, options),
-    connect: (id, network, address) => connect(api, id, network, address),
-    disconnect: (id, network) => disconnect(api, id, network),
+    volumes: { list: (lab) => volumes(api, lab), remove: (name) => removeVolume(api, name) },
+    snapshots: {
+      begin: (snapshot, record) => beginSnapshot(api, snapshot, record),
+      save: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
+      list: (lab, listOptions) => listSnapshots(api, lab, listOptions),
+      remove: (snapshot) => removeSnapshot(api, kind, snapshot),
+      note: (snapshot, work) => noteSnapshot(api, snapshot, work),
+    },
 
     exec: (id, command, execOptions) => exec({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attach({ sessions, agents }, id, command, attachOptions),
@@ -106,14 +118,6 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       refuse('memory-limit');
       return stats.read(id);
     },
-    volumes: (lab) => volumes(api, lab),
-    removeVolume: (name) => removeVolume(api, name),
-
-    beginSnapshot: (snapshot, record) => beginSnapshot(api, snapshot, record),
-    saveNode: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
-    listSnapshots: (lab, listOptions) => listSnapshots(api, lab, listOptions),
-    removeSnapshot: (snapshot) => removeSnapshot(api, kind, snapshot),
-    noteSnapshot: (snapshot, work) => noteSnapshot(api, snapshot, work),
     close: () => {
       agents.close();
       api.close();

@@ -6,7 +6,7 @@ import { label } from '../labels.ts';
 /** Milliseconds after which a container that was created for an export counts as left behind by a killed process. */
 const leftBehind = 15 * 60_000;
 
-/** Reads an image for `Engine.imageFiles`. @throws LabError 'image/unavailable' */
+/** Reads an image for `EngineImages.files`. @throws LabError 'image/unavailable' */
 export async function imageFiles(api: DockerApi, tag: string): Promise<ImageFiles> {
   const {
     Id: id,

@@ -48,7 +48,7 @@ async function responding(line: object, proxies: Readonly<Record<string, string>
 
 test('sees a failed pull that Podman 6 reports in errorDetail alone', async () => {
   const { podman } = await responding({ errorDetail: { message: 'manifest unknown' } });
-  await expect(podman.pullImage('debian:99', ignore, signal)).rejects.toMatchObject({
+  await expect(podman.images.pull('debian:99', ignore, signal)).rejects.toMatchObject({
     code: 'image/unavailable',
     detail: 'manifest unknown',
   });
@@ -57,6 +57,6 @@ test('sees a failed pull that Podman 6 reports in errorDetail alone', async () =
 test('gives the proxies to a build as its arguments', async () => {
   const proxies = { HTTP_PROXY: 'http://proxy.example:3128', no_proxy: 'a,b' };
   const { podman, queries } = await responding({ stream: 'Done' }, proxies);
-  await podman.buildImage({ tag: 'quorate/ovn:1', tar: Readable.from([Buffer.alloc(1024)]) }, ignore, signal);
+  await podman.images.build({ tag: 'quorate/ovn:1', tar: Readable.from([Buffer.alloc(1024)]) }, ignore, signal);
   expect(queries.at(-1)?.get('buildargs')).toBe(JSON.stringify(proxies));
 });

@@ -53,7 +53,7 @@ const pingTimeout = 2000;
 export class IncusApi {
   readonly project: string;
   /** All time limits are multiplied by this. `readHealth` sets it from the project. */
-  patience = 1;
+  timeoutFactor = 1;
   readonly #agent: PinnedAgent;
   readonly #socketAgent: PinnedAgent;
   readonly #sockets = new Set<WebSocket>();
@@ -88,7 +88,10 @@ export class IncusApi {
     const started = await this.json<Operation | null>(call);
     // Some calls are operations only if they take long.
     if (started?.id === undefined) return { id: '', status_code: 200, metadata: null, err: '' };
-    return this.wait(started.id, { ...call, timeout: Math.max(1000, timeout - (Date.now() - began) / this.patience) });
+    return this.wait(started.id, {
+      ...call,
+      timeout: Math.max(1000, timeout - (Date.now() - began) / this.timeoutFactor),
+    });
   }
 
   /** Waits for the end of an operation. */
@@ -99,13 +102,13 @@ export class IncusApi {
     const ended = await this.json<Operation>({
       method: 'GET',
       path: `/operations/${id}/wait`,
-      query: { timeout: Math.ceil((timeout * this.patience) / 1000) },
+      query: { timeout: Math.ceil((timeout * this.timeoutFactor) / 1000) },
       what,
       timeout: timeout + 5000,
       ...(signal === undefined ? {} : { signal }),
     });
     if (ended.status_code === 200) return ended;
-    if (ended.status_code === 103) throw late(timeout * this.patience, what);
+    if (ended.status_code === 103) throw late(timeout * this.timeoutFactor, what);
     throw refusal(ended.status_code, ended.err, what, this.project);
   }
 
@@ -123,7 +126,7 @@ export class IncusApi {
     return this.#anywhere('GET', undefined, async (address) => {
       const socket = new WebSocket(`wss://${address}/1.0${path}?${this.#query(query)}`, {
         agent: this.#socketAgent,
-        handshakeTimeout: 10_000 * this.patience,
+        handshakeTimeout: 10_000 * this.timeoutFactor,
         perMessageDeflate: false,
       });
       await new Promise<void>((resolve, reject) => {
@@ -195,7 +198,7 @@ export class IncusApi {
 
   async #send<T>(address: string, call: IncusCall, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
     const { signal, upload } = call;
-    const timeout = (call.timeout ?? defaultTimeout) * this.patience;
+    const timeout = (call.timeout ?? defaultTimeout) * this.timeoutFactor;
     const json = call.body === undefined ? null : Buffer.from(JSON.stringify(call.body));
     const sent = request(`https://${address}/1.0${call.path}?${this.#query(call.query)}`, {
       method: call.method,

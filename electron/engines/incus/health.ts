@@ -32,7 +32,7 @@ export async function readHealth(api: IncusApi): Promise<EngineHealth> {
       what: 'read the project',
     }),
   ]);
-  api.patience = Math.min(Math.max(Number(project.config['user.time-factor']) || 1, 1), 20);
+  api.timeoutFactor = Math.min(Math.max(Number(project.config['user.time-factor']) || 1, 1), 20);
   const online = hosts.filter(({ isOnline }) => isOnline);
   const version = server.environment?.server_version ?? null;
   const notes = [...awayNotes(hosts), ...projectNotes(api.project, project.config)];

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../package-root.ts';
-import type { Engine, ImageFiles } from '../engine.ts';
+import type { EngineImages, ImageFiles } from '../engine.ts';
 import { packTar } from '../../lib/tar.ts';
 import { incusArchitecture } from './architecture.ts';
 
@@ -54,8 +54,8 @@ export interface ImageProperties {
 }
 
 /** @throws LabError 'image/unavailable' */
-export async function filesOf(containers: Engine, tag: string): Promise<ImageFiles> {
-  const files = await containers.imageFiles?.(tag);
+export async function filesOf(containers: EngineImages, tag: string): Promise<ImageFiles> {
+  const files = await containers.files?.(tag);
   if (files === undefined) throw new LabError('image/unavailable', `There is no container engine with ${tag}.`);
   return files;
 }

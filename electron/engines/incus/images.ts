@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
-import type { Engine, FoundImage, ImageSource } from '../engine.ts';
+import type { EngineImages, FoundImage, ImageSource } from '../engine.ts';
 import { refuseForeign } from './architecture.ts';
 import type { IncusApi } from './api.ts';
 import { filesOf, packImage, type ImageProperties, type Upload } from './image-files.ts';
@@ -43,11 +43,11 @@ export class ClusterImages {
   /** @param containers the engine that builds images. Its calls fail while there is none */
   constructor(
     private readonly api: IncusApi,
-    private readonly containers: Engine,
+    private readonly containers: EngineImages,
   ) {}
 
   async has(tag: string): Promise<boolean> {
-    return isBase(tag) ? this.containers.hasImage(tag) : (await this.#ask(aliasOf(tag))) !== null;
+    return isBase(tag) ? this.containers.has(tag) : (await this.#ask(aliasOf(tag))) !== null;
   }
 
   /** @throws LabError 'image/unavailable' */
@@ -58,9 +58,17 @@ export class ClusterImages {
     throw new LabError('image/unavailable', `The cluster does not have the image ${tag}.`);
   }
 
+  pull(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
+    return this.containers.pull(tag, onLine, signal);
+  }
+
+  import(source: ImageSource, signal: AbortSignal): Promise<void> {
+    return this.containers.import(source, signal);
+  }
+
   async build(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const { tag } = source;
-    if (!(await this.containers.hasImage(tag))) await this.containers.buildImage(source, onLine, signal);
+    if (!(await this.containers.has(tag))) await this.containers.build(source, onLine, signal);
     const files = await filesOf(this.containers, tag);
     await refuseForeign(this.api, tag, files.architecture);
     onLine(`Copy ${tag} to the cluster`);

@@ -1,7 +1,7 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { Engine } from '../engine.ts';
+import type { Engine, EngineImages } from '../engine.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attach } from '../commands/attach.ts';
 import { exec } from '../commands/exec.ts';
@@ -30,19 +30,18 @@ const commandTimeout = 10_000;
 
 /**
  * The engine whose nodes are instances of an Incus cluster, in one project of it.
- * @param containers the engine that has the node images. Its calls can fail while it does not respond
+ * @param containers the images of the container engine. Calls can fail while it does not respond
  */
-export function createIncusEngine(remote: Remote, containers: Engine): Engine {
+export function createIncusEngine(remote: Remote, containers: EngineImages): Engine {
   const api = new IncusApi(remote);
   const place = `incus:${remote.name}`;
   const images = new ClusterImages(api, containers);
   const volumes = new ClusterVolumes(api);
   const nodes: ClusterNodes = new ClusterNodes(api, volumes, (id, command) =>
-    exec({ sessions, agents }, id, command, { timeout: commandTimeout * api.patience }),
+    exec({ sessions, agents }, id, command, { timeout: commandTimeout * api.timeoutFactor }),
   );
   const maker = new NodeMaker(api, images, volumes);
   const files = new NodeFiles(api, images);
-  const snapshots = new ClusterSnapshots(api, volumes, images);
   const usage = new ClusterUsage(api);
   const sessions: IncusSessions = new IncusSessions(api, (id) => nodes.look(id));
   const agents = new NodeAgents(sessions);
@@ -62,32 +61,36 @@ export function createIncusEngine(remote: Remote, containers: Engine): Engine {
 
   return {
     get traits() {
-      return { kind: 'incus', cli: 'incus', patience: api.patience } as const;
+      return { kind: 'incus', cli: 'incus', timeoutFactor: api.timeoutFactor } as const;
     },
     health: () => health(api, place),
 
-    hasImage: (tag) => images.has(tag),
-    pullImage: (tag, onLine, signal) => containers.pullImage(tag, onLine, signal),
-    importImage: (source, signal) => containers.importImage(source, signal),
-    buildImage: (source, onLine, signal) => images.build(source, onLine, signal),
-    removeImage: (tag) => images.remove(tag),
-    listImages: () => images.list(),
-    checkMachines: async () => void (await hostsForMachines(api, await listHosts(api))),
-    prepareDisk: (tag, onLine, signal) => images.prepareDisk(tag, onLine, signal),
-
-    createNetwork: (spec, signal) => createNetwork(api, spec, signal),
-    removeNetwork: (name) => removeNetwork(api, name, attachedNodes),
-    subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
-
-    createNode: (spec, signal) => maker.create(spec, signal),
-    start: (id) => nodes.start(id).then(() => sessions.booted(id)),
-    stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
-    kill: (id) => nodes.kill(id),
-    pause: (id) => nodes.pause(id),
-    unpause: (id) => nodes.unpause(id),
-    removeNode: (id, options) => nodes.remove(id, options),
-    connect: (id, network, address) => nodes.connect(id, network, address),
-    disconnect: (id, network) => nodes.disconnect(id, network),
+    images,
+    networks: {
+      create: (spec, signal) => createNetwork(api, spec, signal),
+      remove: (name) => removeNetwork(api, name, attachedNodes),
+      subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
+    },
+    nodes: {
+      create: (spec, signal) => maker.create(spec, signal),
+      start: (id) => nodes.start(id).then(() => sessions.booted(id)),
+      stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
+      kill: (id) => nodes.kill(id),
+      pause: (id) => nodes.pause(id),
+      unpause: (id) => nodes.unpause(id),
+      remove: (id, options) => nodes.remove(id, options),
+      connect: (id, network, address) => nodes.connect(id, network, address),
+      disconnect: (id, network) => nodes.disconnect(id, network),
+      checkMachines: async () => void (await hostsForMachines(api, await listHosts(api))),
+    },
+    volumes: {
+      list: async (lab) => {
+        const own = (await volumes.list()).filter(({ labels }) => labels[label.lab] === lab);
+        return own.map(({ name }) => name).toSorted(compareNames);
+      },
+      remove: (name) => volumes.remove(name),
+    },
+    snapshots: new ClusterSnapshots(api, volumes, images),
 
     exec: (id, command, options) => exec({ sessions, agents }, id, command, options),
     attach: (id, command, options) => attach({ sessions, agents }, id, command, options),
@@ -98,22 +101,17 @@ export function createIncusEngine(remote: Remote, containers: Engine): Engine {
     look,
     events: (onEvent, onEnd, signal) => followEvents({ api, hosts, look }, onEvent, onEnd, signal),
     stats: (id) => usage.read(id),
-    volumes: async (lab) => {
-      const own = (await volumes.list()).filter(({ labels }) => labels[label.lab] === lab);
-      return own.map(({ name }) => name).toSorted(compareNames);
-    },
-    removeVolume: (name) => volumes.remove(name),
-
-    beginSnapshot: (snapshot, record) => snapshots.begin(snapshot, record),
-    saveNode: (id, snapshot, signal) => snapshots.save(id, snapshot, signal),
-    listSnapshots: (lab) => snapshots.list(lab),
-    removeSnapshot: (snapshot) => snapshots.remove(snapshot),
-    noteSnapshot: (snapshot, work) => snapshots.note(snapshot, work),
     close: () => {
       agents.close();
       api.close();
     },
   };
+}
+
+/** Asks a cluster that is not in use. */
+export function remoteHealth(remote: Remote): Promise<EngineHealth> {
+  const api = new IncusApi(remote);
+  return health(api, `incus:${remote.name}`).finally(() => api.close());
 }
 
 async function health(api: IncusApi, place: string): Promise<EngineHealth> {

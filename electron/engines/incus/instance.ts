@@ -37,7 +37,7 @@ export function findInstance(api: IncusApi, id: string): Promise<InstanceAnswer 
 }
 
 /** @param instance null while its host does not respond */
-export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null, patience: number): FoundNode {
+export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null, timeoutFactor: number): FoundNode {
   const { name, facts, labels } = record;
   const isKnown = instance !== null && instance.status !== 'Error';
   const startedAt = Date.parse(instance?.last_used_at ?? '');
@@ -58,7 +58,7 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null,
     createdAt: Number(facts['createdAt']),
     memoryMiB: Number(facts['memoryMiB']),
     labels,
-    patience,
+    timeoutFactor,
     host: instance?.location ?? facts['host'] ?? '',
     attached: Object.entries(addresses)
       .filter(([network]) => devices === undefined || devices?.[network]?.['type'] === 'nic')

@@ -28,7 +28,7 @@ async function listNodes(api: IncusApi, records: readonly ObjectRecord[]): Promi
   const instances = await allInstances(api, own);
   return own
     .filter(({ name }) => instances.has(name))
-    .map((record) => foundNode(record, instances.get(record.name) ?? null, api.patience))
+    .map((record) => foundNode(record, instances.get(record.name) ?? null, api.timeoutFactor))
     .toSorted((a, b) => compareNames(a.name, b.name));
 }
 

@@ -8,7 +8,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import { hashContext, packContext, readContext } from '../../images/context.ts';
 import { packageRoot } from '../../package-root.ts';
-import type { Engine, ImageFiles } from '../engine.ts';
+import type { EngineImages, ImageFiles } from '../engine.ts';
 import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';
 
 const sources = () => readContext(join(packageRoot, 'resources', 'incus-vm'), 'incus-vm');
@@ -23,7 +23,7 @@ export async function diskVersion(): Promise<string> {
  * @throws LabError 'image/unavailable' | 'image/build-failed'
  */
 export async function withMachineImage<T>(
-  { containers, tag }: { readonly containers: Engine; readonly tag: string },
+  { containers, tag }: { readonly containers: EngineImages; readonly tag: string },
   upload: (image: Upload) => Promise<T>,
   onLine: (line: string) => void,
   signal: AbortSignal,
@@ -35,7 +35,7 @@ export async function withMachineImage<T>(
   const built = `quorate/disk:${randomBytes(4).toString('hex')}`;
   try {
     const tar = Readable.from([await packContext({ ...context, files }, tag)]);
-    await containers.buildImage({ tag: built, tar }, onLine, signal);
+    await containers.build({ tag: built, tar }, onLine, signal);
     const disk = await filesOf(containers, built);
     return await upload(
       await packUpload({
@@ -50,7 +50,7 @@ export async function withMachineImage<T>(
       }),
     );
   } finally {
-    await containers.removeImage(built);
+    await containers.remove(built);
   }
 }
 

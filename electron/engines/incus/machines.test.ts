@@ -19,7 +19,7 @@ it('passes variables to a machine as text', () => {
 
 it('waits for the agent of a machine up to a limit, and for nothing else', async () => {
   const failing = (message: string) =>
-    whenBooted({ patience: 0.0005 }, () => Promise.reject(new LabError('engine/refused', message)));
+    whenBooted({ timeoutFactor: 0.0005 }, () => Promise.reject(new LabError('engine/refused', message)));
   await expect(failing("VM agent isn't currently running")).rejects.toThrow('did not boot within 0.06 s');
   await expect(failing('Instance not found')).rejects.toThrow('Instance not found');
 });

@@ -68,11 +68,11 @@ export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHos
 
 /** Repeats a request while its machine boots. Incus counts a machine as running before its agent does. @throws LabError 'engine/refused' */
 export async function whenBooted<T>(
-  { patience }: Pick<IncusApi, 'patience'>,
+  { timeoutFactor }: Pick<IncusApi, 'timeoutFactor'>,
   ask: () => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const timeout = boot.timeout * patience;
+  const timeout = boot.timeout * timeoutFactor;
   const end = Date.now() + timeout;
   for (;;) {
     try {
@@ -85,7 +85,7 @@ export async function whenBooted<T>(
           fix: 'To see what it printed: `incus console --show-log NAME`',
         });
     }
-    await setTimeout(boot.pause * patience);
+    await setTimeout(boot.pause * timeoutFactor);
     if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
   }
 }

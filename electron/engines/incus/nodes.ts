@@ -52,7 +52,7 @@ export class ClusterNodes {
     if (record === null || instance === null || record.kind !== 'node') return null;
     // Another node has this name now.
     if (record.facts['id'] !== id) return null;
-    return foundNode(record, instance === 'away' ? null : instance, this.api.patience);
+    return foundNode(record, instance === 'away' ? null : instance, this.api.timeoutFactor);
   }
 
   /** Succeeds if the node is already running. */
@@ -62,7 +62,11 @@ export class ClusterNodes {
 
   /** Shuts the node down, and kills it after the grace period. Succeeds if it is not running. */
   async stop(id: string, graceSeconds: number): Promise<void> {
-    const body = { action: 'stop', timeout: Math.ceil(Math.max(1, graceSeconds) * this.api.patience), force: false };
+    const body = {
+      action: 'stop',
+      timeout: Math.ceil(Math.max(1, graceSeconds) * this.api.timeoutFactor),
+      force: false,
+    };
     const timeout = graceSeconds * 1000 + stopTimeout;
     try {
       await this.#put(id, { body, what: 'stop the node', timeout });

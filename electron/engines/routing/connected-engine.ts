@@ -1,14 +1,22 @@
-import { currentEngine } from './current-engine.ts';
+import pLimit from 'p-limit';
+import { LabError } from '../../../shared/errors.ts';
 import type { Engine, Found } from '../engine.ts';
 import type { EngineWatch } from './engine-watch.ts';
+import { accessThrough, forward } from './forward.ts';
 import type { KeptLabs } from './kept-labs.ts';
 import type { Place } from '../place.ts';
 
 const nothing: Found = { nodes: [], networks: [], missing: [] };
 
+/** Nodes that are created, started, stopped or removed at once. With fifty, each call would miss its time limit. */
+const nodesAtOnce = 10;
+
 /** An engine in use. */
-export class Member {
-  /** Passes each call to the engine found at that moment, and throws `engine/unreachable` or `engine/denied` while there is none. */
+export class ConnectedEngine {
+  /**
+   * Stays valid when the connection is lost and made again, so a run that failed meanwhile can be retried. Without a
+   * connection, calls throw `engine/unreachable` or `engine/denied`, `list` says so in `missing`, and `events` waits.
+   */
   readonly engine: Engine;
   #last: Found;
   /** Names of its labs that do not count, because an engine before this one has labs with the same names. */
@@ -16,12 +24,10 @@ export class Member {
 
   constructor(
     readonly watch: EngineWatch,
-    private readonly kept: KeptLabs | null,
+    private readonly kept: KeptLabs | null = null,
     last = nothing,
   ) {
-    this.engine = currentEngine(watch, async () => {
-      if (this.place !== null) await kept?.expectLab(this.place.name);
-    });
+    this.engine = this.#lastingEngine();
     this.#last = last;
   }
 
@@ -43,7 +49,7 @@ export class Member {
   keep(found: Found, askedAt: number): void {
     this.#last = found;
     // Snapshots of destroyed labs are also a reason to ask this engine next time.
-    const hasSnapshots = async () => (await this.engine.listSnapshots()).length > 0;
+    const hasSnapshots = async () => (await this.engine.snapshots.list()).length > 0;
     if (this.place !== null) this.kept?.write(this.place.name, found, askedAt, hasSnapshots);
   }
 
@@ -53,9 +59,50 @@ export class Member {
   }
 
   /** Whether both are ways to the same engine. */
-  isSame({ watch, place }: Member): boolean {
+  isSame({ watch, place }: ConnectedEngine): boolean {
     const identity = this.watch.found?.identity;
     if (place === null || this.place === null) return false;
     return place.name === this.place.name || (identity !== undefined && watch.found?.identity === identity);
+  }
+
+  #lastingEngine(): Engine {
+    const { watch } = this;
+    const now = () => watch.engine();
+    const inTurn = pLimit(nodesAtOnce);
+    return {
+      get traits() {
+        return now().traits;
+      },
+      health: () => watch.look(),
+      list: async (lab) => (this.isReady ? now().list(lab) : { ...nothing, missing: [watch.current().message] }),
+      look: async (id) => now().look(id),
+      events: async (onEvent, onEnd, signal) => (await watch.whenReady(signal)).events(onEvent, onEnd, signal),
+      ...accessThrough(now),
+      images: forward(() => now().images),
+      networks: forward(() => now().networks, {
+        // The first part of every lab.
+        create: async (spec, signal) => {
+          if (this.place !== null) await this.kept?.expectLab(this.place.name);
+          return now().networks.create(spec, signal);
+        },
+        setLink: async (network, link) => {
+          const { networks } = now();
+          if (networks.setLink !== undefined) return networks.setLink(network, link);
+          throw new LabError('input/invalid', 'Only links between virtual machines can be changed.', {
+            field: 'lab',
+            fix: 'Deploy the lab with `--on vm`',
+          });
+        },
+      }),
+      nodes: forward(() => now().nodes, {
+        create: (spec, signal) => inTurn(() => now().nodes.create(spec, signal)),
+        start: (id) => inTurn(() => now().nodes.start(id)),
+        stop: (id, graceSeconds) => inTurn(() => now().nodes.stop(id, graceSeconds)),
+        remove: (id, options) => inTurn(() => now().nodes.remove(id, options)),
+      }),
+      volumes: forward(() => now().volumes),
+      snapshots: forward(() => now().snapshots),
+      close: () => void watch.close(),
+    };
   }
 }

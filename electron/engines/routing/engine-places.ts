@@ -8,7 +8,7 @@ import { EngineWatch } from './engine-watch.ts';
 import { looking } from '../discovery/explain-failure.ts';
 import { thisHost, type Host } from '../../lib/host.ts';
 import type { KeptLabs } from './kept-labs.ts';
-import { Member } from './connected-engine.ts';
+import { ConnectedEngine } from './connected-engine.ts';
 import type { Detected, Place } from '../place.ts';
 import { allPlaces } from '../discovery/places.ts';
 
@@ -22,16 +22,16 @@ const containerEngines: readonly EngineTraits['kind'][] = ['docker', 'podman', '
  * chosen since. Usually there is one.
  */
 export class EnginePlaces {
-  readonly #main: Member;
+  readonly #main: ConnectedEngine;
   readonly #host: Host;
   readonly #kept: KeptLabs | null;
-  #others: readonly Member[] = [];
-  /** The members at the last change, and whether they responded. */
-  #before: ReadonlyMap<Member, boolean> = new Map();
+  #others: readonly ConnectedEngine[] = [];
+  /** The engines at the last change, and whether they responded. */
+  #before: ReadonlyMap<ConnectedEngine, boolean> = new Map();
   #opening: Promise<void> | null = null;
   readonly #healthListeners = new Set<(health: EngineHealth) => void>();
   readonly #moreListeners = new Set<() => void>();
-  readonly #connecting = new Map<string, Promise<Member>>();
+  readonly #connecting = new Map<string, Promise<ConnectedEngine>>();
 
   /**
    * @param options `main`: how the main engine is found. `kept`: the labs of earlier processes, whose engines are asked, too
@@ -46,7 +46,7 @@ export class EnginePlaces {
     const { main = new EngineWatch(), kept = null, host = thisHost() } = options;
     this.#host = host;
     this.#kept = kept;
-    this.#main = new Member(main, kept);
+    this.#main = new ConnectedEngine(main, kept);
     let before: Detected | null = null;
     main.onChange(() => {
       const { found } = main;
@@ -62,27 +62,27 @@ export class EnginePlaces {
   }
 
   /** The main one first. */
-  get members(): readonly Member[] {
+  get inUse(): readonly ConnectedEngine[] {
     return [this.#main, ...this.#others];
   }
 
   /** The engine for new labs if nothing else is chosen: the main one, or while it does not respond, the first other container engine. */
-  get preferred(): Member {
+  get preferred(): ConnectedEngine {
     return (
-      this.members.find(({ isReady, engine }) => isReady && containerEngines.includes(engine.traits.kind)) ?? this.#main
+      this.inUse.find(({ isReady, engine }) => isReady && containerEngines.includes(engine.traits.kind)) ?? this.#main
     );
   }
 
   /** The health of the preferred engine, with notes about labs that are hidden. */
   current(): EngineHealth {
     const health = this.preferred.watch.current();
-    const notes = [...(health.notes ?? []), ...this.members.flatMap(hiddenLabs)];
+    const notes = [...(health.notes ?? []), ...this.inUse.flatMap(hiddenLabs)];
     return notes.length === 0 ? health : { ...health, notes };
   }
 
   /** Checks all engines, or searches for one. Returns the health of the preferred one. */
   async look(): Promise<EngineHealth> {
-    await Promise.all(this.members.map(({ watch }) => watch.look()));
+    await Promise.all(this.inUse.map(({ watch }) => watch.look()));
     await (this.#opening ??= this.#openKept());
     return this.current();
   }
@@ -106,7 +106,7 @@ export class EnginePlaces {
 
   /** Resolves as soon as an engine responds. Rejects when the signal fires. */
   async whenReady(signal: AbortSignal): Promise<void> {
-    const isReady = () => this.members.some((member) => member.isReady);
+    const isReady = () => this.inUse.some((connected) => connected.isReady);
     if (isReady()) return;
     await new Promise<void>((resolve, reject) => {
       const undo = this.onMore(() => {
@@ -125,9 +125,9 @@ export class EnginePlaces {
   }
 
   /** The engine at a place. Connects to it if it is not in use yet. @throws LabError 'input/unknown' | 'engine/*' with the field `on` */
-  async at(name: string): Promise<Member> {
+  async at(name: string): Promise<ConnectedEngine> {
     await this.#mainFound();
-    const known = this.members.find(({ place }) => place?.name === name);
+    const known = this.inUse.find(({ place }) => place?.name === name);
     if (known !== undefined) {
       if (!known.isReady) throwUnlessReady(await known.watch.look());
       return known;
@@ -143,7 +143,7 @@ export class EnginePlaces {
    */
   async list(check: boolean): Promise<readonly PlaceInfo[]> {
     await this.#mainFound();
-    const used = this.members.flatMap(({ place }) => place ?? []);
+    const used = this.inUse.flatMap(({ place }) => place ?? []);
     const unused = (await allPlaces(this.#host)).filter(({ name }) => used.every((one) => one.name !== name));
     const offered = await Promise.all(unused.map(async (place) => (await place.isOffered?.()) ?? true));
     const all = [...used, ...unused.filter((_place, index) => offered[index])];
@@ -166,10 +166,10 @@ export class EnginePlaces {
         return isReady || (known !== undefined && ((await known.isOffered?.()) ?? true));
       }),
     );
-    const removed = this.#others.filter((_member, index) => isThere[index] === false);
+    const removed = this.#others.filter((_connected, index) => isThere[index] === false);
     const labs = removed.flatMap(({ last }) => [...last.nodes, ...last.networks].map(({ lab }) => lab));
-    for (const member of removed) member.forget();
-    this.#others = this.#others.filter((member) => !removed.includes(member));
+    for (const connected of removed) connected.forget();
+    this.#others = this.#others.filter((connected) => !removed.includes(connected));
     await Promise.all(removed.map(({ watch }) => watch.close()));
     return [...new Set(labs)];
   }
@@ -177,7 +177,7 @@ export class EnginePlaces {
   async close(): Promise<void> {
     this.#moreListeners.clear();
     await this.#kept?.written();
-    await Promise.all(this.members.map(({ watch }) => watch.close()));
+    await Promise.all(this.inUse.map(({ watch }) => watch.close()));
   }
 
   /** Until then, it is not known at which place the main engine is. */
@@ -188,21 +188,21 @@ export class EnginePlaces {
   /** Asks the engines that had labs when another process last used them. */
   async #openKept(): Promise<void> {
     const kept = (await this.#kept?.read()) ?? new Map<string, Found>();
-    const unused = [...kept].filter(([name]) => this.members.every(({ place }) => place?.name !== name));
+    const unused = [...kept].filter(([name]) => this.inUse.every(({ place }) => place?.name !== name));
     if (unused.length === 0) return;
     const places = await allPlaces(this.#host);
     const searches = unused.map(async ([name, last]) => {
       const place = places.find((one) => one.name === name) ?? removedPlace(name);
       const connect = () => this.#connectTo(place);
       const unknown = { health: looking, engine: null, place, again: connect, close: () => Promise.resolve() };
-      const member = new Member(new EngineWatch(connect, unknown), this.#kept, last);
-      await Promise.race([member.watch.keepLooking(), setTimeout(keptTimeout, undefined, { ref: false })]);
-      this.#use(member);
+      const connected = new ConnectedEngine(new EngineWatch(connect, unknown), this.#kept, last);
+      await Promise.race([connected.watch.keepLooking(), setTimeout(keptTimeout, undefined, { ref: false })]);
+      this.#use(connected);
     });
     await Promise.all(searches);
   }
 
-  async #connect(name: string): Promise<Member> {
+  async #connect(name: string): Promise<ConnectedEngine> {
     const places = await allPlaces(this.#host);
     const place = places.find((one) => one.name === name);
     if (place === undefined) throw unknownPlace(name, [...new Set(places.map((one) => one.name))]);
@@ -212,50 +212,52 @@ export class EnginePlaces {
   }
 
   async #connectTo(place: Place): Promise<Detected> {
-    const detected = await place.connect(this.#main.engine);
+    const detected = await place.connect(this.#main.engine.images);
     return { ...detected, place, again: detected.again ?? (() => this.#connectTo(place)) };
   }
 
   /** Does not keep the connection to an engine that is not in use. */
   async #healthOf(name: string): Promise<EngineHealth> {
-    const member = this.members.find(({ place }) => place?.name === name);
-    if (member !== undefined) return member.watch.look();
+    const connected = this.inUse.find(({ place }) => place?.name === name);
+    if (connected !== undefined) return connected.watch.look();
     const place = (await allPlaces(this.#host)).find((one) => one.name === name) ?? removedPlace(name);
     if (place.look !== undefined) return place.look();
-    const { health, close } = await place.connect(this.#main.engine);
+    const { health, close } = await place.connect(this.#main.engine.images);
     await close();
     return health;
   }
 
-  /** Returns the existing member if this is another way to the same engine. */
-  #add(detected: Detected): Member {
-    const member = new Member(new EngineWatch(() => Promise.resolve(detected), detected), this.#kept);
-    const same = this.members.find((one) => one.isSame(member));
-    if (same === undefined) this.#use(member);
-    else void member.watch.close();
-    return same ?? member;
+  /** Returns the one in use if this is another way to the same engine. */
+  #add(detected: Detected): ConnectedEngine {
+    const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#kept);
+    const same = this.inUse.find((one) => one.isSame(connected));
+    if (same === undefined) this.#use(connected);
+    else void connected.watch.close();
+    return same ?? connected;
   }
 
-  #use(member: Member): void {
-    this.#others = [...this.#others, member];
-    member.watch.onChange(() => this.#changed());
+  #use(connected: ConnectedEngine): void {
+    this.#others = [...this.#others, connected];
+    connected.watch.onChange(() => this.#changed());
     this.#changed();
   }
 
   #changed(): void {
-    const doubles = this.#others.filter((one) => this.members.find((member) => member.isSame(one)) !== one);
+    const doubles = this.#others.filter((one) => this.inUse.find((connected) => connected.isSame(one)) !== one);
     this.#others = this.#others.filter((one) => !doubles.includes(one));
     for (const { watch } of doubles) void watch.close();
     const before = this.#before;
-    this.#before = new Map(this.members.map((member) => [member, member.isReady]));
-    const hasMore = this.members.some((member) => !before.has(member) || (member.isReady && !before.get(member)));
+    this.#before = new Map(this.inUse.map((connected) => [connected, connected.isReady]));
+    const hasMore = this.inUse.some(
+      (connected) => !before.has(connected) || (connected.isReady && !before.get(connected)),
+    );
     // First, so that a listener that asks for all labs gets those of the new engine.
     if (hasMore) for (const listener of [...this.#moreListeners]) listener();
     for (const listener of [...this.#healthListeners]) listener(this.current());
   }
 }
 
-function hiddenLabs({ hidden, place }: Member): readonly EngineNote[] {
+function hiddenLabs({ hidden, place }: ConnectedEngine): readonly EngineNote[] {
   if (hidden.length === 0 || place === null) return [];
   const message = `${place.title} has another lab named ${hidden.join(', ')}, which is not shown.`;
   const variable = ['docker', 'podman'].includes(place.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';

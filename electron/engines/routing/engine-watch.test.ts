@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
-import { currentEngine } from './current-engine.ts';
+import { ConnectedEngine } from './connected-engine.ts';
 import type { Detected } from '../place.ts';
 import { EngineWatch } from './engine-watch.ts';
 
@@ -78,19 +78,19 @@ describe('EngineWatch', () => {
   });
 });
 
-describe('currentEngine', () => {
+describe('a connected engine', () => {
   it('without an engine, reports it as missing in list and throws from other calls', async () => {
     const { watch } = machine();
     await watch.look();
-    const engine = currentEngine(watch);
+    const engine = new ConnectedEngine(watch).engine;
     expect(await engine.list()).toEqual({ nodes: [], networks: [], missing: ['No container engine found.'] });
-    await expect(engine.start('x')).rejects.toMatchObject({ code: 'engine/unreachable' });
+    await expect(engine.nodes.start('x')).rejects.toMatchObject({ code: 'engine/unreachable' });
     expect(() => engine.traits).toThrow('No container engine found.');
   });
 
   it('follows events as soon as there is an engine', async () => {
     const { state, watch } = machine();
-    const engine = currentEngine(watch);
+    const engine = new ConnectedEngine(watch).engine;
     const seen: string[] = [];
     const stop = new AbortController();
     const following = engine.events(
@@ -103,7 +103,7 @@ describe('currentEngine', () => {
     await following;
     const { signal } = new AbortController();
     const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: false, labels: {} };
-    await engine.createNetwork(network, signal);
+    await engine.networks.create(network, signal);
     expect(seen).toEqual(['create']);
     stop.abort();
     await watch.close();
@@ -113,7 +113,7 @@ describe('currentEngine', () => {
     const { state, watch } = machine();
     state.engine = new FakeEngine();
     await watch.look();
-    const engine = currentEngine(watch);
+    const engine = new ConnectedEngine(watch).engine;
     expect((await engine.list()).missing).toEqual([]);
     await watch.close();
     expect((await engine.list()).missing).toHaveLength(1);
@@ -122,7 +122,7 @@ describe('currentEngine', () => {
   it('stops waiting for events when the signal fires', async () => {
     const { watch } = machine();
     const stop = new AbortController();
-    const following = currentEngine(watch).events(
+    const following = new ConnectedEngine(watch).engine.events(
       () => undefined,
       () => undefined,
       stop.signal,
@@ -137,14 +137,14 @@ it('starts at most ten nodes at the same time', async () => {
   state.engine = new FakeEngine();
   const counts: number[] = [];
   let starting = 0;
-  state.engine.start = async () => {
+  state.engine.nodes.start = async () => {
     counts.push(++starting);
     await new Promise(setImmediate);
     starting--;
   };
   await watch.look();
-  const engine = currentEngine(watch);
-  await Promise.all(Array.from({ length: 50 }, (_, index) => engine.start(String(index))));
+  const engine = new ConnectedEngine(watch).engine;
+  await Promise.all(Array.from({ length: 50 }, (_, index) => engine.nodes.start(String(index))));
   expect([counts.length, Math.max(...counts)]).toEqual([50, 10]);
   await watch.close();
 });

@@ -3,7 +3,7 @@ import type { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../../lib/deferred.ts';
 import { EnginePlaces } from './engine-places.ts';
 import { EngineWatch } from './engine-watch.ts';
-import type { EngineEvent, JoinedEngine } from '../engine.ts';
+import type { EngineEvent, Engines } from '../engine.ts';
 import { addNode, found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
 import { joinEngines } from './joined-engine.ts';
 
@@ -12,7 +12,7 @@ const { signal } = new AbortController();
 let docker: FakeEngine;
 let podman: FakeEngine;
 let places: EnginePlaces;
-let engine: JoinedEngine;
+let engine: Engines;
 let ids: { a: string; b: string };
 
 beforeEach(async () => {
@@ -32,13 +32,16 @@ it('lists the labs of all engines with their places, and passes each call to the
     ['b-node-1', 'podman'],
   ]);
   expect(missing).toEqual([]);
-  await engine.pause(ids.b);
+  await (await engine.of('b')).nodes.pause(ids.b);
   expect((await engine.look(ids.b))?.state).toBe('paused');
+  await engine.exec(ids.a, ['true'], { timeout: 1000 });
+  await engine.copyFrom(ids.b, '/a');
+  expect([docker.calls.at(-1), podman.calls.at(-1)]).toEqual(['exec a-node-1 true', 'copyFrom b-node-1 /a']);
   expect(docker.calls).not.toContain('pause b-node-1');
   expect((await engine.of('b')).traits.cli).toBe('podman');
   expect((await engine.of('new')).traits.cli).toBe('docker');
   expect((await engine.at('podman')).traits.cli).toBe('podman');
-  expect((await engine.subnets()).map(({ name }) => name)).toEqual(['a-mgmt', 'b-mgmt']);
+  expect((await engine.networks.subnets()).map(({ name }) => name)).toEqual(['a-mgmt', 'b-mgmt']);
 });
 
 it('shows the nodes of an engine that went away as unreachable, and those of the others as they are', async () => {
@@ -52,7 +55,7 @@ it('shows the nodes of an engine that went away as unreachable, and those of the
   ]);
   expect(missing).toEqual([]);
   expect((await engine.list('b')).missing).toEqual(['The engine is away.']);
-  await expect(engine.start(ids.b)).rejects.toMatchObject({ code: 'engine/unreachable' });
+  await expect((await engine.of('b')).nodes.start(ids.b)).rejects.toMatchObject({ code: 'engine/unreachable' });
   docker.goAway();
   await places.look();
   expect((await engine.list()).missing).toHaveLength(2);
@@ -74,12 +77,12 @@ it('follows the events of all engines, and ends them when another engine respond
   const ended = deferred();
   const see = (event: EngineEvent) => seen.push(`${event.action} ${event.lab}`);
   await engine.events(see, ended.resolve, signal);
-  await docker.pause(ids.a);
+  await docker.nodes.pause(ids.a);
   podman.comeBack();
   await places.look();
   await ended.promise;
   await engine.events(see, () => undefined, signal);
-  await podman.pause(ids.b);
+  await podman.nodes.pause(ids.b);
   expect(seen).toEqual(['pause a', 'pause b']);
 });
 

@@ -72,7 +72,7 @@ it('records an engine before its first lab, in case this process is killed', asy
   });
   await places.look();
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
-  await places.main.createNetwork(network, new AbortController().signal);
+  await places.main.networks.create(network, new AbortController().signal);
   expect([...(await new KeptLabs(folder).read()).keys()]).toEqual(['far']);
   await places.close();
 });

@@ -15,7 +15,7 @@ export interface Accelerator {
   /** MiB that QEMU itself uses for each machine. */
   readonly memoryMiB: number;
   /** How many times as long as in containers work can take. All limits are multiplied by this. */
-  readonly patience: number;
+  readonly timeoutFactor: number;
   /** Why machines are emulated; empty with KVM. */
   readonly why: string;
   /** KVM is there, but there is no kernel yet to try it with. Machines may turn out to be emulated. */
@@ -28,7 +28,7 @@ const kvm: Accelerator = {
   kernelWords: '',
   cpu: 'host',
   memoryMiB: 40,
-  patience: 1.5,
+  timeoutFactor: 1.5,
   why: '',
 };
 
@@ -44,7 +44,7 @@ const emulated = {
   // With newer models, programs copy memory by `rep movsb`, which QEMU emulates byte by byte.
   cpu: 'Westmere',
   memoryMiB: 240,
-  patience: 5,
+  timeoutFactor: 5,
 } as const;
 
 /**
@@ -79,7 +79,7 @@ export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise
     () => true,
     () => false,
   );
-  if (!hasKit) return { ...kvm, patience: emulated.patience, isUntried: true };
+  if (!hasKit) return { ...kvm, timeoutFactor: emulated.timeoutFactor, isUntried: true };
   const file = join(kit, 'kvm');
   const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
   const known = await readFile(file, 'utf8').catch(() => '');

@@ -28,6 +28,9 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('QEMU', (
   it('is not said to have KVM before a kernel has started with it', async () => {
     expect((await healthWith('8.2.2')).message).not.toContain('with KVM');
     await writeFile(join(home, 'kvm'), '');
-    expect(await findAccelerator(join(home, 'kit'), join(home, 'kvm'))).toMatchObject({ isUntried: true, patience: 5 });
+    expect(await findAccelerator(join(home, 'kit'), join(home, 'kvm'))).toMatchObject({
+      isUntried: true,
+      timeoutFactor: 5,
+    });
   });
 });

@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { copyFile, mkdir, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import type { Engine } from '../engine.ts';
+import type { EngineImages } from '../engine.ts';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
 import { findAccelerator } from './accelerator.ts';
 import { imageFolder, imagesWithDisks, type VmFolders } from './folders.ts';
@@ -20,13 +20,13 @@ const unpackTimeout = 300_000;
  * @throws LabError 'image/unavailable'
  */
 export async function ensureImageDisk(
-  containers: Engine,
+  containers: EngineImages,
   folders: VmFolders,
   tag: string,
   signal: AbortSignal,
 ): Promise<void> {
   const folder = imageFolder(folders, tag);
-  const image = await containers.imageFiles?.(tag);
+  const image = await containers.files?.(tag);
   if (image === undefined)
     throw new LabError('image/unavailable', `There is no container engine with the image ${tag}.`);
   if (image.architecture !== 'amd64')
@@ -70,9 +70,9 @@ export async function ensureImageDisk(
 }
 
 /** Removes the disks of images that do not exist any more. Nodes keep theirs. */
-async function removeUnused(containers: Engine, folders: VmFolders): Promise<void> {
+async function removeUnused(containers: EngineImages, folders: VmFolders): Promise<void> {
   for (const tag of await imagesWithDisks(folders))
-    if (!(await containers.hasImage(tag))) await rm(imageFolder(folders, tag), { recursive: true, force: true });
+    if (!(await containers.has(tag))) await rm(imageFolder(folders, tag), { recursive: true, force: true });
 }
 
 /** A disk as arguments of QEMU, which wants commas in paths twice. */

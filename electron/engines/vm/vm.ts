@@ -7,7 +7,7 @@ import { DockerApi } from '../docker/api.ts';
 import { listImages } from '../docker/images.ts';
 import { saveDisk } from '../docker/snapshots.ts';
 import { createDockerEngine } from '../docker/docker.ts';
-import type { Engine, FoundImage } from '../engine.ts';
+import type { Engine, EngineImages, FoundImage } from '../engine.ts';
 import type { Host } from '../../lib/host.ts';
 import { hostsWithoutDns } from '../node-names.ts';
 import { savedImage } from '../snapshot-names.ts';
@@ -21,8 +21,8 @@ import { lookForQemu } from './health.ts';
 export interface VmEngineOptions {
   readonly host: Host;
   readonly accelerator: Accelerator;
-  /** The engine that has the node images. Its calls can fail while it does not respond. */
-  readonly containers: Engine;
+  /** The images of the container engine. Calls can fail while it does not respond. */
+  readonly containers: EngineImages;
 }
 
 /**
@@ -35,8 +35,8 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
   const socketPath = await ensureOwner(folders);
   const service = {
     revive: () => ensureOwner(folders),
-    get patience() {
-      return accelerator.patience;
+    get timeoutFactor() {
+      return accelerator.timeoutFactor;
     },
   };
   const machines = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
@@ -50,8 +50,8 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
   return {
     ...machines,
     get traits() {
-      const { kind, patience } = accelerator;
-      return { kind: 'vm' as const, cli, patience, ...(kind === 'emulated' ? { note: 'emulated: slow' } : {}) };
+      const { kind, timeoutFactor } = accelerator;
+      return { kind: 'vm' as const, cli, timeoutFactor, ...(kind === 'emulated' ? { note: 'emulated: slow' } : {}) };
     },
     health: async () => {
       const { health } = await lookForQemu(host);
@@ -59,50 +59,57 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
       return health;
     },
 
-    hasImage: (tag) => containers.hasImage(tag),
-    pullImage: (tag, onLine, signal) => containers.pullImage(tag, onLine, signal),
-    importImage: (source, signal) => containers.importImage(source, signal),
-    buildImage: (source, onLine, signal) => containers.buildImage(source, onLine, signal),
-    listImages: async () => withUsers(await containers.listImages(), await listImages(api)),
-    removeImage: async (tag) => {
-      const users = (await listImages(api)).find((image) => image.tag === tag)?.usedBy ?? [];
-      if (users.length > 0)
-        throw new LabError('engine/conflict', `The image ${tag} is used by virtual machines: ${users.join(', ')}.`);
-      await containers.removeImage(tag);
-      await rm(imageFolder(folders, tag), { recursive: true, force: true });
+    images: {
+      has: (tag) => containers.has(tag),
+      pull: (tag, onLine, signal) => containers.pull(tag, onLine, signal),
+      import: (source, signal) => containers.import(source, signal),
+      build: (source, onLine, signal) => containers.build(source, onLine, signal),
+      list: async () => withUsers(await containers.list(), await listImages(api)),
+      remove: async (tag) => {
+        const users = (await listImages(api)).find((image) => image.tag === tag)?.usedBy ?? [];
+        if (users.length > 0)
+          throw new LabError('engine/conflict', `The image ${tag} is used by virtual machines: ${users.join(', ')}.`);
+        await containers.remove(tag);
+        await rm(imageFolder(folders, tag), { recursive: true, force: true });
+      },
     },
+    networks: {
+      ...machines.networks,
+      // The first part of every lab, so that its nodes start with the right traits.
+      create: async (spec, signal) => {
+        await tryKvm(signal);
+        return machines.networks.create(spec, signal);
+      },
+      setLink: async (name, link) => {
+        const path = `/networks/${encodeURIComponent(name)}/links`;
+        await api.json({ method: 'POST', path, body: link, what: `change a link of the network ${name}` });
+      },
+    },
+    nodes: {
+      ...machines.nodes,
+      create: async ({ snapshot, ...wanted }, signal) => {
+        const spec = { ...wanted, hosts: hostsWithoutDns(wanted) };
+        // The owner fills the volumes of a restored node together with its disk.
+        if (snapshot !== undefined) {
+          const image = savedImage({ lab: spec.lab, name: snapshot }, spec.node);
+          return machines.nodes.create({ ...spec, image }, signal);
+        }
+        const make = (_onLine: unknown, abort: AbortSignal) => ensureImageDisk(containers, folders, spec.image, abort);
+        await disks.join(spec.image, make, () => undefined, signal);
+        await tryKvm(signal);
+        return machines.nodes.create(spec, signal);
+      },
+    },
+    snapshots: { ...machines.snapshots, save: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal) },
 
-    // The first part of every lab, so that its nodes start with the right traits.
-    createNetwork: async (spec, signal) => {
-      await tryKvm(signal);
-      return machines.createNetwork(spec, signal);
-    },
-    setLink: async ({ name }, link) => {
-      const path = `/networks/${encodeURIComponent(name)}/links`;
-      await api.json({ method: 'POST', path, body: link, what: `change a link of the network ${name}` });
-    },
-    createNode: async ({ snapshot, ...wanted }, signal) => {
-      const spec = { ...wanted, hosts: hostsWithoutDns(wanted) };
-      // The owner fills the volumes of a restored node together with its disk.
-      if (snapshot !== undefined)
-        return machines.createNode(
-          { ...spec, image: savedImage({ lab: spec.lab, name: snapshot }, spec.node) },
-          signal,
-        );
-      const make = (_onLine: unknown, abort: AbortSignal) => ensureImageDisk(containers, folders, spec.image, abort);
-      await disks.join(spec.image, make, () => undefined, signal);
-      await tryKvm(signal);
-      return machines.createNode(spec, signal);
-    },
     list: async (lab) => {
       const found = await machines.list(lab);
-      return { ...found, nodes: found.nodes.map((node) => ({ ...node, patience: service.patience })) };
+      return { ...found, nodes: found.nodes.map((node) => ({ ...node, timeoutFactor: service.timeoutFactor })) };
     },
     look: async (id) => {
       const node = await machines.look(id);
-      return node === null ? null : { ...node, patience: service.patience };
+      return node === null ? null : { ...node, timeoutFactor: service.timeoutFactor };
     },
-    saveNode: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal),
     close: () => {
       machines.close();
       api.close();

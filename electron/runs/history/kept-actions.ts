@@ -5,14 +5,14 @@ import { nodeLines } from '../../../shared/node-lines.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
 import type { CallInput, NodeAction } from '../../../shared/rpc/rpc.ts';
 import { actOnLab, actOnNode, type NodeActionDeps } from '../../engines/node-actions.ts';
-import type { JoinedEngine } from '../../engines/engine.ts';
+import type { Engines } from '../../engines/engine.ts';
 import { setLink } from '../../engines/set-link.ts';
 import type { History } from './history.ts';
 
 /** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
 export class KeptActions {
   constructor(
-    private readonly deps: { readonly engine: JoinedEngine; readonly labs: NodeActionDeps['labs'] },
+    private readonly deps: { readonly engine: Engines; readonly labs: NodeActionDeps['labs'] },
     private readonly history: Pick<History, 'keep'>,
   ) {}
 
@@ -38,7 +38,7 @@ export class KeptActions {
   async #act(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {
     const { engine, labs } = this.deps;
     const found = await labs.find(lab);
-    const { traits } = await engine.of(lab);
+    const { traits, nodes, snapshots } = await engine.of(lab);
     let entry = begun(title);
     const change = (next: Partial<HistoryEntry>) => {
       entry = { ...entry, ...next };
@@ -58,18 +58,17 @@ export class KeptActions {
       });
       end('done');
     };
-    const noting: NodeActionDeps['engine'] = {
-      start: (id) => call('start', id, engine.start(id)),
-      stop: (id, seconds) => call('stop', id, engine.stop(id, seconds)),
-      kill: (id) => call('kill', id, engine.kill(id)),
-      pause: (id) => call('pause', id, engine.pause(id)),
-      unpause: (id) => call('resume', id, engine.unpause(id)),
-      connect: (id, network, address) => call('restore', id, engine.connect(id, network, address), network, address),
-      disconnect: (id, network) => call('cut', id, engine.disconnect(id, network), network),
-      listSnapshots: (of) => engine.listSnapshots(of),
+    const noting: NodeActionDeps['engine']['nodes'] = {
+      start: (id) => call('start', id, nodes.start(id)),
+      stop: (id, seconds) => call('stop', id, nodes.stop(id, seconds)),
+      kill: (id) => call('kill', id, nodes.kill(id)),
+      pause: (id) => call('pause', id, nodes.pause(id)),
+      unpause: (id) => call('resume', id, nodes.unpause(id)),
+      connect: (id, network, address) => call('restore', id, nodes.connect(id, network, address), network, address),
+      disconnect: (id, network) => call('cut', id, nodes.disconnect(id, network), network),
     };
     try {
-      await work({ engine: noting, labs: { find: () => Promise.resolve(found) } });
+      await work({ engine: { nodes: noting, snapshots }, labs: { find: () => Promise.resolve(found) } });
       change({ state: 'done', endedAt: Date.now() });
     } catch (thrown) {
       change({ state: 'failed', endedAt: Date.now(), error: toWireError(thrown).message });

@@ -37,9 +37,9 @@ export async function finishSteps(
 ): Promise<readonly Step[]> {
   const { engine, images, labs, recipes } = deps;
   const stopped = (await labs.find(lab)).nodes.filter(({ state }) => state === 'stopped');
-  await Promise.all(stopped.map(({ id }) => engine.start(id)));
+  await Promise.all(stopped.map(({ id }) => engine.nodes.start(id)));
   await recreateMissing(deps, lab);
-  const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes(lab)]);
+  const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
   const request = requestOf(lab, found);
   const recipe = recipeOf(recipes, request.recipe);
   const view = isRunning(found) ? await whenNodesRespond(labs, lab, recipe) : null;
@@ -55,7 +55,7 @@ export async function finishSteps(
 
 /** Recreates and starts missing nodes whose data still exists. */
 export async function recreateMissing(deps: RunsDeps, lab: string): Promise<void> {
-  const [found, volumes] = await Promise.all([deps.labs.find(lab), deps.engine.volumes(lab)]);
+  const [found, volumes] = await Promise.all([deps.labs.find(lab), deps.engine.volumes.list(lab)]);
   if (volumes.length === 0) return;
   const request = requestOf(lab, found);
   const recipe = recipeOf(deps.recipes, request.recipe);

@@ -76,7 +76,7 @@ describe('the states of actions after a deploy', () => {
       await write(newer, JSON.stringify({ seq: 9, states: ['done', 'begun', 'todo'] }));
       expect(await toy.followUps()).toEqual(['set done', 'set begun', 'cut node-2 todo']);
     }
-    await toy.engine.removeNode(other ?? '');
+    await toy.engine.nodes.remove(other ?? '');
     expect(await toy.followUps()).toEqual(['set done', 'set begun', 'cut node-2 todo']);
     await write(one, 'half writ');
     expect(await toy.followUps()).toEqual(['set unknown', 'set unknown', 'cut node-2 unknown']);
@@ -89,11 +89,11 @@ describe('the states of actions after a deploy', () => {
   it('are unknown if an upgrade has replaced all containers', async () => {
     await toy.killDuring('form', three);
     const replaceAll = async (image: string) => {
-      toy.engine.images.add(image);
+      toy.engine.imageTags.add(image);
       for (const { id, node, name, labels } of (await toy.engine.list('a')).nodes) {
-        await toy.engine.removeNode(id);
+        await toy.engine.nodes.remove(id);
         const spec = { lab: 'a', name, node, image, labels, memoryMiB: 256, pids: 10, environment: {} };
-        await toy.engine.createNode({ ...spec, needs: [], networks: [] }, new AbortController().signal);
+        await toy.engine.nodes.create({ ...spec, needs: [], networks: [] }, new AbortController().signal);
       }
     };
     await replaceAll('quorate/ovn:2');

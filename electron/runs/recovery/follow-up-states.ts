@@ -119,11 +119,11 @@ async function couldHaveStarted(
   { nodes }: Found,
   nextImage: string | undefined,
 ): Promise<boolean> {
-  if (nodes.length === 0) return (await engine.volumes(lab)).length > 0;
+  if (nodes.length === 0) return (await engine.volumes.list(lab)).length > 0;
   // An interrupted upgrade can have removed the only container with the states.
   if (nextImage !== undefined) {
     const next = { folder: nextImage, tag: `quorate/${nextImage}:any` };
-    if (nodesWithImage(nodes, await engine.listImages(), next).length > 0) return true;
+    if (nodesWithImage(nodes, await engine.images.list(), next).length > 0) return true;
   }
   // Recreated by a run that was killed before it could write the states.
   if (nodes.some(({ labels }) => labels[label.again] !== undefined)) return true;

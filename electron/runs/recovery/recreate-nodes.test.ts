@@ -89,9 +89,9 @@ describe('recreated nodes', () => {
   beforeEach(async () => {
     engine = new FakeEngine();
     ensured = [];
-    engine.images.add('quorate/lxd:1').add('quorate/lxd-next:1');
+    engine.imageTags.add('quorate/lxd:1').add('quorate/lxd-next:1');
     const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '172.28.0.0/24', internal: true, labels: {} };
-    await engine.createNetwork(network, new AbortController().signal);
+    await engine.networks.create(network, new AbortController().signal);
     engine.calls.length = 0;
   });
   const make = (of: Remains) =>
@@ -105,7 +105,7 @@ describe('recreated nodes', () => {
       of,
     );
   const nodes = async () => {
-    const images = await engine.listImages();
+    const images = await engine.images.list();
     const made = (name: string) => images.find(({ usedBy }) => usedBy.includes(name))?.tag;
     return (await engine.list('a')).nodes.map(({ node, name, state }) => `${node} ${state} ${made(name)}`);
   };
@@ -114,10 +114,10 @@ describe('recreated nodes', () => {
     const specs = missingNodes(remains({}, [1, 2, 3]));
     const spec = specs.find(({ node }) => node === `node-${number}`);
     if (spec === undefined) throw new Error(`no node-${number}`);
-    const id = await engine.createNode(spec, new AbortController().signal);
+    const id = await engine.nodes.create(spec, new AbortController().signal);
     const content = Buffer.from(`SQLite format 3\0… ${text} …`);
     await engine.copyInto(id, [{ path: '/var/lib/lxd/database/local.db', content, mode: 0o600 }]);
-    await engine.removeNode(id, { keepVolumes: true });
+    await engine.nodes.remove(id, { keepVolumes: true });
     engine.calls.length = 0;
   }
 
@@ -145,7 +145,7 @@ describe('recreated nodes', () => {
     expect(await nodes()).toEqual([running(1, 'lxd'), running(2, 'lxd-next'), running(3, 'lxd')]);
     const last = remains({ 'node-2': 'running', 'node-3': 'running' }, [1, 2, 3]);
     for (const { node, id } of (await engine.list('a')).nodes)
-      if (node === 'node-1') await engine.removeNode(id, { keepVolumes: true });
+      if (node === 'node-1') await engine.nodes.remove(id, { keepVolumes: true });
     await make({ ...last, images: { ...last.images, upgraded: ['node-2', 'node-3'] } });
     expect(await nodes()).toContain(running(1, 'lxd-next'));
   });
@@ -157,7 +157,7 @@ describe('recreated nodes', () => {
         engine.fail(call, nth);
         await expect(make(remains({}, [1, 2, 3]))).rejects.toThrow(`The engine could not ${call}.`);
         expect(await nodes()).toEqual([]);
-        expect(await engine.volumes('a')).toEqual([1, 2, 3].map((number) => `a-node-${number}-data`));
+        expect(await engine.volumes.list('a')).toEqual([1, 2, 3].map((number) => `a-node-${number}-data`));
       }
     }
   });
@@ -166,7 +166,7 @@ describe('recreated nodes', () => {
     for (const number of [1, 2]) await createData(number, 'storage_delete_old_snapshot_records');
     const [first, second] = missingNodes(remains({}, [1, 2]));
     if (first === undefined || second === undefined) throw new Error('none waits');
-    await engine.createNode(first, new AbortController().signal);
+    await engine.nodes.create(first, new AbortController().signal);
     const left = async (): Promise<Remains> => ({
       ...remains({}, [1, 2]),
       request: { ...remains({}, []).request, nodes: 2 },
@@ -176,15 +176,15 @@ describe('recreated nodes', () => {
     await make(await left());
     expect(await nodes()).toEqual(['node-1 running quorate/lxd-next:1', 'node-2 running quorate/lxd-next:1']);
     // The same if the backend was killed after it had created the last container.
-    for (const { id } of (await engine.list('a')).nodes) await engine.removeNode(id, { keepVolumes: true });
-    for (const spec of [first, second]) await engine.createNode(spec, new AbortController().signal);
+    for (const { id } of (await engine.list('a')).nodes) await engine.nodes.remove(id, { keepVolumes: true });
+    for (const spec of [first, second]) await engine.nodes.create(spec, new AbortController().signal);
     await make(await left());
     expect(await nodes()).toEqual(['node-1 running quorate/lxd-next:1', 'node-2 running quorate/lxd-next:1']);
   });
 
   it('are started if an earlier attempt was killed before it could do that, but not other nodes that never ran', async () => {
     for (const spec of missingNodes(remains({}, [1, 2])).slice(0, 2))
-      await engine.createNode(
+      await engine.nodes.create(
         { ...spec, labels: spec.node === 'node-1' ? spec.labels : {} },
         AbortSignal.timeout(1000),
       );

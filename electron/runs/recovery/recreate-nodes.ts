@@ -117,14 +117,14 @@ export async function recreateNodes(
     if (specs.length === 0) return;
     await prepareImage({ engine, images }, { image: folder, vm: specs[0]?.vm }, () => undefined, signal);
     const creations = specs.map(async (spec) => {
-      const id = await engine.createNode({ ...spec, image: tag }, signal);
+      const id = await engine.nodes.create({ ...spec, image: tag }, signal);
       created = [...created, { node: spec.node, spec, id }];
     });
     const failed = (await Promise.allSettled(creations)).find((one) => one.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
   };
   const remove = async (nodes: readonly NewNode[]) => {
-    await Promise.all(nodes.map(({ id }) => engine.removeNode(id, { keepVolumes: true })));
+    await Promise.all(nodes.map(({ id }) => engine.nodes.remove(id, { keepVolumes: true })));
     created = created.filter((one) => !nodes.includes(one));
     for (const { id } of nodes) toStart.delete(id);
   };
@@ -145,7 +145,7 @@ export async function recreateNodes(
     await remove(created).catch(() => undefined);
     throw error;
   }
-  await Promise.all([...toStart, ...created.map(({ id }) => id)].map((id) => engine.start(id)));
+  await Promise.all([...toStart, ...created.map(({ id }) => id)].map((id) => engine.nodes.start(id)));
 }
 
 /**

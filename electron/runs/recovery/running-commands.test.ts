@@ -61,7 +61,7 @@ const recipe = defineRecipe({
 /** A lab of three nodes, of which node-3 is paused. */
 beforeEach(async () => {
   engine = new FakeEngine();
-  engine.images.add('quorate/toy:1');
+  engine.imageTags.add('quorate/toy:1');
   log = [];
   const tag = () => Promise.resolve('quorate/toy:1');
   runs = new Runs({
@@ -83,7 +83,7 @@ beforeEach(async () => {
     closeTerminals: () => 0,
   });
   await runs.done((await runs.deploy({ recipe: 'toy', name: 'a' })).runId);
-  for (const { id, node } of (await engine.list('a')).nodes) if (node === 'node-3') await engine.pause(id);
+  for (const { id, node } of (await engine.list('a')).nodes) if (node === 'node-3') await engine.nodes.pause(id);
   log = [];
   engine.onExec = ({ command }) => {
     log.push(command.join(' '));

@@ -30,7 +30,7 @@ describe('finishing a lab after an upgrade was interrupted', () => {
 
   it('does not recreate nodes whose removal was interrupted, even if all nodes had stopped', async () => {
     const stopAll = async () => {
-      for (const { id } of (await lab.engine.list('a')).nodes) await lab.engine.stop(id, 0);
+      for (const { id } of (await lab.engine.list('a')).nodes) await lab.engine.nodes.stop(id, 0);
     };
     await lab.removeContainer('node-2');
     await stopAll();
@@ -78,7 +78,7 @@ describe('finishing a lab without containers', () => {
     const request: LabRequest = { recipe: 'toy', name: 'a', nodes: 2, memoryMiB: 256, settings: {} };
     const spec = nodeSpec(request, placeOf('node-1', {}), kindOf('quorate/toy:1'));
     const node = { ...spec, networks, labels: first?.labels ?? {}, takesOver: true };
-    await lab.engine.createNode(node, new AbortController().signal);
+    await lab.engine.nodes.create(node, new AbortController().signal);
     expect(await lab.nodes()).toEqual(['node-1 toy created']);
   }
 
@@ -92,24 +92,24 @@ describe('finishing a lab without containers', () => {
 
   it('keeps the data if the networks are missing, too', async () => {
     await createFirst([]);
-    await lab.engine.removeNetwork('a-mgmt');
+    await lab.engine.networks.remove('a-mgmt');
     expect(await finish(2)).toBe('done');
     expect(await data()).toEqual(['yes', 'yes']);
   });
 
   it('asks how to continue if an earlier attempt was killed before it could store the states of the actions', async () => {
     await removeAll();
-    const create = lab.engine.createNode.bind(lab.engine);
+    const create = lab.engine.nodes.create.bind(lab.engine);
     let killed = false;
-    lab.engine.createNode = async (spec, signal) => {
+    lab.engine.nodes.create = async (spec, signal) => {
       if (killed) throw new LabError('engine/refused', 'The backend was killed.');
       killed = true;
       return create(spec, signal);
     };
-    lab.engine.removeNode = () => Promise.reject(new LabError('engine/refused', 'The backend was killed.'));
+    lab.engine.nodes.remove = () => Promise.reject(new LabError('engine/refused', 'The backend was killed.'));
     await expect(finish(2)).rejects.toThrow('The backend was killed.');
     expect(await lab.nodes()).toEqual(['node-1 toy created']);
-    lab.engine.createNode = create;
+    lab.engine.nodes.create = create;
     await expect(lab.runs.finish('a')).rejects.toMatchObject({ code: 'input/invalid', field: 'from' });
     expect(await finish(2)).toBe('done');
     expect(await data()).toEqual(['yes', 'yes']);

@@ -2,14 +2,14 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { totalBytes } from '../../../shared/text/disk-size.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
-import type { Engine, FoundSnapshot } from '../../engines/engine.ts';
+import type { Engine, Engines, FoundSnapshot } from '../../engines/engine.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { freeName, suggestName, invalidNameReason } from '../../lib/names.ts';
 import { parseRecord } from './record.ts';
 
-type SnapshotEngine = Pick<Engine, 'listSnapshots'>;
+type SnapshotEngine = Pick<Engines, 'snapshots'>;
 
 /** The snapshots of one lab or of all labs, newest first. */
 export async function listSnapshots(
@@ -17,7 +17,7 @@ export async function listSnapshots(
   recipes: ReadonlyMap<string, Recipe>,
   lab?: string,
 ): Promise<readonly Snapshot[]> {
-  const found = await engine.listSnapshots(lab, { measure: true });
+  const found = await engine.snapshots.list(lab, { measure: true });
   return found
     .map((snapshot) => describe(snapshot, recipes))
     .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
@@ -47,7 +47,7 @@ export function isComplete({ record, saved }: FoundSnapshot): boolean {
 
 /** @throws LabError 'input/unknown' with the names of the existing snapshots */
 export async function findSnapshot(engine: SnapshotEngine, lab: string, name: string): Promise<FoundSnapshot> {
-  const all = await engine.listSnapshots(lab);
+  const all = await engine.snapshots.list(lab);
   const found = all.find((snapshot) => snapshot.name === name);
   if (found !== undefined) return found;
   const names = all.map((snapshot) => snapshot.name);
@@ -61,7 +61,7 @@ export async function findSnapshot(engine: SnapshotEngine, lab: string, name: st
 
 /** The name for a new snapshot: the requested one, otherwise the next free one. @throws LabError 'input/invalid' | 'input/taken' */
 export async function nameOfNew(engine: SnapshotEngine, lab: string, asked?: string): Promise<string> {
-  const taken = (await engine.listSnapshots(lab)).map(({ name }) => name);
+  const taken = (await engine.snapshots.list(lab)).map(({ name }) => name);
   if (asked === undefined) return freeName('snapshot', taken);
   const why = invalidNameReason(asked);
   if (why !== null) {
@@ -80,29 +80,26 @@ export async function nameOfNew(engine: SnapshotEngine, lab: string, asked?: str
 }
 
 /** Marks an interrupted restore as ended. Called when the user changes the lab: a later finish must not restore it then. */
-export async function forgetRestore(
-  engine: Pick<Engine, 'listSnapshots' | 'noteSnapshot'>,
-  lab: string,
-): Promise<void> {
-  for (const snapshot of await engine.listSnapshots(lab))
-    if (snapshot.underWay === 'restore') await engine.noteSnapshot(snapshot, null);
+export async function forgetRestore(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
+  for (const snapshot of await engine.snapshots.list(lab))
+    if (snapshot.underWay === 'restore') await engine.snapshots.note(snapshot, null);
 }
 
 /** Cleans up if a backend was killed while it took a snapshot: resumes the nodes it had paused, and removes incomplete snapshots. */
 export async function clearInterrupted(
-  engine: Pick<Engine, 'listSnapshots' | 'removeSnapshot' | 'noteSnapshot' | 'list' | 'unpause'>,
+  engine: Pick<Engine, 'snapshots' | 'list' | 'nodes'>,
   lab: string,
 ): Promise<void> {
-  for (const snapshot of await engine.listSnapshots(lab)) {
+  for (const snapshot of await engine.snapshots.list(lab)) {
     if (snapshot.underWay === 'take') {
       const saved = parseRecord(snapshot.record)?.nodes ?? [];
       const ran = saved.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);
       const paused = (await engine.list(lab)).nodes.filter(
         ({ node, state }) => state === 'paused' && ran.includes(node),
       );
-      await allEnded(paused.map(({ id }) => engine.unpause(id)));
-      await engine.noteSnapshot(snapshot, null);
+      await allEnded(paused.map(({ id }) => engine.nodes.unpause(id)));
+      await engine.snapshots.note(snapshot, null);
     }
-    if (!isComplete(snapshot)) await engine.removeSnapshot(snapshot);
+    if (!isComplete(snapshot)) await engine.snapshots.remove(snapshot);
   }
 }

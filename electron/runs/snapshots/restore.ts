@@ -120,7 +120,7 @@ function noteStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
     title: 'Record the start of the restore',
     timeout: 30_000,
     lines: [{ on: 'engine', line }],
-    run: () => engine.noteSnapshot(snapshot, 'restore'),
+    run: () => engine.snapshots.note(snapshot, 'restore'),
   };
 }
 
@@ -132,7 +132,7 @@ function endStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
     title: 'Record the end of the restore',
     timeout: 30_000,
     lines: [{ on: 'engine', line }],
-    run: () => engine.noteSnapshot(snapshot, null),
+    run: () => engine.snapshots.note(snapshot, null),
   };
 }
 
@@ -160,8 +160,8 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
         const found = await engine.list(broken[0]?.spec.lab);
         const breaking = broken.map(async ({ spec, state, cut }) => {
           const id = found.nodes.find(({ node }) => node === spec.node)?.id ?? '';
-          for (const network of cut) await engine.disconnect(id, network);
-          if (state === 'paused') await engine.pause(id);
+          for (const network of cut) await engine.nodes.disconnect(id, network);
+          if (state === 'paused') await engine.nodes.pause(id);
         });
         await allEnded(breaking);
       },
@@ -177,7 +177,7 @@ const changedNetworks = (saved: readonly NetworkSpec[], present: Inventory['foun
 
 /** Checks that the lab's original subnets are free. It needs them, because the databases store the addresses of their servers. */
 async function refuseTaken(engine: Engine, saved: readonly NetworkSpec[], { found }: Inventory): Promise<void> {
-  const others = (await engine.subnets()).filter(
+  const others = (await engine.networks.subnets()).filter(
     ({ name }) => !found.networks.some((network) => network.name === name),
   );
   for (const { subnet } of saved) {

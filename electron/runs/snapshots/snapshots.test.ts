@@ -1,4 +1,5 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { deferred } from '../../lib/deferred.ts';
 import { RunsOnFake } from '../../../test/fakes/runs/runs-on-fake.ts';
 import { actOnNode } from '../../engines/node-actions.ts';
 import type { RunView } from '../../../shared/model/run.ts';
@@ -32,21 +33,17 @@ async function restore(name: string): Promise<RunView> {
   return fake.runs.done((await fake.runs.restoreSnapshot('a', name)).runId);
 }
 /** Simulates a backend that is killed during this call to the engine, and starts another backend. */
-async function killedIn(
-  method: 'saveNode' | 'unpause' | 'createNode' | 'start' | 'removeNode',
-  begin: () => Promise<unknown>,
-) {
-  const { engine } = fake;
-  const original = engine[method];
-  let reached: () => void = () => undefined;
-  const inside = new Promise<void>((resolve) => (reached = resolve));
-  engine[method] = () => {
-    reached();
+async function killedIn(method: 'save' | 'unpause' | 'create' | 'start' | 'remove', begin: () => Promise<unknown>) {
+  const { nodes, snapshots } = fake.engine;
+  const inside = deferred();
+  const call = method === 'save' ? vi.spyOn(snapshots, method) : vi.spyOn(nodes, method);
+  call.mockImplementation(() => {
+    inside.resolve();
     return new Promise<never>(() => undefined);
-  };
+  });
   await begin();
-  await inside;
-  engine[method] = original as never;
+  await inside.promise;
+  call.mockRestore();
   fake.runs = fake.makeRuns();
 }
 
@@ -84,7 +81,7 @@ describe('taking a snapshot', () => {
 
   it('refuses a lab that is only partly deployed', async () => {
     const network = (await fake.engine.list('a')).networks[0]?.name ?? '';
-    await fake.engine.createNode(
+    await fake.engine.nodes.create(
       {
         name: 'a-node-4',
         lab: 'a',
@@ -103,7 +100,7 @@ describe('taking a snapshot', () => {
   });
 
   it('leaves paused nodes if it is killed, and the next snapshot resumes them', async () => {
-    await killedIn('saveNode', () => fake.runs.takeSnapshot('a', 'one'));
+    await killedIn('save', () => fake.runs.takeSnapshot('a', 'one'));
     expect(await states()).toEqual({ 'node-1': 'paused', 'node-2': 'paused', 'node-3': 'paused' });
     expect(await fake.runs.snapshots()).toMatchObject([{ name: 'one', complete: false }]);
     expect((await take('two')).state).toBe('done');
@@ -134,8 +131,8 @@ describe('restoring a snapshot', () => {
     await act('node-2', 'pause');
     await act('node-3', 'stop');
     await take('one');
-    await fake.engine.removeNode(await idOf('node-1'));
-    await fake.engine.start(await idOf('node-3'));
+    await fake.engine.nodes.remove(await idOf('node-1'));
+    await fake.engine.nodes.start(await idOf('node-3'));
     await restore('one');
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'paused', 'node-3': 'stopped' });
     expect((await nodes()).map(({ attached }) => attached.length)).toEqual([0, 2, 2]);
@@ -172,7 +169,7 @@ describe('restoring a snapshot', () => {
     });
   });
 
-  it.each(['removeNode', 'createNode', 'start'] as const)(
+  it.each(['remove', 'create', 'start'] as const)(
     'can be finished, repeated or followed by a destroy if it is killed in %s',
     async (method) => {
       await write('then');
@@ -194,7 +191,7 @@ describe('restoring a snapshot', () => {
   it('is not continued by a finish if the lab was changed after the interruption', async () => {
     await take('one');
     await killedIn('start', () => fake.runs.restoreSnapshot('a', 'one'));
-    for (const { id } of await nodes()) await fake.engine.start(id);
+    for (const { id } of await nodes()) await fake.engine.nodes.start(id);
     await fake.runs.done((await fake.runs.addMember('a')).runId);
     await fake.runs.done((await fake.runs.finish('a')).runId);
     expect(Object.keys(await states())).toHaveLength(4);

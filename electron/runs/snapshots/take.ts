@@ -56,22 +56,22 @@ function saveStep({ engine }: RunsDeps, lab: LabWithRecipe, name: string): StepO
     timeout,
     lines: linesOf(lab, name, engine.traits.cli).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
-      await engine.beginSnapshot(snapshot, JSON.stringify(recordOf(lab, Date.now())));
-      await engine.noteSnapshot(snapshot, 'take');
+      await engine.snapshots.begin(snapshot, JSON.stringify(recordOf(lab, Date.now())));
+      await engine.snapshots.note(snapshot, 'take');
       const begun = performance.now();
       try {
-        await allEnded(running.map(({ id }) => engine.pause(id)));
-        await allEnded(nodes.map(({ id }) => engine.saveNode(id, snapshot, signal)));
+        await allEnded(running.map(({ id }) => engine.nodes.pause(id)));
+        await allEnded(nodes.map(({ id }) => engine.snapshots.save(id, snapshot, signal)));
       } finally {
-        await allEnded(running.map(({ id }) => engine.unpause(id)));
+        await allEnded(running.map(({ id }) => engine.nodes.unpause(id)));
       }
-      await engine.noteSnapshot(snapshot, null);
+      await engine.snapshots.note(snapshot, null);
       const seconds = ((performance.now() - begun) / 1000).toFixed(1);
       if (running.length > 0) note(`paused for ${seconds} s`);
     },
     undo: async () => {
-      await engine.noteSnapshot(snapshot, null);
-      await engine.removeSnapshot(snapshot);
+      await engine.snapshots.note(snapshot, null);
+      await engine.snapshots.remove(snapshot);
     },
   };
 }

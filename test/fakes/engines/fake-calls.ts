@@ -1,5 +1,18 @@
-import type { Engine } from '../../../electron/engines/engine.ts';
+import type { EngineNodes, LabListing, NodeAccess } from '../../../electron/engines/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
+
+/** The name of a call in `FakeCalls.lines`. */
+export type FakeCall =
+  | keyof (LabListing & NodeAccess & Omit<EngineNodes, 'create' | 'remove'>)
+  | `${'has' | 'pull' | 'import' | 'build' | 'remove'}Image`
+  | `${'create' | 'remove'}${'Network' | 'Node'}`
+  | `${'begin' | 'remove' | 'note'}Snapshot`
+  | 'listImages'
+  | 'subnets'
+  | 'volumes'
+  | 'removeVolume'
+  | 'saveNode'
+  | 'listSnapshots';
 
 /** Handles the calls to a FakeEngine: records them, lets them fail if a test asks for it, and refuses them while the engine is away. */
 export class FakeCalls {
@@ -8,11 +21,11 @@ export class FakeCalls {
   away = false;
   private readonly failures: { method: string; left: number; error: LabError }[] = [];
 
-  fail(method: keyof Engine, nth: number, error: LabError): void {
+  fail(method: FakeCall, nth: number, error: LabError): void {
     this.failures.push({ method, left: nth, error });
   }
 
-  async run<T>(method: keyof Engine, words: readonly string[], act: () => T | Promise<T>): Promise<T> {
+  async run<T>(method: FakeCall, words: readonly string[], act: () => T | Promise<T>): Promise<T> {
     this.lines.push([method, ...words].join(' '));
     await Promise.resolve();
     if (this.away) throw new LabError('engine/unreachable', 'The engine is away.');

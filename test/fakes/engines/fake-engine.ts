@@ -3,24 +3,21 @@ import type {
   AttachOptions,
   Engine,
   EngineEvent,
+  EngineImages,
+  EngineNetworks,
+  EngineNodes,
+  Engines,
+  EngineSnapshots,
   EngineTraits,
+  EngineVolumes,
   ExecOptions,
   ExecResult,
   Found,
-  FoundImage,
-  FoundNetwork,
   FoundNode,
-  FoundSnapshot,
-  ImageSource,
-  JoinedEngine,
-  NetworkSpec,
-  NodeSpec,
-  SnapshotId,
-  SnapshotWork,
 } from '../../../electron/engines/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import { FakeCalls } from './fake-calls.ts';
+import { FakeCalls, type FakeCall } from './fake-calls.ts';
 import { FakeEvents } from './fake-events.ts';
 import { playExec, type FakeExec } from './fake-exec.ts';
 import { FakeImages } from './fake-images.ts';
@@ -35,7 +32,7 @@ import { FakeVolumes } from './fake-volumes.ts';
  * An engine in memory that behaves like a real one (test/engine/contract.test.ts tests both). Tests control its
  * commands with `onExec` and `onAttach`, let calls fail with `fail`, and make it unreachable with `goAway`.
  */
-export class FakeEngine implements JoinedEngine {
+export class FakeEngine implements Engine, Engines {
   readonly traits: EngineTraits;
   /** Returns the results of commands. The default is exit code 0 without output. */
   onExec: (exec: FakeExec) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
@@ -45,11 +42,11 @@ export class FakeEngine implements JoinedEngine {
 
   private readonly recorded = new FakeCalls();
   private readonly sentEvents: FakeEvents;
-  private readonly nodes: FakeNodes;
-  private readonly networks: FakeNetworks;
-  private readonly store = new FakeImages(() => this.nodes.all);
+  private readonly storedNodes: FakeNodes;
+  private readonly storedNetworks: FakeNetworks;
+  private readonly store = new FakeImages(() => this.storedNodes.all);
   private readonly storedVolumes = new FakeVolumes();
-  private readonly snapshots = new FakeSnapshots();
+  private readonly storedSnapshots = new FakeSnapshots();
   private count = 0;
 
   /** @param idPrefix distinguishes the ids of several engines */
@@ -60,8 +57,8 @@ export class FakeEngine implements JoinedEngine {
   ) {
     this.traits = { kind: 'fake', cli: 'docker', ...traits };
     this.sentEvents = new FakeEvents(now);
-    this.nodes = new FakeNodes(this.sentEvents, now);
-    this.networks = new FakeNetworks(this.sentEvents, () => this.newId());
+    this.storedNodes = new FakeNodes(this.sentEvents, now);
+    this.storedNetworks = new FakeNetworks(this.sentEvents, () => this.newId());
   }
 
   /** All calls in order, e.g. `createNode a-node-1`, `exec a-node-1 microovn status`. */
@@ -70,12 +67,12 @@ export class FakeEngine implements JoinedEngine {
   }
 
   /** Tags of the existing images. */
-  get images(): Set<string> {
+  get imageTags(): Set<string> {
     return this.store.tags;
   }
 
   /** Lets the nth next call of a method fail, e.g. `fail('createNode', 2)`. */
-  fail(method: keyof Engine, nth = 1, error = new LabError('engine/refused', `The engine could not ${method}.`)): void {
+  fail(method: FakeCall, nth = 1, error = new LabError('engine/refused', `The engine could not ${method}.`)): void {
     this.recorded.fail(method, nth, error);
   }
 
@@ -91,12 +88,12 @@ export class FakeEngine implements JoinedEngine {
 
   /** Lets a node end by itself. */
   die(id: string, exitCode: number): void {
-    this.nodes.end(this.nodes.need(id), exitCode);
+    this.storedNodes.end(this.storedNodes.need(id), exitCode);
   }
 
   /** Adds a network that does not belong to Quorate. */
   addForeignNetwork(name: string, subnet: string): void {
-    this.networks.addForeign(name, subnet);
+    this.storedNetworks.addForeign(name, subnet);
   }
 
   health(): Promise<EngineHealth> {
@@ -117,114 +114,103 @@ export class FakeEngine implements JoinedEngine {
     return Promise.resolve(this);
   }
 
-  hasImage(tag: string): Promise<boolean> {
-    return this.recorded.run('hasImage', [tag], () => this.images.has(tag));
-  }
+  readonly images: EngineImages = {
+    has: (tag) => this.recorded.run('hasImage', [tag], () => this.imageTags.has(tag)),
+    pull: (tag, _onLine, signal) => this.recorded.run('pullImage', [tag], () => this.store.pull(tag, signal)),
+    import: (source, signal) => this.recorded.run('importImage', [source.tag], () => this.store.add(source, signal)),
+    build: (source, onLine, signal) =>
+      this.recorded.run('buildImage', [source.tag], async () => {
+        await this.store.add(source, signal);
+        onLine(`Successfully tagged ${source.tag}`);
+      }),
+    remove: (tag) => this.recorded.run('removeImage', [tag], () => this.store.remove(tag)),
+    list: () => this.recorded.run('listImages', [], () => this.store.list()),
+  };
 
-  pullImage(tag: string, _onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
-    return this.recorded.run('pullImage', [tag], () => this.store.pull(tag, signal));
-  }
+  readonly networks: EngineNetworks = {
+    create: (spec, signal) =>
+      this.recorded.run('createNetwork', [spec.name], () => {
+        alive(signal);
+        return this.storedNetworks.create(spec);
+      }),
+    remove: (name) =>
+      this.recorded.run('removeNetwork', [name], () => this.storedNetworks.remove(name, this.storedNodes.all)),
+    subnets: () =>
+      this.recorded.run('subnets', [], () => this.storedNetworks.all.map(({ subnet, name }) => ({ subnet, name }))),
+  };
 
-  importImage(source: ImageSource, signal: AbortSignal): Promise<void> {
-    return this.recorded.run('importImage', [source.tag], () => this.store.add(source, signal));
-  }
+  readonly nodes: EngineNodes = {
+    create: (spec, signal) =>
+      this.recorded.run('createNode', [spec.name], () => {
+        alive(signal);
+        this.storedNodes.refuseTaken(spec.name);
+        const disk = this.storedSnapshots.filesFor(spec);
+        if (spec.snapshot === undefined && !this.imageTags.has(spec.image))
+          throw new LabError('image/unavailable', `There is no image ${spec.image}.`);
+        for (const { name } of spec.networks) this.storedNetworks.need(name);
+        const { files, labels } = this.storedVolumes.make(spec);
+        disk.forEach((content, path) => files.set(path, content));
+        const id = this.newId();
+        this.storedNodes.create({ ...spec, labels: { ...spec.labels, ...labels } }, id, files);
+        return id;
+      }),
+    start: (id) => this.onNode('start', id, [], (node) => this.storedNodes.start(node)),
+    stop: (id, graceSeconds) => this.onNode('stop', id, [String(graceSeconds)], (node) => this.storedNodes.stop(node)),
+    kill: (id) => this.onNode('kill', id, [], (node) => this.storedNodes.kill(node)),
+    pause: (id) => this.onNode('pause', id, [], (node) => this.storedNodes.pause(node)),
+    unpause: (id) => this.onNode('unpause', id, [], (node) => this.storedNodes.unpause(node)),
+    remove: (id, { keepVolumes = false } = {}) =>
+      this.recorded.run('removeNode', [this.nameOf(id)], () => {
+        const node = this.storedNodes.find(id);
+        if (node === undefined) return;
+        this.storedVolumes.leave(node, keepVolumes);
+        this.storedNodes.remove(node);
+      }),
+    connect: (id, network, address) =>
+      this.onNode('connect', id, [network, address], (node) => {
+        this.storedNetworks.need(network);
+        this.storedNodes.connect(node, network, address);
+      }),
+    disconnect: (id, network) =>
+      this.onNode('disconnect', id, [network], (node) => this.storedNodes.disconnect(node, network)),
+  };
 
-  buildImage(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
-    return this.recorded.run('buildImage', [source.tag], async () => {
-      await this.store.add(source, signal);
-      onLine(`Successfully tagged ${source.tag}`);
-    });
-  }
+  readonly volumes: EngineVolumes = {
+    list: (lab) => this.recorded.run('volumes', [lab], () => this.storedVolumes.of(lab)),
+    remove: (name) =>
+      this.recorded.run('removeVolume', [name], () => this.storedVolumes.remove(name, this.storedNodes.all)),
+  };
 
-  removeImage(tag: string): Promise<void> {
-    return this.recorded.run('removeImage', [tag], () => this.store.remove(tag));
-  }
-
-  listImages(): Promise<readonly FoundImage[]> {
-    return this.recorded.run('listImages', [], () => this.store.list());
-  }
-
-  createNetwork(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
-    return this.recorded.run('createNetwork', [spec.name], () => {
-      alive(signal);
-      return this.networks.create(spec);
-    });
-  }
-
-  removeNetwork(name: string): Promise<void> {
-    return this.recorded.run('removeNetwork', [name], () => this.networks.remove(name, this.nodes.all));
-  }
-
-  subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
-    return this.recorded.run('subnets', [], () => this.networks.all.map(({ subnet, name }) => ({ subnet, name })));
-  }
-
-  createNode(spec: NodeSpec, signal: AbortSignal): Promise<string> {
-    return this.recorded.run('createNode', [spec.name], () => {
-      alive(signal);
-      this.nodes.refuseTaken(spec.name);
-      const disk = this.snapshots.filesFor(spec);
-      if (spec.snapshot === undefined && !this.images.has(spec.image))
-        throw new LabError('image/unavailable', `There is no image ${spec.image}.`);
-      for (const { name } of spec.networks) this.networks.need(name);
-      const { files, labels } = this.storedVolumes.make(spec);
-      disk.forEach((content, path) => files.set(path, content));
-      const id = this.newId();
-      this.nodes.create({ ...spec, labels: { ...spec.labels, ...labels } }, id, files);
-      return id;
-    });
-  }
-
-  start(id: string): Promise<void> {
-    return this.onNode('start', id, [], (node) => this.nodes.start(node));
-  }
-
-  stop(id: string, graceSeconds: number): Promise<void> {
-    return this.onNode('stop', id, [String(graceSeconds)], (node) => this.nodes.stop(node));
-  }
-
-  kill(id: string): Promise<void> {
-    return this.onNode('kill', id, [], (node) => this.nodes.kill(node));
-  }
-
-  pause(id: string): Promise<void> {
-    return this.onNode('pause', id, [], (node) => this.nodes.pause(node));
-  }
-
-  unpause(id: string): Promise<void> {
-    return this.onNode('unpause', id, [], (node) => this.nodes.unpause(node));
-  }
-
-  removeNode(id: string, { keepVolumes = false }: { readonly keepVolumes?: boolean } = {}): Promise<void> {
-    return this.recorded.run('removeNode', [this.nameOf(id)], () => {
-      const node = this.nodes.find(id);
-      if (node === undefined) return;
-      this.storedVolumes.leave(node, keepVolumes);
-      this.nodes.remove(node);
-    });
-  }
-
-  connect(id: string, network: string, address: string): Promise<void> {
-    return this.onNode('connect', id, [network, address], (node) => {
-      this.networks.need(network);
-      this.nodes.connect(node, network, address);
-    });
-  }
-
-  disconnect(id: string, network: string): Promise<void> {
-    return this.onNode('disconnect', id, [network], (node) => this.nodes.disconnect(node, network));
-  }
+  readonly snapshots: EngineSnapshots = {
+    begin: (snapshot, record) =>
+      this.recorded.run('beginSnapshot', [snapshot.lab, snapshot.name], () =>
+        this.storedSnapshots.begin(snapshot, record),
+      ),
+    save: (id, snapshot, signal) =>
+      this.onNode('saveNode', id, [snapshot.name], (node) => {
+        alive(signal);
+        this.storedSnapshots.save(node, snapshot);
+      }),
+    list: (lab) =>
+      this.recorded.run('listSnapshots', lab === undefined ? [] : [lab], () => this.storedSnapshots.list(lab)),
+    remove: (snapshot) =>
+      this.recorded.run('removeSnapshot', [snapshot.lab, snapshot.name], () => this.storedSnapshots.remove(snapshot)),
+    note: (snapshot, work) => {
+      const words = [snapshot.lab, snapshot.name, work ?? 'ended'];
+      return this.recorded.run('noteSnapshot', words, () => this.storedSnapshots.note(snapshot, work));
+    },
+  };
 
   exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
     return this.recorded.run('exec', [this.nameOf(id), ...command], () => {
-      const node = this.nodes.needRunning(id);
+      const node = this.storedNodes.needRunning(id);
       return playExec({ node: node.found, command, options }, node.life.signal, (exec) => this.onExec(exec));
     });
   }
 
   attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached> {
     return this.recorded.run('attach', [this.nameOf(id), ...command], () => {
-      const node = this.nodes.needRunning(id);
+      const node = this.storedNodes.needRunning(id);
       const process = new FakeProcess(node.found, command, options);
       node.processes.add(process);
       process.onEnd(() => node.processes.delete(process));
@@ -252,14 +238,14 @@ export class FakeEngine implements JoinedEngine {
     if (this.recorded.away) return Promise.resolve({ nodes: [], networks: [], missing: ['fake: The engine is away.'] });
     return this.recorded.run('list', lab === undefined ? [] : [lab], () => {
       const ours = (item: { readonly lab: string }) => (lab === undefined ? item.lab !== '' : item.lab === lab);
-      const nodes = this.nodes.all.map(({ found }) => found).filter(ours);
+      const nodes = this.storedNodes.all.map(({ found }) => found).filter(ours);
       nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-      return { nodes, networks: this.networks.all.filter(ours), missing: [] };
+      return { nodes, networks: this.storedNetworks.all.filter(ours), missing: [] };
     });
   }
 
   look(id: string): Promise<FoundNode | null> {
-    return this.recorded.run('look', [this.nameOf(id)], () => this.nodes.find(id)?.found ?? null);
+    return this.recorded.run('look', [this.nameOf(id)], () => this.storedNodes.find(id)?.found ?? null);
   }
 
   events(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void> {
@@ -273,55 +259,16 @@ export class FakeEngine implements JoinedEngine {
     });
   }
 
-  volumes(lab: string): Promise<readonly string[]> {
-    return this.recorded.run('volumes', [lab], () => this.storedVolumes.of(lab));
-  }
-
-  removeVolume(name: string): Promise<void> {
-    return this.recorded.run('removeVolume', [name], () => this.storedVolumes.remove(name, this.nodes.all));
-  }
-
-  beginSnapshot(snapshot: SnapshotId, record: string): Promise<void> {
-    return this.recorded.run('beginSnapshot', [snapshot.lab, snapshot.name], () =>
-      this.snapshots.begin(snapshot, record),
-    );
-  }
-
-  saveNode(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-    return this.onNode('saveNode', id, [snapshot.name], (node) => {
-      alive(signal);
-      this.snapshots.save(node, snapshot);
-    });
-  }
-
-  listSnapshots(lab?: string): Promise<readonly FoundSnapshot[]> {
-    return this.recorded.run('listSnapshots', lab === undefined ? [] : [lab], () => this.snapshots.list(lab));
-  }
-
-  removeSnapshot(snapshot: SnapshotId): Promise<void> {
-    return this.recorded.run('removeSnapshot', [snapshot.lab, snapshot.name], () => this.snapshots.remove(snapshot));
-  }
-
-  noteSnapshot(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void> {
-    const words = [snapshot.lab, snapshot.name, work ?? 'ended'];
-    return this.recorded.run('noteSnapshot', words, () => this.snapshots.note(snapshot, work));
-  }
-
   close(): void {
     this.sentEvents.close();
   }
 
-  private onNode<T>(
-    method: keyof Engine,
-    id: string,
-    words: readonly string[],
-    act: (node: FakeNode) => T,
-  ): Promise<T> {
-    return this.recorded.run(method, [this.nameOf(id), ...words], () => act(this.nodes.need(id)));
+  private onNode<T>(method: FakeCall, id: string, words: readonly string[], act: (node: FakeNode) => T): Promise<T> {
+    return this.recorded.run(method, [this.nameOf(id), ...words], () => act(this.storedNodes.need(id)));
   }
 
   private nameOf(id: string): string {
-    return this.nodes.find(id)?.found.name ?? id;
+    return this.storedNodes.find(id)?.found.name ?? id;
   }
 
   private newId(): string {

@@ -20,7 +20,7 @@ export interface LocalNode {
 
 export async function localNode(): Promise<LocalNode> {
   const engine = new FakeEngine();
-  engine.images.add('i');
+  engine.imageTags.add('i');
   const folder = mkdtempSync(join(tmpdir(), 'quorate-node-'));
   const programs = { started: 0, running: 0 };
   let kill = () => {};
@@ -51,7 +51,7 @@ export async function localNode(): Promise<LocalNode> {
     environment: {},
     labels: {},
   };
-  const id = await engine.createNode(node, new AbortController().signal);
-  await engine.start(id);
+  const id = await engine.nodes.create(node, new AbortController().signal);
+  await engine.nodes.start(id);
   return { engine, id, folder, programs, killProgram: () => kill(), remove: () => rmSync(folder, { recursive: true }) };
 }

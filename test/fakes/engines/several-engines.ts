@@ -6,7 +6,7 @@ const { signal } = new AbortController();
 /** An engine with the image `i`. @param name for its ids and its command */
 export function runningEngine(name: string): FakeEngine {
   const engine = new FakeEngine({ cli: name }, Date.now, name);
-  engine.images.add('i');
+  engine.imageTags.add('i');
   return engine;
 }
 
@@ -25,11 +25,11 @@ export async function found(engine: FakeEngine, name: string, others: readonly D
 /** A lab with one running node. Returns its id. */
 export async function addNode(engine: FakeEngine, lab: string): Promise<string> {
   const common = { lab, labels: {} };
-  const subnet = `10.9.${(await engine.subnets()).length}.0/24`;
-  await engine.createNetwork({ ...common, name: `${lab}-mgmt`, role: 'mgmt', subnet, internal: false }, signal);
+  const subnet = `10.9.${(await engine.networks.subnets()).length}.0/24`;
+  await engine.networks.create({ ...common, name: `${lab}-mgmt`, role: 'mgmt', subnet, internal: false }, signal);
   const limits = { needs: [], memoryMiB: 128, pids: 64, environment: {} };
   const node = { ...common, ...limits, name: `${lab}-node-1`, node: 'node-1', image: 'i', networks: [] };
-  const id = await engine.createNode(node, signal);
-  await engine.start(id);
+  const id = await engine.nodes.create(node, signal);
+  await engine.nodes.start(id);
   return id;
 }

@@ -28,7 +28,7 @@ export class RunsOnFake {
   runs: Runs;
 
   constructor() {
-    this.engine.images.add('quorate/ovn:1').add('quorate/microovn:1');
+    this.engine.imageTags.add('quorate/ovn:1').add('quorate/microovn:1');
     this.engine.onExec = answering((words, node) => {
       this.typed.push(`${node}: ${words.join(' ')}`);
       return words[2] === 'add' ? { stdout: `${secret}\n` } : {};
@@ -60,7 +60,7 @@ export class RunsOnFake {
     const images: RunsDeps['images'] = {
       tag: async (name) => `quorate/${name}:1`,
       ensure: async (name) => {
-        this.engine.images.add(`quorate/${name}:1`);
+        this.engine.imageTags.add(`quorate/${name}:1`);
         return `quorate/${name}:1`;
       },
     };

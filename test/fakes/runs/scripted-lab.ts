@@ -73,15 +73,15 @@ export class ScriptedLab {
   readonly #ids = new Map<string, string>();
 
   private constructor() {
-    this.engine.images.add('i');
+    this.engine.imageTags.add('i');
   }
 
   static async open(): Promise<ScriptedLab> {
     const lab = new ScriptedLab();
     const labels = labLabels(request, { role: 'mgmt' });
     const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.9.0.0/24', internal: false, labels };
-    await lab.engine.createNetwork(network, never);
-    for (const n of [1, 2]) await lab.engine.start(await lab.createNode(`node-${n}`, `10.9.0.1${n}`));
+    await lab.engine.networks.create(network, never);
+    for (const n of [1, 2]) await lab.engine.nodes.start(await lab.createNode(`node-${n}`, `10.9.0.1${n}`));
     return lab;
   }
 
@@ -92,7 +92,7 @@ export class ScriptedLab {
   /** Creates a node without starting it. @param of its lab. In other labs than `a`, it has no network */
   async createNode(node: string, address: string | null, of = 'a'): Promise<string> {
     const addresses = address === null ? {} : { [label.addresses]: JSON.stringify({ 'a-mgmt': address }) };
-    const id = await this.engine.createNode(
+    const id = await this.engine.nodes.create(
       {
         name: `${of}-${node}`,
         lab: of,

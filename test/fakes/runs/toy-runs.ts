@@ -24,7 +24,7 @@ export class ToyRuns {
   runs: Runs;
 
   constructor() {
-    this.engine.images.add('quorate/ovn:1');
+    this.engine.imageTags.add('quorate/ovn:1');
     this.engine.onExec = ({ command }) => {
       this.typed.push(command.join(' '));
       return this.answer(command.join(' '));

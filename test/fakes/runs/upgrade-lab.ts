@@ -89,7 +89,7 @@ export class UpgradeLab {
   readonly runs: Runs;
 
   constructor() {
-    for (const name of ['toy', 'toy-next']) this.engine.images.add(`quorate/${name}:1`);
+    for (const name of ['toy', 'toy-next']) this.engine.imageTags.add(`quorate/${name}:1`);
     const tag = (name: string) => Promise.resolve(`quorate/${name}:1`);
     this.runs = new Runs({
       engine: this.engine,
@@ -134,7 +134,7 @@ export class UpgradeLab {
 
   /** Nodes with their images and states, e.g. `node-2 toy-next running`. */
   async nodes(): Promise<readonly string[]> {
-    const images = await this.engine.listImages();
+    const images = await this.engine.images.list();
     const imageOf = (name: string) =>
       images.find(({ usedBy }) => usedBy.includes(name))?.tag.replace(/quorate\/|:1/g, '');
     return (await this.engine.list('a')).nodes.map(({ name, node, state }) => `${node} ${imageOf(name)} ${state}`);
@@ -148,7 +148,7 @@ export class UpgradeLab {
 
   /** Removes a container, but not its data. */
   async removeContainer(node: string): Promise<void> {
-    await this.engine.removeNode(await this.#id(node), { keepVolumes: true });
+    await this.engine.nodes.remove(await this.#id(node), { keepVolumes: true });
   }
 
   /** The states of the actions after the deploy. */

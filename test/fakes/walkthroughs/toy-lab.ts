@@ -46,7 +46,7 @@ export class ToyLab {
 
   private constructor(readonly folder: string) {
     const { engine } = this;
-    engine.images.add('quorate/ovn:1');
+    engine.imageTags.add('quorate/ovn:1');
     engine.onExec = (exec) => {
       const line = exec.command[0] === 'bash' ? (exec.command.at(-1) ?? '') : null;
       if (line === null) return answering(() => ({}))(exec);

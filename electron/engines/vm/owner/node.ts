@@ -121,8 +121,8 @@ export class Node {
       const asked = machine.agent.run(['sh', '-c', 'kill -TERM "$(cat /run/quorate/pid)"']);
       // Fails if the machine ends first.
       asked.catch(() => undefined);
-      const { patience } = await this.deps.accelerator();
-      const late = setTimeout(() => void machine.kill(), graceSeconds * 1000 * patience);
+      const { timeoutFactor } = await this.deps.accelerator();
+      const late = setTimeout(() => void machine.kill(), graceSeconds * 1000 * timeoutFactor);
       await this.#end;
       clearTimeout(late);
       this.#send('stop');

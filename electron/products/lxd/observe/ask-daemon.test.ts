@@ -18,7 +18,7 @@ let answer: (request: IncomingMessage, response: ServerResponse) => void = () =>
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'quorate-daemon-'));
   const engine = new FakeEngine();
-  engine.images.add('i');
+  engine.imageTags.add('i');
   engine.onAttach = (program) => {
     const [command = '', ...words] = program.command;
     const child = spawn(command, words);
@@ -28,11 +28,11 @@ beforeEach(async () => {
     program.onInputEnd(() => child.stdin.end());
   };
   const spec = { name: 'a', lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [], labels: {} };
-  const id = await engine.createNode(
+  const id = await engine.nodes.create(
     { ...spec, memoryMiB: 256, pids: 100, environment: {} },
     new AbortController().signal,
   );
-  await engine.start(id);
+  await engine.nodes.start(id);
   sockets = new NodeSockets(engine, id);
   server = createServer((request, response) => answer(request, response));
   await new Promise<void>((resolve) => server.listen(join(folder, 'sock'), resolve));

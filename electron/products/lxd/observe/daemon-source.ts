@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
-import type { Engine } from '../../../engines/engine.ts';
+import type { NodeAccess } from '../../../engines/engine.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
@@ -25,7 +25,7 @@ const pace = { ask: 1000, askAlone: 500, first: 10_000, answer: 2000, answerAlon
 const starting = 5000;
 
 export interface DaemonOptions {
-  readonly engine: Engine;
+  readonly engine: NodeAccess;
   readonly sockets: NodeSockets;
   readonly sources: LxdSources;
   /** Engine id of the node. */

@@ -122,7 +122,7 @@ class LxdObserver implements Observer {
   #begin(node: FoundNode): Open {
     const { engine, now } = this.context;
     const sockets = new NodeSockets(engine, node.id);
-    sockets.patience = node.patience ?? 1;
+    sockets.patience = node.timeoutFactor ?? 1;
     const daemon = new DaemonSource({
       engine,
       sockets,

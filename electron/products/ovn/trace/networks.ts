@@ -120,7 +120,7 @@ export class Networks {
         fix: 'Repair the lab first.',
       });
     const words = [program, `--db=unix:${socket}`, '--no-leader-only', ...rest];
-    const timeout = limits.command * (on.patience ?? 1);
+    const timeout = limits.command * (on.timeoutFactor ?? 1);
     const { exitCode, stdout, stderr, timedOut } = await this.parts.engine.exec(on.id, words, { timeout, signal });
     if (timedOut)
       throw new LabError('command/timeout', `${program} on ${on.node} did not finish within ${timeout / 1000} s.`);

@@ -32,7 +32,7 @@ export async function sendPacket(
 ): Promise<Arrival> {
   const { probe, nextMac, from } = packet;
   const marker = randomBytes(4);
-  const timeout = limit * (from.patience ?? 1);
+  const timeout = limit * (from.timeoutFactor ?? 1);
   const done = new AbortController();
   const signal = AbortSignal.any([cancel, done.signal]);
   try {

@@ -101,7 +101,7 @@ export class ChassisWatch {
     if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) => tunnelView(pair, this.#crosses(probed[index] ?? null)));
     const chassis = nodes.all.flatMap((found) => {
-      const { node, state, since, patience = 1 } = found;
+      const { node, state, since, timeoutFactor: patience = 1 } = found;
       const registered = registry.registered.has(node);
       const isMeant = registry.isEnabled(node) && (registered || this.switches.of(node)?.hasRemote === true);
       const wanted = isMeant && state === 'running' && detachedAddresses(found).length === 0;
@@ -139,6 +139,11 @@ export class ChassisWatch {
     if (a === undefined || b === undefined) return null;
     // Tunnels between neighbours come first, so that every node of a large lab is soon in a test.
     const rank = Math.abs(a.index - b.index);
-    return { key: `${a.key} ${b.key}`, ends: [a, b], rank, patience: Math.max(a.patience ?? 1, b.patience ?? 1) };
+    return {
+      key: `${a.key} ${b.key}`,
+      ends: [a, b],
+      rank,
+      patience: Math.max(a.timeoutFactor ?? 1, b.timeoutFactor ?? 1),
+    };
   }
 }

@@ -114,7 +114,7 @@ class BalancerObserver implements Observer {
     if (this.#sockets?.id === id) return this.#sockets.of;
     this.#sockets?.of.close();
     this.#sockets = { id, of: new NodeSockets(this.context.engine, id) };
-    this.#sockets.of.patience = this.#node?.patience ?? 1;
+    this.#sockets.of.patience = this.#node?.timeoutFactor ?? 1;
     return this.#sockets.of;
   }
 
