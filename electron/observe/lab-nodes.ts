@@ -1,4 +1,4 @@
-import type { ChassisView, NodeState } from '../../shared/model/lab.ts';
+import type { NodeState } from '../../shared/model/lab.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../nodes/addresses.ts';
 
@@ -43,11 +43,6 @@ export class LabNodes {
   /** Node with that IP or Raft address; null if it does not belong to the lab. */
   at(address: string): string | null {
     return this.#byAddress.get(hostOf(address)) ?? null;
-  }
-
-  ofChassis({ hostname, name, encapIp }: ChassisView): string | null {
-    const byName = this.#all.find(({ node }) => node === hostname || node === name);
-    return byName?.node ?? this.at(encapIp);
   }
 
   /** Without those on nodes that are cut off, if others remain: what a cut node reports about the others may be out of date. */

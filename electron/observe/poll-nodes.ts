@@ -12,8 +12,8 @@ export interface Poll<Report> {
    * @throws LabError if the node does not respond
    */
   probe(node: { readonly node: string; readonly sockets: NodeSockets }): Promise<Report>;
-  /** Milliseconds between two questions; 1000 if absent. A function gets the answer, and the number of questions. */
-  readonly every?: number | ((answer: Report | null, asked: number) => number);
+  /** Milliseconds between two questions; 1000 if absent. */
+  readonly every?: number;
 }
 
 /** What is known about one node. */
@@ -53,7 +53,6 @@ export function observedBy(
 
 class ProbeSource<Report> extends PolledSource {
   report: Report | null = null;
-  #asked = 0;
 
   constructor(
     private readonly options: SourceOptions,
@@ -65,7 +64,6 @@ class ProbeSource<Report> extends PolledSource {
 
   protected async ask(): Promise<void> {
     const { node, sockets } = this.options;
-    this.#asked += 1;
     try {
       this.report = await this.question.probe({ node, sockets });
       this.heard();
@@ -80,7 +78,6 @@ class ProbeSource<Report> extends PolledSource {
   }
 
   protected pause(): number {
-    const { every = 1000 } = this.question;
-    return typeof every === 'number' ? every : every(this.answers ? this.report : null, this.#asked);
+    return this.question.every ?? 1000;
   }
 }

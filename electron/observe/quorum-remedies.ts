@@ -2,15 +2,15 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import type { Warning } from '../../shared/model/lab.ts';
 import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
 import { quoted, type Advice } from '../../shared/verdict/remedy.ts';
-import type { Lasting } from './lasting.ts';
+import type { Lasts } from './lasting.ts';
 
 /** Milliseconds that a disagreement must last, since followers do not learn about a new leader at the same time. */
 const disagreementLasts = 1000;
 
 /** A warning if nodes name different leaders for too long. */
-export function disagreement(database: DatabaseView, lasting: Lasting): readonly Warning[] {
+export function disagreement(database: DatabaseView, lasts: Lasts): readonly Warning[] {
   const sentence = quorumOf(database).disagreement;
-  if (sentence === null || !lasting.lasts(`${database.id} disagreement`, disagreementLasts)) return [];
+  if (sentence === null || !lasts(`${database.id} disagreement`, disagreementLasts)) return [];
   return [{ code: 'database/disagreement', message: sentence, database: database.id }];
 }
 

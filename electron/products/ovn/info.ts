@@ -1,6 +1,6 @@
 import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import type { OvnSources } from './observe/observe-ovn.ts';
+import type { OvnSources } from './observe/sources.ts';
 import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
 import type { Subnets } from '../../engines/subnets.ts';
 import type { Lab } from '../../recipes/recipe.ts';
@@ -19,7 +19,6 @@ export const ovnSources: OvnSources = {
     { ...northbound, name: 'OVN_Northbound', ...pathsOf('nb') },
     { ...southbound, name: 'OVN_Southbound', ...pathsOf('sb') },
   ],
-  controlSocket: null,
   chassis: {
     ovsSocket: '/var/run/openvswitch/db.sock',
     ovnRun: '/var/run/ovn',

@@ -68,7 +68,7 @@ export class LxdWarnings {
       ...quorumWarning(facts),
       ...impairmentWarnings(facts),
       ...domainWarning(facts),
-      ...disagreement(facts.database, this.#lasting),
+      ...disagreement(facts.database, (key, ms) => this.#lasting.lasts(key, ms)),
       ...this.#silentApi(facts),
       ...stuckWarnings(facts),
       ...removedWarnings(facts),

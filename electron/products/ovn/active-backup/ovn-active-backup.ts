@@ -1,4 +1,6 @@
-import { observeOvn, type OvnSources } from '../observe/observe-ovn.ts';
+import { observeWith } from '../../../observe/observed-lab.ts';
+import { watchOvn } from '../observe/observe-ovn.ts';
+import type { OvnSources } from '../observe/sources.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { ovnPurpose } from '../info.ts';
 import { defineRecipe } from '../../../recipes/recipe.ts';
@@ -66,7 +68,6 @@ const sources: OvnSources = {
       log: '/var/log/ovn/ovsdb-server-sb.log',
     },
   ],
-  controlSocket: null,
   chassis: null,
   sync: {},
   daemons: [{ service: 'northd', pidFile: northdPid }],
@@ -83,5 +84,5 @@ export const ovnActiveBackup = defineRecipe({
   removeMember: removeSteps,
   actions,
   canary,
-  observe: (context) => observeOvn(context, sources),
+  observe: observeWith((lab) => watchOvn(lab, sources)),
 });

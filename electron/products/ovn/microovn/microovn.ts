@@ -1,5 +1,7 @@
-import { observeOvn, type OvnSources } from '../observe/observe-ovn.ts';
-import { withUnfinished } from '../observe/unfinished.ts';
+import { observeWith } from '../../../observe/observed-lab.ts';
+import { watchOvn } from '../observe/observe-ovn.ts';
+import type { OvnSources } from '../observe/sources.ts';
+import { MembersWatch } from './observe/members-watch.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { demoParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../info.ts';
 import { untilEnded } from '../../../recipes/commands.ts';
@@ -80,7 +82,8 @@ const sources: OvnSources = {
     { ...northbound, name: 'OVN_Northbound', ...server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb') },
     { ...southbound, name: 'OVN_Southbound', ...server('ovn/ovnsb_db', 'ovn-ovsdb-server-sb') },
   ],
-  controlSocket: `${common}/state/control.socket`,
+  membership: (lab, ovn) => lab.add(new MembersWatch(lab, ovn, `${common}/state/control.socket`)),
+  hasWorkloads: true,
   chassis: {
     ovsSocket: `${common}/run/switch/db.sock`,
     ovnRun: `${common}/run/ovn`,
@@ -117,5 +120,5 @@ export const microovn = defineRecipe({
   waitUntilIdle: untilEnded('microovn', 90),
   actions: [addWorkload('microovn.')],
   canary,
-  observe: (context) => withUnfinished(observeOvn(context, sources), context),
+  observe: observeWith((lab) => watchOvn(lab, sources)),
 });

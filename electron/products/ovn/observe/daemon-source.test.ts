@@ -22,7 +22,8 @@ it.each([
       ? new Readable({ read: (): void => void 0 }).destroy(failed)
       : Readable.from([text]);
   };
-  const source = new DaemonSource({ stream } as unknown as NodeSockets, { service: 'northd', pidFile }, () => {});
+  const options = { node: 'node-1', sockets: { stream } as unknown as NodeSockets, now: Date.now, onChange: () => {} };
+  const source = new DaemonSource(options, { service: 'northd', pidFile });
   await vi.waitFor(() => expect([source.asking, source.runs]).toEqual([false, runs]));
   source.close();
 });

@@ -1,8 +1,9 @@
 import { basename } from 'node:path/posix';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
+import type { SourceOptions } from '../../../observe/observed-lab.ts';
+import { PolledSource } from '../../../observe/polled-source.ts';
 
 /** A daemon that has no socket on which it could be asked, only a pid file. */
 export interface Daemon {
@@ -17,46 +18,38 @@ const pace = { new: 250, calm: 2000, answer: 3000 };
 const firstChecks = 40;
 
 /** Whether the process of a pid file runs. A check reads two small files in the node. */
-export class DaemonSource {
-  #runs: boolean | null = null;
-  #stop: () => void = () => {};
-  #closed = false;
-  #checks = 0;
-  #asking = true;
+export class DaemonSource extends PolledSource {
+  #runs = false;
+  /** Checks that did not find it running. */
+  #misses = 0;
 
   constructor(
-    private readonly sockets: NodeSockets,
+    private readonly options: SourceOptions,
     readonly daemon: Daemon,
-    private readonly onChange: () => void,
   ) {
-    void this.#check();
+    super(options.now);
+    void this.poll();
   }
 
   /** Null while unknown: before the first check, and while the node does not respond. */
   get runs(): boolean | null {
-    return this.#runs;
+    return this.answers ? this.#runs : null;
   }
 
-  /** The first check has not ended. */
-  get asking(): boolean {
-    return this.#asking;
-  }
-
-  close(): void {
-    this.#closed = true;
-    this.#runs = null;
-    this.#stop();
-  }
-
-  async #check(): Promise<void> {
+  protected async ask(): Promise<void> {
     const runs = await this.#isRunning();
-    if (this.#closed) return;
-    const moved = runs !== this.#runs || this.#asking;
-    this.#runs = runs;
-    this.#asking = false;
-    if (moved) this.onChange();
-    const again = runs === true || this.#checks++ > firstChecks ? pace.calm : pace.new;
-    this.#stop = nodeTimers.after(again, () => void this.#check());
+    this.#runs = runs === true;
+    if (!this.#runs) this.#misses += 1;
+    if (runs === null) this.silent();
+    else this.heard();
+  }
+
+  protected asked(): void {
+    if (this.isNews(this.runs)) this.options.onChange();
+  }
+
+  protected pause(): number {
+    return this.#runs || this.#misses > firstChecks ? pace.calm : pace.new;
   }
 
   /**
@@ -76,7 +69,7 @@ export class DaemonSource {
 
   /** Empty if the file does not exist; null if the node did not respond in time. */
   async #read(path: string): Promise<string | null> {
-    const stream = this.sockets.stream(`file:${path}`);
+    const stream = this.options.sockets.stream(`file:${path}`);
     const late = () =>
       stream.destroy(new LabError('source/silent', `${path} was not read within ${pace.answer / 1000} s`));
     const stop = nodeTimers.after(pace.answer, late);

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { label } from '../../../engines/labels.ts';
-import type { Observations, ObserveContext, Observer } from '../../../observe/observer.ts';
+import { LabNodes } from '../../../observe/lab-nodes.ts';
+import type { Observations } from '../../../observe/observer.ts';
 import { withUnfinished } from './unfinished.ts';
 
 const now = 100_000;
@@ -21,18 +23,15 @@ const logical = {
 
 /** The observations of lab `a` with these changes to its logical network, its nodes and its settings. */
 function seen(network: object = {}, facts: Partial<FoundNode> = {}, demo = true): Observations {
-  const inner = {
-    nodes: () => undefined,
-    current: () => ({ logical: { ...logical, ...network }, warnings: [] }),
-  } as unknown as Observer;
-  const request = { name: 'a', settings: { demo } };
-  const observer = withUnfinished(inner, { request, now: () => now } as unknown as ObserveContext);
-  observer.nodes(
+  const ovn = { logical: { ...logical, ...network }, warnings: [] } as unknown as Observations;
+  const request = { name: 'a', settings: { demo } } as unknown as LabRequest;
+  const nodes = new LabNodes();
+  nodes.set(
     names.map(
       (node) => ({ node, state: 'running', since: 0, labels: {}, attached: [], ...facts }) as unknown as FoundNode,
     ),
   );
-  return observer.current();
+  return withUnfinished(ovn, { request, nodes, now: () => now });
 }
 
 it('warns about members whose workload port is not connected, with the command that connects it', () => {

@@ -3,7 +3,8 @@ import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { detachedAddresses } from '../../../nodes/addresses.ts';
-import type { ObserveContext, Observer } from '../../../observe/observer.ts';
+import type { ObservedLab } from '../../../observe/observed-lab.ts';
+import type { Observations } from '../../../observe/observer.ts';
 
 /** Milliseconds after its start in which a node may still be connecting its port. */
 const starting = 10_000;
@@ -12,29 +13,19 @@ const starting = 10_000;
 const demoSwitch = 'ls0';
 
 /**
- * Adds to an observer the members whose workload port is not connected, because the run that added them ended too early. Finishing the lab connects
+ * Adds the members whose workload port is not connected, because the run that added them ended too early. Finishing the lab connects
  * it.
  */
-export function withUnfinished(observer: Observer, { request, now }: ObserveContext): Observer {
-  let nodes: readonly FoundNode[] = [];
+export function withUnfinished(
+  seen: Observations,
+  { request, nodes, now }: Pick<ObservedLab, 'request' | 'nodes' | 'now'>,
+): Observations {
+  const unfinished = withoutPort(seen.logical ?? null, nodes.all, request, now());
+  if (unfinished.length === 0) return seen;
   return {
-    nodes: (found) => {
-      nodes = found;
-      observer.nodes(found);
-    },
-    current: () => {
-      const seen = observer.current();
-      const unfinished = withoutPort(seen.logical ?? null, nodes, request, now());
-      if (unfinished.length === 0) return seen;
-      return {
-        ...seen,
-        unfinished: new Set(unfinished),
-        warnings: [...seen.warnings, ...unfinished.map((node) => warning(request.name, node))],
-      };
-    },
-    settled: () => observer.settled(),
-    awaitsWarnings: () => observer.awaitsWarnings?.() === true,
-    close: () => observer.close(),
+    ...seen,
+    unfinished: new Set(unfinished),
+    warnings: [...seen.warnings, ...unfinished.map((node) => warning(request.name, node))],
   };
 }
 

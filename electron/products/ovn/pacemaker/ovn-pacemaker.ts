@@ -1,7 +1,8 @@
 import { observeBalancer } from './haproxy/observe-balancer.ts';
 import { membership } from './observe/membership.ts';
 import { observePacemaker } from './observe/observe-pacemaker.ts';
-import { observeOvn } from '../observe/observe-ovn.ts';
+import { observeWith } from '../../../observe/observed-lab.ts';
+import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import type { Observer, ObserveContext } from '../../../observe/observer.ts';
 import { untilEnded } from '../../../recipes/commands.ts';
@@ -77,7 +78,7 @@ const canary: Canary = {
 const observeCluster = (context: ObserveContext): Observer =>
   observePacemaker(context, {
     resource,
-    managed: (inner) => observeOvn(inner, { ...ovnSources, sync: { promotedBy: 'Pacemaker' } }),
+    managed: observeWith((lab) => watchOvn(lab, { ...ovnSources, sync: { promotedBy: 'Pacemaker' } })),
   });
 
 /** OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation. */

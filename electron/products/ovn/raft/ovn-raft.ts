@@ -1,5 +1,5 @@
-import { withUnfinished } from '../observe/unfinished.ts';
-import { observeOvn } from '../observe/observe-ovn.ts';
+import { observeWith } from '../../../observe/observed-lab.ts';
+import { watchOvn } from '../observe/observe-ovn.ts';
 import { nodeLimits } from '../../../../shared/model/request.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import {
@@ -100,9 +100,7 @@ export const ovnRaft = defineRecipe({
   removeMember: removeSteps,
   actions: [addWorkload('')],
   canary,
-  observe: (context) =>
-    withUnfinished(
-      observeOvn(context, { ...ovnSources, isClient: (node) => !hasServers(context.request, node) }),
-      context,
-    ),
+  observe: observeWith((lab) =>
+    watchOvn(lab, { ...ovnSources, hasWorkloads: true, isClient: (node) => !hasServers(lab.request, node) }),
+  ),
 });

@@ -1,42 +1,49 @@
-import { MemberStatus, type RespondingNode } from './member-status.ts';
-import { readMembers, type Member } from './members.ts';
+import type { Observed } from '../../../../../shared/model/lab.ts';
+import type { NodeSources } from '../../../../observe/node-sources.ts';
+import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
 import type { TablesWatch } from '../../observe/network/tables-watch.ts';
-
-export interface MembersOptions {
-  /** The followed tables of the cluster database. */
-  readonly table: TablesWatch;
-  /** Path of the daemon's control socket in a node. */
-  readonly controlSocket: string;
-  /** The best of these nodes to ask; null if none responds. */
-  readonly nodeToAsk: (names: ReadonlySet<string>) => RespondingNode | null;
-  readonly onChange: () => void;
-}
+import type { Member, Membership, OvnServers } from '../../observe/sources.ts';
+import { MemberStatus, type RespondingNode } from './member-status.ts';
+import { memberTables, readMembers } from './members.ts';
+import { UnjoinedSource } from './unjoined-source.ts';
 
 /** The members that our MicroOVN lists: from the table in its cluster database, with the status that a daemon gets by asking them all. */
-export class MembersWatch {
+export class MembersWatch implements Membership, Part {
+  readonly #table: TablesWatch;
   readonly #status: MemberStatus;
+  readonly #unjoined: NodeSources<UnjoinedSource>;
 
-  constructor(private readonly options: MembersOptions) {
-    this.#status = new MemberStatus(options.controlSocket, () => this.#nodeToAsk(), options.onChange);
+  /** @param path of the daemon's control socket in a node */
+  constructor(
+    private readonly lab: ObservedLab,
+    private readonly ovn: OvnServers,
+    path: string,
+  ) {
+    this.#table = ovn.contents('cluster', memberTables);
+    this.#status = new MemberStatus(path, () => this.#nodeToAsk(), lab.changed);
+    this.#unjoined = lab.sources(
+      (options) => new UnjoinedSource({ ...options, path, hasServers: () => ovn.respond(options.node) }),
+    );
   }
 
   get all(): readonly Member[] {
-    const { table } = this.options;
-    return readMembers(table.tables, table.observed(), (member) => this.#status.of(member));
+    return readMembers(this.#table.tables, this.#table.observed(), (member) => this.#status.of(member));
+  }
+
+  unjoined(node: string): Observed | null {
+    const source = this.#unjoined.of(node);
+    if (source?.answers !== true || this.ovn.respond(node)) return null;
+    return { source: 'microovnd', observedAt: source.lastAnswerAt, answers: true };
   }
 
   get settled(): boolean {
     return this.#status.settled;
   }
 
-  /** As the product prints it; null for a node that is not a member. */
-  roleOf(node: string): string | null {
-    return this.all.find(({ member }) => member.name === node)?.member.role ?? null;
-  }
-
-  /** Reads the statuses again if they may have changed. @param answers texts that change when a node starts or stops responding */
-  refresh(answers: readonly string[]): void {
+  /** Reads the statuses again if members have changed, or a node has started or stopped responding. */
+  react(): void {
     const members = this.all.map(({ member }) => `${member.name} ${member.role}`);
+    const answers = this.lab.nodes.names.map((node) => `${node} ${this.#responds(node)}`);
     const node = this.#nodeToAsk();
     this.#status.members(node === null ? '' : [node.name, ...members, ...answers].join('\n'));
   }
@@ -45,7 +52,14 @@ export class MembersWatch {
     this.#status.close();
   }
 
+  #responds(node: string): boolean {
+    return this.#unjoined.of(node)?.answers === true || this.ovn.respond(node);
+  }
+
   #nodeToAsk(): RespondingNode | null {
-    return this.options.nodeToAsk(new Set(this.all.map(({ member }) => member.name)));
+    const { nodes, sockets } = this.lab;
+    const names = new Set(this.all.map(({ member }) => member.name));
+    const [best] = nodes.preferConnected(nodes.all.filter(({ node }) => names.has(node) && this.#responds(node)));
+    return best === undefined ? null : { name: best.node, sockets: sockets(best.id) };
   }
 }

@@ -1,18 +1,13 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
-import type { MemberView, Observed } from '../../../../../shared/model/lab.ts';
+import type { Observed } from '../../../../../shared/model/lab.ts';
 import { elements, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from '../../observe/ovsdb/monitors.ts';
+import type { Member } from '../../observe/sources.ts';
 
 /** The followed tables of the cluster database of our MicroOVN (resources/images/microovn/microovn.ovsschema). */
 export const memberTables: TableRequests = {
   Member: { columns: ['name', 'address', 'role', 'services', 'planned'], sets: ['services', 'planned'] },
 };
-
-/** A member, and the services that the product lists for it. */
-export interface Member {
-  readonly member: MemberView;
-  readonly services: readonly string[];
-}
 
 /**
  * Members by name, with role and status as the product prints them.

@@ -1,29 +1,27 @@
-import type { Millis } from '../../../../../shared/model/lab.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../../observe/polled-source.ts';
 import { askDaemon } from './control-socket.ts';
 
 /** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. */
 const limits = { answer: 3000, again: 1000 };
 
-interface UnjoinedOptions {
-  readonly sockets: NodeSockets;
+interface UnjoinedOptions extends SourceOptions {
   /** Path of the daemon's control socket. */
   readonly path: string;
   /** Whether a database or the switch of the node responds. The daemon is not asked then. */
   readonly hasServers: () => boolean;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
 }
 
 /** Responds while the MicroOVN daemon of a node waits for a bootstrap or a join. Nothing else runs on the node until then. */
 export class UnjoinedSource extends PolledSource {
-  #reported: boolean | null = null;
-
   constructor(private readonly options: UnjoinedOptions) {
     super(options.now);
     // The other sources of the node are still being opened.
     queueMicrotask(() => void this.poll());
+  }
+
+  override get settled(): boolean {
+    return !this.asking || this.options.hasServers();
   }
 
   protected async ask(): Promise<void> {
@@ -40,8 +38,6 @@ export class UnjoinedSource extends PolledSource {
   }
 
   protected asked(): void {
-    if (this.#reported === this.answers) return;
-    this.#reported = this.answers;
-    this.options.onChange();
+    if (this.isNews(this.answers)) this.options.onChange();
   }
 }

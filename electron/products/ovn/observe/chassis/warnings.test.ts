@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { TunnelView } from '../../../../../shared/model/lab.ts';
-import { ChassisWarnings, type ChassisFacts } from './warnings.ts';
+import { ChassisDelays } from './delays.ts';
+import { chassisWarnings, type ChassisFacts } from './warnings.ts';
 
 const openedAt = 1_000_000;
 
@@ -15,12 +16,14 @@ interface Lab {
 /** The first second at which a lab that is like this from second `begin` on has warnings, and these warnings. */
 function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab, begin: number) {
   const services = { controller: 'chassis', vswitchd: 'switch' };
-  const warnings = new ChassisWarnings({ lab: 'a', services, openedAt, onDue: () => {} });
+  const delays = new ChassisDelays(openedAt);
   const good = (node: string): ChassisFacts => ({ node, since: 0, patience: 1, fault: null, registered: true });
   const chassis = [good('node-1'), good('node-2'), ...(third === null ? [] : [{ ...good('node-3'), ...third }])];
   const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
   for (let second = begin; second < begin + 120; second++) {
-    const found = warnings.of({ chassis, tunnels, southboundWorks, now: openedAt + second * 1000 });
+    const found = delays.round(openedAt + second * 1000, (isDue) =>
+      chassisWarnings({ lab: 'a', services, chassis, tunnels, southboundWorks }, isDue),
+    );
     if (found.length > 0) return { after: second - begin, found };
   }
   return null;

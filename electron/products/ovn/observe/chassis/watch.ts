@@ -1,12 +1,12 @@
 import { dirname } from 'node:path/posix';
-import type { Millis, TunnelView, Warning } from '../../../../../shared/model/lab.ts';
+import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
 import type { FoundNode } from '../../../../engines/engine.ts';
 import { detachedAddresses } from '../../../../nodes/addresses.ts';
-import type { LabSockets } from '../../../../nodes/lab-sockets.ts';
 import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.ts';
 import { ChassisSource } from './source.ts';
-import { ChassisWarnings } from './warnings.ts';
-import type { LabNodes } from '../../../../observe/lab-nodes.ts';
+import { ChassisDelays } from './delays.ts';
+import { chassisWarnings } from './warnings.ts';
+import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
 import { SwitchSource } from './switch-source.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 import { tunnelPairs, tunnelView, type TunnelPair } from './tunnels.ts';
@@ -21,15 +21,6 @@ export interface ChassisPaths {
   readonly services: { readonly controller: string; readonly vswitchd: string };
 }
 
-export interface ChassisWatchOptions {
-  readonly lab: string;
-  readonly paths: ChassisPaths;
-  readonly nodes: LabNodes;
-  readonly sockets: LabSockets;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
-}
-
 /** What the databases say about the chassis. */
 export interface ChassisRegistry {
   /** The nodes that the Southbound lists as chassis. */
@@ -40,31 +31,38 @@ export interface ChassisRegistry {
 }
 
 /** The chassis of a lab and the tunnels between them. */
-export class ChassisWatch {
+export class ChassisWatch implements Part {
   readonly switches: NodeSources<SwitchSource>;
   readonly #chassis: NodeSources<ChassisSource>;
   readonly #probe: TunnelProbe;
-  readonly #warnings: ChassisWarnings;
+  readonly #delays: ChassisDelays;
   #closed = false;
 
-  constructor(private readonly options: ChassisWatchOptions) {
-    const { lab, paths, sockets, now, onChange } = options;
-    const on = ({ id, name }: WatchedNode) => ({ sockets: sockets.of(id), node: name, now, onChange });
+  constructor(
+    private readonly lab: ObservedLab,
+    private readonly paths: ChassisPaths,
+  ) {
+    const { sockets, now, changed: onChange } = lab;
+    const on = ({ id, name }: WatchedNode) => ({ sockets: sockets(id), node: name, now, onChange });
     const folders = { ovsRun: dirname(paths.ovsSocket), ovnRun: paths.ovnRun };
     this.switches = new NodeSources((node) => new SwitchSource({ ...on(node), socket: paths.ovsSocket }));
     this.#chassis = new NodeSources((node) => new ChassisSource({ ...on(node), ...folders }));
     this.#probe = new TunnelProbe(now, onChange);
-    this.#warnings = new ChassisWarnings({ lab, services: paths.services, openedAt: now(), onDue: onChange });
+    this.#delays = new ChassisDelays(now(), onChange);
   }
 
-  nodes(nodes: readonly WatchedNode[]): void {
+  follow(nodes: readonly WatchedNode[]): void {
     this.switches.set(nodes);
     this.#chassis.set(nodes);
   }
 
+  get settled(): boolean {
+    return this.lab.nodes.running.every((node) => this.switches.of(node)?.settled !== false);
+  }
+
   /** A first result or a warning is about to come. */
   get waiting(): boolean {
-    return this.#probe.deciding || this.#warnings.waiting || this.#chassis.all.some(({ asking }) => asking);
+    return this.#probe.deciding || this.#delays.waiting || this.#chassis.all.some(({ asking }) => asking);
   }
 
   /** See `ChassisView.connected`. */
@@ -74,7 +72,7 @@ export class ChassisWatch {
 
   /** See `GatewayChassis.bfd`. */
   bfdOf(node: string): 'up' | 'down' | null {
-    const { nodes } = this.options;
+    const { nodes } = this.lab;
     const sessions = this.switches.all
       .filter((source) => source.answers && nodes.stateOf(source.node) === 'running')
       .flatMap(({ ends }) => ends.filter(({ address, bfd }) => bfd !== undefined && nodes.at(address) === node));
@@ -84,7 +82,7 @@ export class ChassisWatch {
 
   /** The current state. From now on the tunnels and chassis in it are tested. */
   look(registry: ChassisRegistry): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
-    const { nodes, now } = this.options;
+    const { nodes, now, request } = this.lab;
     const ends = nodes.all.map((node) => {
       const source = this.switches.of(node.node);
       return {
@@ -110,13 +108,14 @@ export class ChassisWatch {
       return wanted ? [{ node, since, patience, registered, fault: source?.fault ?? null }] : [];
     });
     const { southboundWorks } = registry;
-    return { tunnels, warnings: this.#warnings.of({ chassis, tunnels, southboundWorks, now: now() }) };
+    const picture = { lab: request.name, services: this.paths.services, chassis, tunnels, southboundWorks };
+    return { tunnels, warnings: this.#delays.round(now(), (isDue) => chassisWarnings(picture, isDue)) };
   }
 
   close(): void {
     this.#closed = true;
     this.#probe.close();
-    this.#warnings.close();
+    this.#delays.close();
     this.#chassis.close();
     this.switches.close();
   }

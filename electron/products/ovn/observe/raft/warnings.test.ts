@@ -7,15 +7,18 @@ import { verdictOf } from '../../../../../shared/verdict/verdict.ts';
 import { northbound } from '../../info.ts';
 import { readClusterStatus } from './cluster-status.ts';
 import { replicaOf } from './replica.ts';
-import { DatabaseWarnings } from './warnings.ts';
+import { Lasting } from '../../../../observe/lasting.ts';
+import { databaseWarnings } from './warnings.ts';
 
-const make = () =>
-  new DatabaseWarnings({
-    lab: 'a',
-    serverOf: () => ({ ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' }),
-  });
-const codes = (warnings: DatabaseWarnings, database: DatabaseView, now = 0) =>
-  warnings.of([database], now).map(({ code, node }) => (node === undefined ? code : `${code} ${node}`));
+const server = { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' };
+/** Returns the warnings of one lab at a time. */
+function make() {
+  const lasting = new Lasting();
+  return (database: DatabaseView, now: number) =>
+    lasting.round(now, (lasts) => databaseWarnings({ lab: 'a', database, server }, lasts));
+}
+const codes = (warnings: ReturnType<typeof make>, database: DatabaseView, now = 0) =>
+  warnings(database, now).map(({ code, node }) => (node === undefined ? code : `${code} ${node}`));
 
 test('a healthy database has no warnings', () => {
   expect(codes(make(), cluster(['up', 'up', 'up']))).toEqual([]);
@@ -25,7 +28,7 @@ test('a lost quorum comes with the action that brings back each voter', () => {
   const lost = (kind: ReplicaKind, condition: VoterCondition = 'silent') => {
     const { replicas, ...database } = cluster(['silent', 'up', condition], false);
     const changed = replicas.map((one) => (one.node === 'node-2' ? one : { ...one, kind }));
-    return make().of([{ ...database, replicas: changed }], 0)[0];
+    return make()({ ...database, replicas: changed }, 0)[0];
   };
   expect(lost('gone')).toEqual({
     code: 'database/no-quorum',
@@ -46,7 +49,7 @@ test('a server that cannot vote is named, with the repair', () => {
     fix: 'Free space on node-2.',
   } as const;
   const one = { ...rest, replicas: replicas.map((each) => (each.node === 'node-2' ? { ...each, impaired } : each)) };
-  expect(make().of([one], 0)).toEqual([
+  expect(make()(one, 0)).toEqual([
     {
       code: 'replica/cannot-write',
       message: 'node-2 cannot write: disk full.',
@@ -99,7 +102,7 @@ describe('a server that no longer exists but still has a vote', () => {
     const view = recorded({ 'node-1': 'leader', 'node-2': 'follower' });
     const warnings = make();
     expect(codes(warnings, view, 0)).toEqual([]);
-    expect(warnings.of([view], 2000)).toEqual([
+    expect(warnings(view, 2000)).toEqual([
       {
         code: 'replica/leftover',
         message: 'OVN NB still counts the vote of a removed server at 172.28.31.13 (fb82), so it can lose fewer nodes.',
@@ -119,7 +122,7 @@ describe('a server that no longer exists but still has a vote', () => {
     const { replicas, ...rest } = cluster(['up', 'up', 'up']);
     const old = { id: '44a2', address: 'tcp:172.28.31.12:6643', node: 'node-2' };
     const rebuilt = { ...rest, replicas: replicas.map((one) => ({ ...one, servers: [...one.servers, old] })) };
-    expect(make().of([rebuilt], 0)).toMatchObject([
+    expect(make()(rebuilt, 0)).toMatchObject([
       {
         code: 'replica/leftover',
         message: 'OVN NB still counts the vote of an earlier server of node-2 (44a2), so it can lose fewer nodes.',
@@ -135,10 +138,7 @@ describe('a server that no longer exists but still has a vote', () => {
 });
 
 test('an even number of voters', () => {
-  const messages = (...states: 'up'[]) =>
-    make()
-      .of([cluster(states)], 0)
-      .map(({ code, message }) => `${code} ${message}`);
+  const messages = (...states: 'up'[]) => make()(cluster(states), 0).map(({ code, message }) => `${code} ${message}`);
   expect(messages('up', 'up')).toEqual([
     'database/even-voters OVN NB has 2 voters and can lose 0, the same as with 1. An even number adds no fault tolerance.',
   ]);

@@ -1,9 +1,9 @@
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
-import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/lab.ts';
 import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftovers.ts';
 import { quorumOf, type Quorum } from '../../../../../shared/verdict/quorum.ts';
 import { advise, quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
+import type { Lasts } from '../../../../observe/lasting.ts';
 import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
 import { appctl } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
@@ -12,109 +12,86 @@ import type { OvnDatabase } from '../ovsdb/database-server.ts';
  * Milliseconds that a problem must last. `broken`: after a restart the other servers need a moment to connect again. `leftover`: a node that is
  * removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter that was replaced while it was away join its own database again.
  */
-const lasts = { broken: 5000, leftover: 2000, kicked: 30_000 };
+const delays = { broken: 5000, leftover: 2000, kicked: 30_000 };
 
-export interface DatabaseWarningOptions {
+export interface DatabaseFacts {
+  /** Name of the lab, for commands. */
   readonly lab: string;
-  /** Where the servers of a database are in a node. */
-  readonly serverOf: (database: string) => OvnDatabase | undefined;
-  /** Called when a problem has lasted long enough for a warning. */
-  readonly onDue?: () => void;
+  readonly database: DatabaseView;
+  /** Where its servers are in a node. */
+  readonly server: OvnDatabase;
 }
 
-/** Warnings about Raft databases that follow from their replicas. */
-export class DatabaseWarnings {
-  readonly #lasting: Lasting;
+/** Warnings about a database that follow from its replicas. */
+export function databaseWarnings(facts: DatabaseFacts, lasts: Lasts): readonly Warning[] {
+  const { database } = facts;
+  const quorum = quorumOf(database);
+  const left = leftovers(facts, quorum, lasts);
+  return [
+    ...noQuorum(database, quorum),
+    // Without the leftover the number may be odd.
+    ...(left.length > 0 ? left : evenVoters(database, quorum)),
+    ...impairments(database),
+    ...disagreement(database, lasts),
+    ...kicked(facts, quorum, lasts),
+    ...halfConnected(facts, quorum, lasts),
+  ];
+}
 
-  constructor(private readonly options: DatabaseWarningOptions) {
-    this.#lasting = new Lasting(options.onDue);
-  }
+function leftovers({ database, server }: DatabaseFacts, { leader }: Quorum, lasts: Lasts): readonly Warning[] {
+  const { id, short } = database;
+  return leftoversOf(database)
+    .filter((one) => one.node !== null || lasts(`${id} leftover ${one.id}`, delays.leftover))
+    .map((one) => ({
+      code: 'replica/leftover',
+      message: `${short} still counts the vote of ${leftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
+      ...kickAdvice(appctl(server, 'cluster/kick', one.id), leader),
+      database: id,
+    }));
+}
 
-  /** A problem has not lasted long enough yet. */
-  get waiting(): boolean {
-    return this.#lasting.waiting;
-  }
+/** Servers that are not in the list of the leader any more, but still run with their old database. */
+function kicked({ lab, database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+  const { id, short, replicas } = database;
+  const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
+  if (servers.length === 0) return [];
+  // The majority has every acknowledged write.
+  const remove = (node: string): Remedy => ({ do: 'remove-member', node, force: true });
+  return replicas
+    .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
+    .filter(({ connected, serverId }) => connected === false && serverId !== null)
+    .filter(({ serverId }) => !servers.some((server) => server.id === serverId))
+    .filter(({ node }) => id !== 'cluster' || lasts(`kicked ${node}`, delays.kicked))
+    .map(({ node }) => ({
+      code: 'replica/kicked',
+      message: `${node} was removed from ${short}, but its server still runs with the old database and keeps asking for votes.`,
+      fix: `Replace ${node}: ${quoted(lab, remove(node))}, then ${quoted(lab, { do: 'add-member' })}`,
+      remedies: [remove(node)],
+      node,
+      database: id,
+    }));
+}
 
-  close(): void {
-    this.#lasting.close();
-  }
-
-  of(databases: readonly DatabaseView[], now: Millis): readonly Warning[] {
-    this.#lasting.begin(now);
-    const warnings = databases.flatMap((database) => {
-      const quorum = quorumOf(database);
-      const leftovers = this.#leftovers(database, quorum);
-      return [
-        ...noQuorum(database, quorum),
-        // Without the leftover the number may be odd.
-        ...(leftovers.length > 0 ? leftovers : evenVoters(database, quorum)),
-        ...impairments(database),
-        ...disagreement(database, this.#lasting),
-        ...this.#kicked(database, quorum),
-        ...this.#halfConnected(database, quorum),
-      ];
-    });
-    this.#lasting.end();
-    return warnings;
-  }
-
-  #leftovers(database: DatabaseView, { leader }: Quorum): readonly Warning[] {
-    const { id, short } = database;
-    const server = this.options.serverOf(id);
-    return leftoversOf(database)
-      .filter((one) => one.node !== null || this.#lasting.lasts(`${id} leftover ${one.id}`, lasts.leftover))
-      .map((one) => ({
-        code: 'replica/leftover',
-        message: `${short} still counts the vote of ${leftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
-        ...(server === undefined ? {} : kickAdvice(appctl(server, 'cluster/kick', one.id), leader)),
-        database: id,
-      }));
-  }
-
-  /** Servers that are not in the list of the leader any more, but still run with their old database. */
-  #kicked(database: DatabaseView, quorum: Quorum): readonly Warning[] {
-    const { id, short, replicas } = database;
-    const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
-    if (servers.length === 0) return [];
-    const { lab } = this.options;
-    // The majority has every acknowledged write.
-    const remove = (node: string): Remedy => ({ do: 'remove-member', node, force: true });
-    return replicas
-      .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
-      .filter(({ connected, serverId }) => connected === false && serverId !== null)
-      .filter(({ serverId }) => !servers.some((server) => server.id === serverId))
-      .filter(({ node }) => id !== 'cluster' || this.#lasting.lasts(`kicked ${node}`, lasts.kicked))
-      .map(({ node }) => ({
-        code: 'replica/kicked',
-        message: `${node} was removed from ${short}, but its server still runs with the old database and keeps asking for votes.`,
-        fix: `Replace ${node}: ${quoted(lab, remove(node))}, then ${quoted(lab, { do: 'add-member' })}`,
-        remedies: [remove(node)],
-        node,
-        database: id,
-      }));
-  }
-
-  #halfConnected(database: DatabaseView, quorum: Quorum): readonly Warning[] {
-    const { id, short, replicas } = database;
-    const voting = new Set(quorum.voting);
-    return replicas
-      .filter((replica) => replica.answers && voting.has(replica.node))
-      .flatMap((replica) =>
-        brokenPeers(replica)
-          .filter((peer) => voting.has(peer))
-          .filter((peer) => this.#lasting.lasts(`${id} ${replica.node} ${peer}`, lasts.broken))
-          .map((peer) => ({
-            code: 'replica/half-connected',
-            message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
-            ...advise(this.options.lab, `Restart ${peer}, since its server may listen on an old address`, {
-              do: 'restart',
-              nodes: [peer],
-            }),
-            node: replica.node,
-            database: id,
-          })),
-      );
-  }
+function halfConnected({ lab, database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+  const { id, short, replicas } = database;
+  const voting = new Set(quorum.voting);
+  return replicas
+    .filter((replica) => replica.answers && voting.has(replica.node))
+    .flatMap((replica) =>
+      brokenPeers(replica)
+        .filter((peer) => voting.has(peer))
+        .filter((peer) => lasts(`${id} ${replica.node} ${peer}`, delays.broken))
+        .map((peer) => ({
+          code: 'replica/half-connected',
+          message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
+          ...advise(lab, `Restart ${peer}, since its server may listen on an old address`, {
+            do: 'restart',
+            nodes: [peer],
+          }),
+          node: replica.node,
+          database: id,
+        })),
+    );
 }
 
 function kickAdvice(command: string, leader: string | null): Advice {

@@ -2,22 +2,26 @@ import { describe, expect, test } from 'vitest';
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
 import { difference, type RowDifference } from './behind.ts';
-import { SyncWarnings, type SyncSubject } from './warnings.ts';
+import { Lasting } from '../../../../observe/lasting.ts';
+import { syncWarnings, type SyncSubject } from './warnings.ts';
 
 const row = (name: string) => ({ table: 'Logical_Switch', name, digest: name });
 const nothing: RowDifference = { missing: [], changed: [], surplus: [] };
 
-const make = (subject: SyncSubject, northd: boolean | null = null) =>
-  new SyncWarnings({ lab: 'a', subjects: [subject], northdOn: () => northd });
+/** Returns the warnings of one lab at a time. */
+const make =
+  (subject: SyncSubject, northd: boolean | null = null, lasting = new Lasting()) =>
+  (now: number) =>
+    lasting.round(now, (lasts) => syncWarnings({ lab: 'a', subjects: [subject], northdOn: () => northd }, lasts));
 
 /** Warnings about a database that has been in this state for four seconds. */
 function warned(view: DatabaseView, found: RowDifference | null = nothing, northd: boolean | null = null) {
   const warnings = make({ view: () => view, difference: () => found }, northd);
-  warnings.of(0);
-  return warnings.of(4000);
+  warnings(0);
+  return warnings(4000);
 }
 
-describe('SyncWarnings', () => {
+describe('the warnings of active-backup', () => {
   test('there are none if all is well', () => {
     expect(warned(activeBackup(['active', 'backup', 'backup']))).toEqual([]);
   });
@@ -39,8 +43,9 @@ describe('SyncWarnings', () => {
   test('waits for the first comparison of a split, but not forever', () => {
     const split = activeBackup(['active', 'active']);
     let found: RowDifference | null = null;
-    const warnings = make({ view: () => split, difference: () => found });
-    const at = (now: number) => [warnings.of(now)[0]?.message, warnings.waiting];
+    const lasting = new Lasting();
+    const warnings = make({ view: () => split, difference: () => found }, null, lasting);
+    const at = (now: number) => [warnings(now)[0]?.message, lasting.waiting];
     const message = 'OVN NB is split: node-1 and node-2 are active, and both accept writes.';
     expect(at(0)).toEqual([undefined, true]);
     expect(at(600)).toEqual([`${message} Their rows have not been compared yet.`, true]);
@@ -63,14 +68,14 @@ describe('SyncWarnings', () => {
     const compared = (source: string, copy: string) =>
       difference(holds[source] ?? new Map<string, never>(), holds[copy] ?? new Map<string, never>());
     const warnings = make({ view: () => view, difference: compared });
-    warnings.of(0);
-    expect(warnings.of(4000)[0]?.message).toBe(
+    warnings(0);
+    expect(warnings(4000)[0]?.message).toBe(
       'OVN NB is split: node-1, node-2 and node-3 are active, and all accept writes. Only on node-1: 1 row: Logical_Switch a. Only on node-3: 1 row: Logical_Switch c. Missing on node-3: 1 row: Logical_Switch ab.',
     );
     const silent = { view: () => view, difference: (a: string, b: string) => (b === 'node-3' ? null : compared(a, b)) };
     const unknown = make(silent);
-    unknown.of(0);
-    expect(unknown.of(4000)[0]?.message).toMatch(/all accept writes\. Their rows have not been compared yet\.$/);
+    unknown(0);
+    expect(unknown(4000)[0]?.message).toMatch(/all accept writes\. Their rows have not been compared yet\.$/);
   });
 
   test('a backup with a wrong source comes with the command that changes it, except if Pacemaker sets the source', () => {
@@ -154,9 +159,9 @@ describe('SyncWarnings', () => {
 
   test('a short interruption causes no warning', () => {
     const warnings = make({ view: () => activeBackup(['active', 'active']), difference: () => nothing });
-    expect(warnings.of(0)).toEqual([]);
-    expect(warnings.of(499)).toEqual([]);
-    expect(warnings.of(500)).toHaveLength(1);
+    expect(warnings(0)).toEqual([]);
+    expect(warnings(499)).toEqual([]);
+    expect(warnings(500)).toHaveLength(1);
   });
 
   test('ovn-northd that runs on no node, if this is known', () => {

@@ -1,15 +1,15 @@
 import { followingOf, mayBeActive } from '../../../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
-import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { advise, actionRemedy, quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
+import { advise, actionRemedy, quoted, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
+import type { Lasts } from '../../../../observe/lasting.ts';
 import { splitWords } from './split-words.ts';
 import type { RowDifference } from './behind.ts';
 
 /** Milliseconds that a problem must last. After a promotion the servers report their roles one by one, and a backup needs a moment to connect. */
-const lasts = { role: 500, connection: 2000 };
+const delays = { role: 500, connection: 2000 };
 /** Milliseconds that the first comparison of the rows in a split may take. */
 const firstComparison = 5000;
 
@@ -20,172 +20,155 @@ export interface SyncSubject {
   difference(source: string, copy: string): RowDifference | null;
 }
 
-export interface SyncWarningOptions {
+export interface SyncFacts {
+  /** Name of the lab, for commands. */
   readonly lab: string;
   readonly subjects: readonly SyncSubject[];
   /** Whether ovn-northd runs on a node; null while unknown. */
   readonly northdOn: (node: string) => boolean | null;
-  /** Called when a problem has lasted long enough for a warning. */
-  readonly onDue?: () => void;
 }
 
 /** Warnings about databases without votes: several active copies, none, and backups that replicate nothing, even if they report that they do. */
-export class SyncWarnings {
-  readonly #lasting: Lasting;
+export function syncWarnings(facts: SyncFacts, lasts: Lasts): readonly Warning[] {
+  const { lab, subjects } = facts;
+  const warnings = subjects.flatMap((subject) => {
+    const database = subject.view();
+    const { state } = quorumOf(database);
+    if (state === 'split') return split(lab, subject, lasts);
+    if (state === 'no-leader') return noneActive(lab, database, lasts);
+    const hung = state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
+    if (hung !== undefined) return activeHangs(lab, database, hung.node);
+    return database.replicas.flatMap((replica) => notInSync({ lab, database }, replica, lasts));
+  });
+  return [...warnings, ...northd(facts, lasts)];
+}
 
-  constructor(private readonly options: SyncWarningOptions) {
-    this.#lasting = new Lasting(options.onDue);
-  }
+/** Only ovn-northd copies changes from the Northbound to the Southbound. */
+function northd({ lab, subjects, northdOn }: SyncFacts, lasts: Lasts): readonly Warning[] {
+  const north = subjects.map((subject) => subject.view()).find(({ id }) => id === 'nb');
+  const active = north === undefined ? null : quorumOf(north).leader;
+  if (active === null || north?.replicas.some(({ node }) => northdOn(node) !== false) === true) return [];
+  if (!lasts('northd', delays.connection)) return [];
+  const message = 'ovn-northd does not run on any node, so changes in OVN NB do not reach OVN SB.';
+  const advice =
+    north?.promotedBy === undefined
+      ? advise(lab, '', actionRemedy('start-northd'))
+      : { fix: `Start ovn-northd on ${active}.` };
+  return [{ code: 'northd/absent', message, ...advice, node: active, database: 'nb' }];
+}
 
-  /** A problem has not lasted long enough yet, or the copies of a split were not compared yet. */
-  get waiting(): boolean {
-    return this.#lasting.waiting;
-  }
+function split(lab: string, subject: SyncSubject, lasts: Lasts): readonly Warning[] {
+  const database = subject.view();
+  const { id, short, promotedBy } = database;
+  const { leaders } = quorumOf(database);
+  const words = splitWords(subject, leaders);
+  // `quorate inspect` waits for the comparison, but not forever.
+  if (words === null) lasts(`${id} contents`, firstComparison);
+  if (!lasts(`${id} split`, delays.role)) return [];
+  const both = leaders.length === 2 ? 'both' : 'all';
+  const choices = leaders.map((node) => actionRemedy('mend', node));
+  const commands = choices.map((one) => quoted(lab, one));
+  return [
+    {
+      code: 'database/split',
+      message: `${short} is split: ${listed(leaders)} are active, and ${both} accept writes. ${words ?? 'Their rows have not been compared yet.'}`,
+      ...(promotedBy === undefined
+        ? {
+            fix: `Choose the node that keeps its rows: ${listed(commands, 'or')}. Rows that only the others have are saved in a file there.`,
+            remedies: choices,
+          }
+        : { fix: 'Make one of them a backup of the other. Rows that exist only on the new backup are lost.' }),
+      database: id,
+    },
+  ];
+}
 
-  close(): void {
-    this.#lasting.close();
-  }
+function noneActive(lab: string, database: DatabaseView, lasts: Lasts): readonly Warning[] {
+  const { leaders, voting: backups } = quorumOf(database);
+  const { id, short, replicas } = database;
+  if (!lasts(`${id} none`, delays.role)) return [];
+  const [cut] = leaders;
+  const paused = replicas.find(({ kind }) => kind === 'frozen')?.node;
+  const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
+  const message =
+    cut !== undefined
+      ? `${cut} has the active copy of ${short}, but is cut off. The other copies are read-only, so writes fail.`
+      : backups.length > 0
+        ? `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${listed(backups)} can only be read.`
+        : `${short} has no active copy, so writes fail. Its servers on ${listed(stopped)} are stopped.`;
+  const other = cut !== undefined ? ` · Reconnect ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
+  const advice = activation(lab, database, backups);
+  return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${other}`, database: id }];
+}
 
-  of(now: Millis): readonly Warning[] {
-    this.#lasting.begin(now);
-    const warnings = this.options.subjects.flatMap((subject) => {
-      const database = subject.view();
-      const { state, leaders, voting } = quorumOf(database);
-      if (state === 'split') return this.#split(subject, database, leaders);
-      if (state === 'no-leader') return this.#noneActive(database, leaders, voting);
-      const hung =
-        state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
-      if (hung !== undefined) return this.#activeHangs(database, hung.node, voting);
-      return database.replicas.flatMap((replica) => this.#notInSync(replica, database));
-    });
-    warnings.push(...this.#northd());
-    this.#lasting.end();
-    return warnings;
-  }
+/** The copies on the other nodes are not in sync either, but that is no separate problem. */
+function activeHangs(lab: string, database: DatabaseView, node: string): readonly Warning[] {
+  const { id, short, promotedBy } = database;
+  const backups = quorumOf(database).voting;
+  const [backup] = backups;
+  const message = `The active server of ${short} on ${node} does not respond, so writes fail.`;
+  // If it is not killed first, it may respond again later. Two servers would then be active.
+  const restart = advise(lab, 'A restart keeps its rows', { do: 'restart', nodes: [node] });
+  const failover =
+    backup === undefined
+      ? ''
+      : `. Or ${quoted(lab, { do: 'kill', nodes: [node] })}, then promote ${listed(backups, 'or')}: ${quoted(lab, actionRemedy('promote', backup))}`;
+  const advice =
+    promotedBy === undefined
+      ? { ...restart, fix: `${restart.fix}${failover}` }
+      : { fix: `${promotedBy} should restart it. Check its status.` };
+  return [{ code: 'database/active-silent', message, ...advice, node, database: id }];
+}
 
-  /** Only ovn-northd copies changes from the Northbound to the Southbound. */
-  #northd(): readonly Warning[] {
-    const north = this.options.subjects.map((subject) => subject.view()).find(({ id }) => id === 'nb');
-    const active = north === undefined ? null : quorumOf(north).leader;
-    if (active === null || north?.replicas.some(({ node }) => this.options.northdOn(node) !== false) === true)
-      return [];
-    if (!this.#lasting.lasts('northd', lasts.connection)) return [];
-    const message = 'ovn-northd does not run on any node, so changes in OVN NB do not reach OVN SB.';
-    const advice =
-      north?.promotedBy === undefined
-        ? this.#advise('', actionRemedy('start-northd'))
-        : { fix: `Start ovn-northd on ${active}.` };
-    return [{ code: 'northd/absent', message, ...advice, node: active, database: 'nb' }];
+/** How to get an active copy: the server that was active has all rows, and of the backups the one that lacked fewest. */
+function activation(
+  lab: string,
+  { promotedBy, replicas }: DatabaseView,
+  responding: readonly string[],
+): Advice & { fix: string } {
+  if (promotedBy !== undefined) return { fix: `${promotedBy} should promote a copy. Check its status.` };
+  const backups = replicas
+    .filter(({ node, leads, cut }) => responding.includes(node) && leads === false && cut !== true)
+    .toSorted((a, b) => (a.sync?.behind ?? 0) - (b.sync?.behind ?? 0));
+  const stopped = replicas.filter(({ kind }) => kind === 'stopped');
+  const source = stopped.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
+  const [backup] = backups;
+  if (backup === undefined) {
+    const server = stopped.find(({ leads }) => leads === true) ?? stopped[0];
+    if (server === undefined) return { fix: 'Bring back the active server.' };
+    return advise(lab, `Start the servers on ${server.node}`, actionRemedy('start-servers', server.node));
   }
+  const names = backups.map(({ node }) => node);
+  const promote = advise(lab, `Promote ${listed(names, 'or')}`, actionRemedy('promote', backup.node));
+  if (source === undefined) return promote;
+  const start = advise(lab, `Start the servers on ${source.node} again`, actionRemedy('start-servers', source.node));
+  return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
+}
 
-  #split(
-    subject: SyncSubject,
-    { id, short, promotedBy }: DatabaseView,
-    leaders: readonly string[],
-  ): readonly Warning[] {
-    const words = splitWords(subject, leaders);
-    // `quorate inspect` waits for the comparison, but not forever.
-    if (words === null) this.#lasting.lasts(`${id} contents`, firstComparison);
-    if (!this.#lasting.lasts(`${id} split`, lasts.role)) return [];
-    const both = leaders.length === 2 ? 'both' : 'all';
-    const choices = leaders.map((node) => actionRemedy('mend', node));
-    const commands = choices.map((one) => quoted(this.options.lab, one));
-    return [
-      {
-        code: 'database/split',
-        message: `${short} is split: ${listed(leaders)} are active, and ${both} accept writes. ${words ?? 'Their rows have not been compared yet.'}`,
-        ...(promotedBy === undefined
-          ? {
-              fix: `Choose the node that keeps its rows: ${listed(commands, 'or')}. Rows that only the others have are saved in a file there.`,
-              remedies: choices,
-            }
-          : { fix: 'Make one of them a backup of the other. Rows that exist only on the new backup are lost.' }),
-        database: id,
-      },
-    ];
-  }
-
-  #noneActive(database: DatabaseView, leaders: readonly string[], backups: readonly string[]): readonly Warning[] {
-    const { id, short, replicas } = database;
-    if (!this.#lasting.lasts(`${id} none`, lasts.role)) return [];
-    const [cut] = leaders;
-    const paused = replicas.find(({ kind }) => kind === 'frozen')?.node;
-    const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
-    const message =
-      cut !== undefined
-        ? `${cut} has the active copy of ${short}, but is cut off. The other copies are read-only, so writes fail.`
-        : backups.length > 0
-          ? `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${listed(backups)} can only be read.`
-          : `${short} has no active copy, so writes fail. Its servers on ${listed(stopped)} are stopped.`;
-    const other = cut !== undefined ? ` · Reconnect ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
-    const advice = this.#activation(database, backups);
-    return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${other}`, database: id }];
-  }
-
-  /** The copies on the other nodes are not in sync either, but that is no separate problem. */
-  #activeHangs({ id, short, promotedBy }: DatabaseView, node: string, backups: readonly string[]): readonly Warning[] {
-    const [backup] = backups;
-    const message = `The active server of ${short} on ${node} does not respond, so writes fail.`;
-    // If it is not killed first, it may respond again later. Two servers would then be active.
-    const { lab } = this.options;
-    const restart = this.#advise('A restart keeps its rows', { do: 'restart', nodes: [node] });
-    const failover =
-      backup === undefined
-        ? ''
-        : `. Or ${quoted(lab, { do: 'kill', nodes: [node] })}, then promote ${listed(backups, 'or')}: ${quoted(lab, actionRemedy('promote', backup))}`;
-    const advice =
-      promotedBy === undefined
-        ? { ...restart, fix: `${restart.fix}${failover}` }
-        : { fix: `${promotedBy} should restart it. Check its status.` };
-    return [{ code: 'database/active-silent', message, ...advice, node, database: id }];
-  }
-
-  /** How to get an active copy: the server that was active has all rows, and of the backups the one that lacked fewest. */
-  #activation({ promotedBy, replicas }: DatabaseView, responding: readonly string[]): Advice & { fix: string } {
-    if (promotedBy !== undefined) return { fix: `${promotedBy} should promote a copy. Check its status.` };
-    const backups = replicas
-      .filter(({ node, leads, cut }) => responding.includes(node) && leads === false && cut !== true)
-      .toSorted((a, b) => (a.sync?.behind ?? 0) - (b.sync?.behind ?? 0));
-    const stopped = replicas.filter(({ kind }) => kind === 'stopped');
-    const source = stopped.find(({ node }) => backups.some(({ sync }) => sync?.node === node));
-    const [backup] = backups;
-    if (backup === undefined) {
-      const server = stopped.find(({ leads }) => leads === true) ?? stopped[0];
-      if (server === undefined) return { fix: 'Bring back the active server.' };
-      return this.#advise(`Start the servers on ${server.node}`, actionRemedy('start-servers', server.node));
-    }
-    const names = backups.map(({ node }) => node);
-    const promote = this.#advise(`Promote ${listed(names, 'or')}`, actionRemedy('promote', backup.node));
-    if (source === undefined) return promote;
-    const start = this.#advise(`Start the servers on ${source.node} again`, actionRemedy('start-servers', source.node));
-    return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
-  }
-
-  #notInSync(replica: Replica, database: DatabaseView): readonly Warning[] {
-    const following = followingOf(replica, database);
-    const { id, short } = database;
-    const { node, sync } = replica;
-    if (following?.state !== 'outOfSync' || !this.#lasting.lasts(`${id} ${node}`, lasts.connection)) return [];
-    const source = database.replicas.find((one) => one.node === sync?.node);
-    const isChain = source?.answers === true && source.leads === false;
-    const code = isChain ? 'replica/backup-of-backup' : 'replica/not-in-sync';
-    const status = replica.status === null ? '' : ` Its own status is \`${replica.status}\`.`;
-    const message = `The copy of ${short} on ${node} is not in sync: ${following.why}.${status}`;
-    const { leader } = quorumOf(database);
-    // A manager such as Pacemaker sets the source of its backups itself, and would undo this.
-    const byHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
-    const fix = byHand
-      ? this.#advise(`Let ${node} replicate from ${leader}`, {
-          do: 'flow',
-          flow: 'repoint',
-          node,
-          settings: { source: leader },
-        })
-      : {};
-    return [{ code, message, ...fix, node, database: id }];
-  }
-
-  #advise(lead: string, remedy: Remedy): Required<Advice> {
-    return advise(this.options.lab, lead, remedy);
-  }
+function notInSync(
+  { lab, database }: { readonly lab: string; readonly database: DatabaseView },
+  replica: Replica,
+  lasts: Lasts,
+): readonly Warning[] {
+  const following = followingOf(replica, database);
+  const { id, short } = database;
+  const { node, sync } = replica;
+  if (following?.state !== 'outOfSync' || !lasts(`${id} ${node}`, delays.connection)) return [];
+  const source = database.replicas.find((one) => one.node === sync?.node);
+  const isChain = source?.answers === true && source.leads === false;
+  const code = isChain ? 'replica/backup-of-backup' : 'replica/not-in-sync';
+  const status = replica.status === null ? '' : ` Its own status is \`${replica.status}\`.`;
+  const message = `The copy of ${short} on ${node} is not in sync: ${following.why}.${status}`;
+  const { leader } = quorumOf(database);
+  // A manager such as Pacemaker sets the source of its backups itself, and would undo this.
+  const byHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
+  const fix = byHand
+    ? advise(lab, `Let ${node} replicate from ${leader}`, {
+        do: 'flow',
+        flow: 'repoint',
+        node,
+        settings: { source: leader },
+      })
+    : {};
+  return [{ code, message, ...fix, node, database: id }];
 }

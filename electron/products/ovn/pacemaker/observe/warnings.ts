@@ -52,7 +52,7 @@ export class PacemakerWarnings {
     const warnings = [
       ...quorumWarning(facts),
       ...this.#silent(facts),
-      ...disagreement(facts.corosync, this.#lasting),
+      ...disagreement(facts.corosync, (key, ms) => this.#lasting.lasts(key, ms)),
       ...split(facts),
       // Causes come before their effects.
       ...resourceWarnings(facts),

@@ -1,0 +1,69 @@
+import type { Millis } from '../../../../../shared/model/lab.ts';
+import { Lasting } from '../../../../observe/lasting.ts';
+
+/** Milliseconds. `start`: a node gets this long to start its daemons. `firstLook`: a problem that shows this soon after opening is probably older. */
+const times = { start: 15_000, firstLook: 5000 };
+/**
+ * Milliseconds that a problem must last. `found`: it was there at the first look, and `inspect` waits for it. `begun`: it was seen to begin, e.g.
+ * in a run. `slow` are problems that also end by themselves after a change of leader: ovn-controller tries to connect only every 8 s.
+ */
+const delays = {
+  absent: { found: 3000, begun: 15_000 },
+  slow: { found: 25_000, begun: 25_000 },
+  down: { found: 0, begun: 5000 },
+  half: { found: 5000, begun: 25_000 },
+};
+
+export interface TimedNode {
+  /** When the node started. */
+  readonly since: Millis | null;
+  readonly patience: number;
+}
+
+/** Reports that a problem of these nodes exists now. @returns whether it has lasted long enough for a warning */
+export type IsDue = (key: string, kind: keyof typeof delays, nodes: readonly TimedNode[]) => boolean;
+
+/** How long problems of chassis have lasted. The time that they need depends on when they began, and on the age of their nodes. */
+export class ChassisDelays {
+  readonly #lasting: Lasting;
+  /** The problems of the last round, and whether each was there at the first look. */
+  #problems = new Map<string, boolean>();
+  #waiting = false;
+
+  /** @param onDue called when a problem has lasted long enough */
+  constructor(
+    private readonly openedAt: Millis,
+    onDue?: () => void,
+  ) {
+    this.#lasting = new Lasting(onDue);
+  }
+
+  /** A problem that was there at the first look gets its warning within seconds. */
+  get waiting(): boolean {
+    return this.#waiting;
+  }
+
+  close(): void {
+    this.#lasting.close();
+  }
+
+  /** See `Lasting.round`. */
+  round<T>(now: Millis, check: (isDue: IsDue) => T): T {
+    const { openedAt } = this;
+    const before = this.#problems;
+    this.#problems = new Map();
+    this.#waiting = false;
+    return this.#lasting.round(now, (lasts) =>
+      check((key, kind, nodes) => {
+        const patience = Math.max(...nodes.map((node) => node.patience));
+        const isOld = (at: Millis) => nodes.every(({ since }) => at - (since ?? 0) >= times.start * patience);
+        const found = before.get(key) ?? (isOld(openedAt) && now - openedAt < times.firstLook * patience);
+        this.#problems.set(key, found);
+        const ms = found ? delays[kind].found : Math.max(delays[kind].begun, isOld(now) ? 0 : times.start);
+        const due = lasts(key, ms * patience);
+        if (!due && found && kind !== 'slow') this.#waiting = true;
+        return due;
+      }),
+    );
+  }
+}

@@ -1,0 +1,91 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Lasts } from '../../../observe/lasting.ts';
+import type { WatchedNode } from '../../../observe/node-sources.ts';
+import type { ObservedLab, Part } from '../../../observe/observed-lab.ts';
+import { TablesWatch } from './network/tables-watch.ts';
+import type { OvnDatabase } from './ovsdb/database-server.ts';
+import type { TableRequests } from './ovsdb/monitors.ts';
+import { DatabaseWatch, type Surroundings } from './raft/database-watch.ts';
+import { databaseWarnings } from './raft/warnings.ts';
+import type { OvnSources } from './sources.ts';
+import { syncWarnings } from './sync/warnings.ts';
+import { SyncWatch } from './sync/watch.ts';
+
+type Replicated = DatabaseWatch | SyncWatch;
+type Server = Replicated['sources'][number];
+
+/** The replicated databases of a lab: their servers on each node, and their contents on one. */
+export class OvnDatabases implements Part {
+  readonly #rafts: readonly DatabaseWatch[];
+  readonly #syncs: readonly SyncWatch[];
+  readonly #all: readonly Replicated[];
+  readonly #contents: { readonly watch: TablesWatch; readonly of: Replicated }[] = [];
+
+  constructor(
+    private readonly lab: ObservedLab,
+    { databases, sync }: OvnSources,
+    surroundings: Surroundings,
+  ) {
+    const options = { sockets: lab.sockets, now: lab.now, onChange: lab.changed };
+    const nodeAt = (address: string) => lab.nodes.at(address);
+    this.#rafts =
+      sync === undefined ? databases.map((one) => new DatabaseWatch(one, { ...options, surroundings })) : [];
+    this.#syncs = sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt }));
+    this.#all = [...this.#rafts, ...this.#syncs];
+  }
+
+  /** Follows tables of a database. They stay empty if the lab does not have it. */
+  contents(id: OvnDatabase['id'], tables: TableRequests): { readonly watch: TablesWatch; readonly socket: string } {
+    const of = this.#all.find(({ database }) => database.id === id);
+    const watch = new TablesWatch(of?.database.name ?? '', tables, this.lab.changed);
+    if (of !== undefined) this.#contents.push({ watch, of });
+    return { watch, socket: of?.database.socket ?? '' };
+  }
+
+  views(): readonly DatabaseView[] {
+    return this.#all.map((one) => one.view());
+  }
+
+  serversOn(node: string): readonly Server[] {
+    return this.#all.flatMap(({ sources }): readonly Server[] => sources).filter((server) => server.node === node);
+  }
+
+  /** See `NodeSources.asking`. */
+  asking(node: string): boolean {
+    return this.#all.some((one) => one.asking(node));
+  }
+
+  /** @param northdOn whether ovn-northd runs on a node; null while unknown */
+  warnings(northdOn: (node: string) => boolean | null, lasts: Lasts): readonly Warning[] {
+    const lab = this.lab.request.name;
+    return [
+      ...this.#all.flatMap((one) => databaseWarnings({ lab, database: one.view(), server: one.database }, lasts)),
+      ...this.#rafts.flatMap((raft) => raft.warnings()),
+      ...syncWarnings({ lab, subjects: this.#syncs, northdOn }, lasts),
+    ];
+  }
+
+  follow(nodes: readonly WatchedNode[]): void {
+    for (const one of this.#all) one.nodes(nodes);
+  }
+
+  /** After a change, it may be better to read the contents from another node. */
+  react(): void {
+    for (const { watch, of } of this.#contents) watch.choose(this.lab.nodes.preferConnected<Server>(of.sources));
+    for (const one of this.#all) one.refresh();
+  }
+
+  get settled(): boolean {
+    return (
+      this.lab.nodes.running.every((node) => this.serversOn(node).every(({ settled }) => settled)) &&
+      this.#contents.every(({ watch, of }) => watch.loaded || of.sources.every(({ monitors }) => monitors === null)) &&
+      this.#syncs.every((sync) => sync.measured) &&
+      this.#rafts.every((raft) => raft.isJudged)
+    );
+  }
+
+  close(): void {
+    for (const one of this.#all) one.close();
+  }
+}
