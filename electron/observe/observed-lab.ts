@@ -1,6 +1,6 @@
 import type { Millis } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { Engine, FoundNode } from '../engines/engine.ts';
+import type { NodeAccess, FoundNode } from '../engines/engine.ts';
 import { LabSockets } from '../nodes/lab-sockets.ts';
 import type { NodeSockets } from '../nodes/node-sockets.ts';
 import { LabNodes } from './lab-nodes.ts';
@@ -50,7 +50,7 @@ export interface SourceOptions {
 /** A lab while it is observed, as the watch of a product sees it. */
 export interface ObservedLab {
   readonly request: LabRequest;
-  readonly engine: Engine;
+  readonly engine: NodeAccess;
   readonly nodes: LabNodes;
   readonly now: () => Millis;
   /** All sources of a node share these, also those of nested watches. @param id the engine's id of the node */
@@ -93,7 +93,7 @@ export function observeWith(open: OpenWatch): (context: ObserveContext) => Obser
 /** The life of one watch and its parts. */
 class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
-  readonly engine: Engine;
+  readonly engine: NodeAccess;
   readonly now: () => Millis;
   readonly nodes = new LabNodes();
   readonly #parts: Part[] = [];
