@@ -1,9 +1,8 @@
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Endings } from './endings.ts';
 import type { Found } from '../engines/engine.ts';
-import { auxiliaryRole } from '../engines/labels.ts';
 import { ownerOf } from '../engines/owner.ts';
-import { createdAt, isCut, labelledRequest, labState, nodeWarnings, placeOf } from './lab-view.ts';
+import { asideOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, placeOf } from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 
@@ -26,17 +25,14 @@ export function labSummary(
     recipe,
     recipeTitle: recipes.get(recipe)?.info.title ?? recipe,
     createdAt: createdAt(found),
-    nodes: found.nodes.map((node) => {
-      const aside = auxiliaryRole(node.labels);
-      return {
-        name: node.node,
-        state: node.state,
-        cut: isCut(node),
-        ...(aside === null ? {} : { aside }),
-        ...(lastSeen?.outside?.includes(node.node) === true ? { outside: true as const } : {}),
-        ...(node.host === undefined ? {} : { host: node.host }),
-      };
-    }),
+    nodes: found.nodes.map((node) => ({
+      name: node.node,
+      state: node.state,
+      cut: isCut(node),
+      ...asideOf(node, recipes.get(recipe)?.info.entryRole),
+      ...(lastSeen?.outside?.includes(node.node) === true ? { outside: true as const } : {}),
+      ...(node.host === undefined ? {} : { host: node.host }),
+    })),
     databases: lastSeen?.databases ?? [],
     state: fromLabels === 'unknown' ? (lastSeen?.state ?? 'unknown') : fromLabels,
     runId,

@@ -51,7 +51,10 @@ it('warns of a host that does not respond, and names its nodes', () => {
 });
 
 describe('a lab in which node-2 is not a member', () => {
-  const warnings = (['port/unbound', 'database/even-voters'] as const).map((code) => ({ code, message: '' }));
+  const warnings = [
+    { code: 'port/unbound', message: '', unfinished: true },
+    { code: 'database/even-voters', message: '' },
+  ] as const;
   const viewOf = (more: Partial<ViewParts>) =>
     labView({
       lab: 'a',

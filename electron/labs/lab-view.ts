@@ -22,6 +22,8 @@ export interface ViewParts {
   readonly found: Found;
   readonly request: LabRequest;
   readonly recipeTitle: string;
+  /** See `RecipeInfo.entryRole`. */
+  readonly entryRole?: string | undefined;
   /** By role. */
   readonly networkTitles: ReadonlyMap<string, string>;
   /** False if the user asked for nodes without a cluster. */
@@ -79,14 +81,14 @@ export function labView(parts: ViewParts): LabView {
 
 /** Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken out of it. */
 function isIntended(
-  { code, node = '' }: Warning,
+  { code, node = '', unfinished }: Warning,
   { runId, forms, wereMembers }: ViewParts,
   outside: ReadonlySet<string>,
 ): boolean {
   const isForming = runId !== null || !forms;
   if (code === 'node/not-a-member') return isForming || wereMembers?.has(node) === true;
   if (code === 'database/even-voters') return isForming && outside.size > 0;
-  return code === 'port/unbound' && isForming;
+  return unfinished === true && isForming;
 }
 
 /** Where a lab runs, if several engines are in use. */
@@ -123,6 +125,13 @@ export function labState(
   return counts.every(({ node }) => isFormed(node)) ? 'complete' : 'incomplete';
 }
 
+/** What a node is if it is not meant to be a member. */
+export function asideOf({ labels }: FoundNode, entryRole: string | undefined): Pick<NodeView, 'aside' | 'entry'> {
+  const aside = auxiliaryRole(labels);
+  if (aside === null) return {};
+  return aside === entryRole ? { aside, entry: true } : { aside };
+}
+
 function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeView {
   const { observations, endings } = parts;
   const attached = new Set(node.attached.map(({ network }) => network));
@@ -131,10 +140,9 @@ function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeVi
     address,
     connected: attached.has(network),
   }));
-  const aside = auxiliaryRole(node.labels);
   return {
     name: node.node,
-    ...(aside === null ? {} : { aside }),
+    ...asideOf(node, parts.entryRole),
     ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
     ...(isOutside ? { outside: true as const } : {}),
     id: node.id,

@@ -136,6 +136,7 @@ export class LabWatch {
       found: { ...this.#found, nodes: this.#all() },
       request,
       recipeTitle: recipe?.info.title ?? request.recipe,
+      entryRole: recipe?.info.entryRole,
       networkTitles: new Map(networks.map(({ role, title }) => [role, title])),
       forms: recipe?.formsCluster?.(request) ?? true,
       runId: this.#runId,

@@ -5,6 +5,7 @@ import { auxiliaryRole } from '../engines/labels.ts';
 import { labelledAddresses } from '../nodes/addresses.ts';
 import type { Observations } from '../observe/observer.ts';
 import { joinAdvice } from '../observe/quorum-remedies.ts';
+import { noRole } from '../../shared/model/members.ts';
 
 /**
  * Milliseconds after its start in which a node may still be joining, maybe by another process. A join takes a
@@ -18,7 +19,7 @@ const joinTime = 10_000;
  */
 export function memberNodes({ members = [], databases, clients = [] }: Observations): ReadonlySet<string> | null {
   if (members.some((member) => member.answers))
-    return new Set(members.filter((member) => member.role !== 'PENDING').map((member) => member.name));
+    return new Set(members.filter((member) => member.role !== noRole).map((member) => member.name));
   // If every server responds and none has a copy, there are no members.
   const copies = databases.flatMap(({ replicas }) => replicas);
   if (copies.length > 0 && copies.every(({ kind, answers }) => answers && kind === 'none')) return new Set();

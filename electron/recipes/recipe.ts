@@ -9,6 +9,7 @@ import type { Subnets } from '../engines/subnets.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import type { LogFile } from './log-file.ts';
 import type { Observer, ObserveContext } from '../observe/observer.ts';
+import type { SqlClient } from './sql-client.ts';
 
 /**
  * A kind of lab. Plans are data: the same list of steps is run, shown before it runs, tested without an engine, and exported as a script.
@@ -46,6 +47,10 @@ export interface Recipe {
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */
   readonly logs?: readonly LogFile[];
+  /** Matches the names of the product's programs. Walkthroughs tell commands from sentences by them. */
+  readonly programs?: RegExp;
+  /** Present if blocks of SQL in walkthroughs can run. */
+  readonly sql?: SqlClient;
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
   documents?(lab: Pick<Lab, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**

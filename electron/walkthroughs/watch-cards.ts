@@ -2,8 +2,9 @@ import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Walkthrough, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import type { AllProgress } from './storage/kept-progress.ts';
 import { currentProgress } from './storage/shipped-progress.ts';
-import { course, isFile } from './storage/shipped.ts';
+import { isFile } from './storage/shipped.ts';
 import type { WalkthroughsDeps } from './walkthroughs.ts';
+import { course } from './storage/course.ts';
 
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;
 

@@ -13,6 +13,7 @@ test('each database with elections has one leader, on different nodes, and all o
   const drawing = drawLab({
     console: [],
     defaultNodes: 3,
+    hasNetwork: true,
     databases: ['cluster', 'nb', 'sb'].map((id) => database(id, 'ovsdb-raft')),
   });
   const glyphs = drawing.boxes.map((box) => box.glyphs);
@@ -29,8 +30,8 @@ test('a database without elections is active on the first node, and no node vote
   expect(drawing.boxes.map((box) => box.glyphs)).toEqual([['active'], ['standby']]);
   expect(drawing.tunnels).toBe(false);
   const databases = [database('nb', 'ovsdb-sync'), database('sb', 'ovsdb-sync')];
-  expect(drawLab({ console: [], defaultNodes: 3, databases }).tunnels).toBe(true);
-  expect(drawLab({ console: [], defaultNodes: 3, databases, tunnels: false }).tunnels).toBe(false);
+  expect(drawLab({ console: [], defaultNodes: 3, hasNetwork: true, databases }).tunnels).toBe(true);
+  expect(drawLab({ console: [], defaultNodes: 3, hasNetwork: true, databases, tunnels: false }).tunnels).toBe(false);
 });
 
 test('five nodes with three databases fit into the picture, and are centred', () => {

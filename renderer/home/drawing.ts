@@ -7,7 +7,7 @@ export interface Drawing {
   /** In the units of the 384 x 104 picture. */
   readonly boxes: readonly { readonly x: number; readonly width: number; readonly glyphs: readonly GlyphKind[] }[];
   readonly bus: { readonly from: number; readonly to: number };
-  /** Whether there are tunnels between the nodes, as with OVN's Southbound database. */
+  /** Whether there are tunnels between the nodes. */
   readonly tunnels: boolean;
   /** Below the nodes: the first command that a user would type, since products can have the same drawing. Empty if none fits. */
   readonly caption: string;
@@ -19,7 +19,9 @@ export const picture = { width: 384, height: 104, gap: 28, glyph: 18, pitch: 22 
 const longestCaption = 40;
 
 /** Centres the lab in the picture. Draws at most 5 nodes. */
-export function drawLab(recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 'tunnels' | 'console'>): Drawing {
+export function drawLab(
+  recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 'tunnels' | 'hasNetwork' | 'console'>,
+): Drawing {
   const count = Math.min(recipe.defaultNodes, 5);
   const width = recipe.databases.length * picture.pitch + 28;
   const scale = Math.min(1, (picture.width - 32) / (count * (width + picture.gap) - picture.gap));
@@ -39,7 +41,7 @@ export function drawLab(recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 
     boxes,
     caption: command === undefined ? '' : `$ ${command}`,
     bus: { from: first + (width * scale) / 2 - 20, to: first + total - (width * scale) / 2 + 20 },
-    tunnels: recipe.tunnels !== false && recipe.databases.some((database) => database.id === 'sb'),
+    tunnels: recipe.tunnels !== false && recipe.hasNetwork === true,
   };
 }
 

@@ -5,6 +5,7 @@ import { domainsOf, isOnline, isUnformed, commonFacts, distinctFacts } from './m
 const member = (name: string, message: string, domain: string): MemberView => ({
   name,
   message,
+  failureDomain: domain,
   facts: [
     { label: 'Failure domain', value: domain },
     { label: 'Groups', value: 'default' },

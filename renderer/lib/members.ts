@@ -10,8 +10,8 @@ export const domainLabel = 'Failure domain';
 
 /** The failure domain of each node. Empty if all nodes have the same one. */
 export function domainsOf(members: readonly MemberView[]): ReadonlyMap<string, string> {
-  const domains = members.flatMap(({ name, facts = [] }) =>
-    facts.filter(({ label }) => label === domainLabel).map(({ value }) => [name, value] as const),
+  const domains = members.flatMap(({ name, failureDomain }) =>
+    failureDomain === undefined ? [] : [[name, failureDomain] as const],
   );
   return new Set(domains.map(([, value]) => value)).size > 1 ? new Map(domains) : new Map();
 }

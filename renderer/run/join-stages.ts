@@ -5,6 +5,7 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { RunView, StepView } from '../../shared/model/run.ts';
 import { isOnline } from '../lib/members.ts';
 import { words } from '../lib/words.ts';
+import { noRole } from '../../shared/model/members.ts';
 
 /**
  * One stage of a join. `done`: it was observed. `now`: the first stage that was not, while the step is running. `none`: the node joined, but
@@ -120,7 +121,6 @@ const roles: Partial<Record<ReplicaKind, string>> = {
   standby: 'stand-by',
   spare: 'spare',
 };
-const noRole = 'PENDING';
 
 function roleOn(node: string, view: LabView, own: DatabaseView): string {
   const listed = view.members.find(({ name }) => name === node)?.role ?? noRole;

@@ -17,6 +17,8 @@ export interface Traits {
   readonly startsWithAllVoters?: true;
   /** The product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
+  /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
+  readonly manager?: string;
   /** Where `Sync.behind` or `Sync.lag` comes from, e.g. `compared row by row`. */
   readonly lagSource?: string;
 }

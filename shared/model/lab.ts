@@ -47,6 +47,8 @@ export interface NodeView {
   readonly name: string;
   /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
   readonly aside?: string;
+  /** All clients connect through this node, so the cluster cannot lose it. */
+  readonly entry?: true;
   /** It belongs to the cluster even without a database server, e.g. as a chassis. */
   readonly client?: true;
   /** The product reports that this node is not a member: it has not joined yet, or was removed. */
@@ -117,7 +119,7 @@ export interface MemberView extends Observed {
    */
   readonly node?: string;
   readonly address: string;
-  /** As printed, e.g. `PENDING`, `voter`, `stand-by`, `spare`. */
+  /** As printed, e.g. `voter`, `stand-by`, `spare`. `PENDING` while it has none, and so does not count as a member. */
   readonly role: string;
   /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
   readonly status: string | null;
@@ -127,13 +129,17 @@ export interface MemberView extends Observed {
   readonly joining?: true;
   /** The product's description of the status, e.g. LXD's `Fully operational`. Missing if there is none. */
   readonly message?: string;
-  /** Further details, e.g. `Failure domain`: `rack-1`. */
+  /** Its location, by which the product spreads the votes, e.g. `rack-1`. Missing if the product has no such thing. */
+  readonly failureDomain?: string;
+  /** Further details, e.g. `Architecture`: `x86_64`. */
   readonly facts?: readonly Fact[];
 }
 
 export interface Fact {
   readonly label: string;
   readonly value: string;
+  /** It says why an object is where it is, or what went wrong. `quorate inspect` prints such facts. */
+  readonly explains?: true;
 }
 
 /** A node that has an entity. */
@@ -217,10 +223,13 @@ export interface LogicalView {
 
 /** A warning for the user. `node` and `database` say where to show it. */
 export interface Warning extends Advice {
+  /** E.g. `database/no-quorum`. */
   readonly code: WarningCode;
   readonly message: string;
   readonly node?: string;
   readonly database?: string;
+  /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
+  readonly unfinished?: true;
 }
 
 /**
@@ -281,6 +290,8 @@ export interface LabSummary {
     readonly cut: boolean;
     /** See `NodeView.aside`. */
     readonly aside?: string;
+    /** See `NodeView.entry`. */
+    readonly entry?: true;
     /** See `NodeView.outside`. */
     readonly outside?: true;
     /** See `NodeView.host`. */

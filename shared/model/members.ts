@@ -1,5 +1,8 @@
 import type { LabView, NodeView } from './lab.ts';
 
+/** The role of a member that is listed, but has not been given one yet. */
+export const noRole = 'PENDING';
+
 /**
  * Whether the product responds and does not list this node as a member. Also compares addresses, because users
  * can choose any member names when they form a cluster by hand.

@@ -1,5 +1,6 @@
 import type { DatabaseInfo } from './database.ts';
 import type { Parameter, Setting } from './request.ts';
+import type { WarningCodes } from './warning-codes.ts';
 
 /** The description of a recipe, for Home and the command line. */
 export interface RecipeInfo {
@@ -14,16 +15,20 @@ export interface RecipeInfo {
   readonly defaultNodes: number;
   /** Default: 9. */
   readonly maxNodes?: number;
-  /** False if the nodes are not chassis, and so have no tunnels although there is a Southbound database. */
+  /** False if there are no tunnels between the nodes, although the labs have a logical network. */
   readonly tunnels?: false;
   /** Default memory limit of a node in MiB. Default: 256. */
   readonly memoryMiB?: number;
   readonly databases: readonly DatabaseInfo[];
+  /** Its own warnings, in addition to `genericWarnings`. */
+  readonly warnings?: WarningCodes;
   readonly parameters: readonly Parameter[];
   /** Commands to suggest in the side panel of a node. */
   readonly console: readonly string[];
   /** Commands for nodes that are not members, by their role (`NodeView.aside`). */
   readonly asideConsole?: Readonly<Record<string, readonly string[]>>;
+  /** The role of the node through which all clients connect, if labs can have one, e.g. `balancer`. */
+  readonly entryRole?: string;
   /** The privileges of the nodes, each with its reason. */
   readonly privileges: readonly Privilege[];
   /** Whether nodes can be added and removed. */

@@ -1,53 +1,35 @@
-/** The codes of all warnings. Scripts and the conditions of walkthroughs contain them, so a released one must not change. */
-export const warningCodes = [
-  'address/nowhere',
-  'address/twice',
-  'balancer/away',
-  'balancer/differs',
-  'balancer/no-server',
-  'balancer/several-servers',
-  'chassis/not-working',
-  'cluster/silent',
-  'database/active-silent',
-  'database/api-silent',
-  'database/disagreement',
-  'database/even-voters',
-  'database/leftover',
-  'database/no-active',
-  'database/no-quorum',
-  'database/one-domain',
-  'database/split',
-  'host/away',
-  'host/no-database',
-  'member/no-container',
-  'member/pending',
-  'mirror/alone',
-  'node/api-silent',
-  'node/not-a-member',
-  'node/out-of-memory',
-  'node/removed',
-  'northd/absent',
-  'port/unbound',
-  'replica/backup-of-backup',
-  'replica/behind',
-  'replica/blocked',
-  'replica/cannot-write',
-  'replica/damaged',
-  'replica/half-connected',
-  'replica/kicked',
-  'replica/leftover',
-  'replica/lost-entries',
-  'replica/not-in-sync',
-  'replica/offline',
-  'replica/unreachable',
-  'resource/disabled',
-  'resource/failed',
-  'resource/moved',
-  'resource/role-differs',
-  'resource/silent-notify',
-  'resource/two-promoted',
-  'resource/unmanaged',
-  'tunnel/down',
-] as const;
+/**
+ * What warnings mean, by their code: `area/reason`. Scripts and the conditions of walkthroughs contain the codes, so a released one must not
+ * change. Each product lists its own in `RecipeInfo.warnings`.
+ */
+export type WarningCodes = Readonly<Record<WarningCode, string>>;
 
-export type WarningCode = (typeof warningCodes)[number];
+export type WarningCode = `${string}/${string}`;
+
+/** The warnings that are not specific to a product. */
+export const genericWarnings: WarningCodes = {
+  'database/disagreement': 'Servers name different leaders.',
+  'database/even-voters': 'The number of voters is even, so one of them adds no fault tolerance.',
+  'database/no-active': 'No server of a database without votes takes writes.',
+  'database/no-quorum': 'Fewer voters than needed respond.',
+  'database/split': 'Several servers of a database without votes take writes.',
+  'host/away': 'A host does not respond. Its nodes may still run.',
+  'member/no-container': 'The cluster counts a member whose container is gone.',
+  'node/not-a-member': 'A node runs, but is not a member of the cluster.',
+  'node/out-of-memory': 'A node was killed because it used up its memory.',
+  'node/removed': 'A node was removed from the cluster, and still has its old database.',
+  'replica/behind': 'The copy of a server does not keep up.',
+  'replica/blocked': 'A server runs, but something keeps it from voting or taking over.',
+  'replica/cannot-write': 'A server cannot write, e.g. because its disk is full.',
+  'replica/damaged': 'A server cannot start, because its database is damaged.',
+  'replica/kicked': 'A server was removed from its cluster, but still runs and asks for votes.',
+  'replica/not-in-sync': 'A backup or standby does not replicate.',
+  'replica/offline': 'The product counts a server as offline.',
+  'replica/unreachable': 'A server responds, but the leader gets no messages from it.',
+};
+
+/** All warnings that labs of a recipe can have. */
+export const warningsOf = ({ warnings }: { readonly warnings?: WarningCodes }): WarningCodes => ({
+  ...genericWarnings,
+  ...warnings,
+});

@@ -8,7 +8,7 @@ function headline(hosts: readonly string[], databases: Judged['databases'], asid
     name: `node-${index + 1}`,
     state: 'running' as const,
     host,
-    ...(index + 1 === aside ? { aside: 'balancer' } : {}),
+    ...(index + 1 === aside ? { aside: 'balancer', entry: true as const } : {}),
   }));
   return verdictOf({ state: 'complete', nodes, databases }, 0).text;
 }

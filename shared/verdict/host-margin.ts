@@ -11,9 +11,8 @@ export function hostMargin({ nodes }: Pick<Judged, 'nodes'>, cells: readonly Str
   if (hosts.length < 2) return '';
   const expendable = hosts.filter((host) => {
     const lost = new Set(nodes.filter((node) => node.host === host).map(({ name }) => name));
-    // All clients connect through a load balancer.
-    const hasBalancer = nodes.some(({ name, aside }) => aside !== undefined && lost.has(name));
-    return !hasBalancer && cells.every((cell) => survives(cell, lost));
+    const hasEntry = nodes.some(({ name, entry }) => entry === true && lost.has(name));
+    return !hasEntry && cells.every((cell) => survives(cell, lost));
   });
   if (expendable.length === 0) return ', but no host';
   return expendable.length === hosts.length ? ' or any 1 host' : `, or host ${listed(expendable, 'or')}`;

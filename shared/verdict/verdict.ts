@@ -34,6 +34,8 @@ export interface Judged {
     readonly state: NodeState;
     readonly cut?: boolean;
     readonly aside?: string;
+    /** See `NodeView.entry`. */
+    readonly entry?: true;
     /** See `NodeView.outside`. */
     readonly outside?: true;
     /** See `NodeView.host`. */
@@ -97,7 +99,7 @@ function judge(lab: Judged, cells: readonly StripCell[], unformed: readonly Data
     return { text, detail, mark: 'danger', ground: 'danger', expendable: [] };
   }
   // Ignored until the first database has formed, because clients have nothing to connect to.
-  const away = lab.state === 'forming' && formed.length === 0 ? null : balancerProblem(lab);
+  const away = lab.state === 'forming' && formed.length === 0 ? null : entryProblem(lab);
   if (away !== null) return { ...away, mark: 'danger', ground: 'danger', expendable: [] };
   const inactive = activityProblem(formed);
   if (inactive !== null) return { ...inactive, mark: 'danger', ground: 'danger', expendable: [] };
@@ -128,7 +130,7 @@ function judge(lab: Judged, cells: readonly StripCell[], unformed: readonly Data
     impairedWords(cells) ||
     leftoverWords(lab.databases) ||
     standbyNote(lab) ||
-    balancerNote(lab) ||
+    entryNote(lab) ||
     manualPromotionNote(cells);
   if (margin > 0) {
     const text = `Can lose any ${margin} ${plural(margin, 'node', 'nodes')}${hostMargin(lab, cells)}`;
@@ -150,10 +152,7 @@ function impairedWords(cells: readonly StripCell[]): string {
   return [...new Set(cells.flatMap(({ quorum }) => quorum.impaired))].join('; ');
 }
 
-/**
- * The nodes that get the vote of a missing voter: LXD, Incus and MicroOVN promote their stand-bys. Empty if
- * there are none.
- */
+/** The stand-bys, which get the vote of a missing voter. Empty if there are none. */
 function standbyNote(lab: Judged): string {
   const names = lab.databases
     .filter(hasVotes)
@@ -183,15 +182,12 @@ function notKnown(lab: Judged, silent: readonly StripCell[]): Judgement {
   };
 }
 
-/**
- * The problem if the load balancer is not available, because clients cannot reach any server without it. Null
- * if it responds, or there is none.
- */
-function balancerProblem({ nodes, state: labState }: Judged): Pick<Verdict, 'text' | 'detail'> | null {
+/** The problem if the node through which clients connect is not available. Null if it responds, or there is none. */
+function entryProblem({ nodes, state: labState }: Judged): Pick<Verdict, 'text' | 'detail'> | null {
   if (nodes.every(({ state }) => state !== 'running')) return null;
-  for (const { name, aside, state, cut, answers } of nodes) {
-    if (aside === undefined || state === 'unreachable') continue;
-    // Before the lab has formed, the load balancer has no configuration and cannot respond.
+  for (const { name, entry, state, cut, answers } of nodes) {
+    if (entry !== true || state === 'unreachable') continue;
+    // Before the lab has formed, it has no configuration and cannot respond.
     const silent = labState !== 'forming' && answers?.answers === false && answers.asking !== true;
     const how =
       state === 'paused'
@@ -220,9 +216,9 @@ function outageOf(databases: readonly DatabaseView[]): Pick<Verdict, 'text' | 'd
   };
 }
 
-/** A note that the cluster cannot lose its load balancer. Empty if there is none. */
-function balancerNote({ nodes }: Judged): string {
-  const names = nodes.filter(({ aside }) => aside !== undefined).map(({ name }) => name);
+/** A note that the cluster cannot lose the node through which clients connect. Empty if there is none. */
+function entryNote({ nodes }: Judged): string {
+  const names = nodes.filter(({ entry }) => entry === true).map(({ name }) => name);
   return names.length === 0 ? '' : `but not ${listed(names)}: all clients connect through it`;
 }
 
@@ -235,7 +231,8 @@ function marginOf({ quorum, withoutQuorum }: StripCell): number {
 function ignoredQuorumNote(cells: readonly StripCell[]): string {
   const ignored = cells.find(({ quorum }) => quorum.state === 'lost');
   if (ignored === undefined) return '';
-  const effect = ignored.withoutQuorum === 'freezes' ? 'nothing can be promoted' : 'Pacemaker continues without it';
+  const { manager = 'the cluster' } = ignored.traits;
+  const effect = ignored.withoutQuorum === 'freezes' ? 'nothing can be promoted' : `${manager} continues without it`;
   return `${ignored.short} has no quorum: ${effect}`;
 }
 

@@ -45,7 +45,7 @@ it('lists the objects of the product with their nodes and the reason, and does n
   ];
   const facts = [
     { label: 'Agent', value: 'ocf:ovn:ovndb-servers' },
-    { label: 'Why here', value: 'node-1 has the highest promotion score, 10.' },
+    { label: 'Why here', value: 'node-1 has the highest promotion score, 10.', explains: true as const },
   ];
   const address = entity({
     kind: 'address',
@@ -88,7 +88,7 @@ it('shows the status of members as the product reports it, and whether each one 
     role: 'voter',
     status,
     message,
-    facts: [{ label: 'Failure domain', value: 'rack-1' }],
+    failureDomain: 'rack-1',
   });
   const nodes = [node('node-1', true), node('node-2', false)] as unknown as LabView['nodes'];
   const members = [
@@ -102,7 +102,7 @@ it('shows the status of members as the product reports it, and whether each one 
       'node-2  node-2:8443  voter  Online   no        rack-1          Fully operational',
     ]),
   );
-  const silent = members.map((one) => ({ ...one, answers: false, message: '', facts: [] }));
+  const silent = members.map((one) => ({ ...one, failureDomain: '', answers: false, message: '', facts: [] }));
   const old = await printed([], { members: silent });
   expect(old).toMatch(/^MEMBER +ADDRESS +ROLE +STATUS$/m);
   expect(old).toMatch(/^node-1 .* Offline at \d\d:\d\d:\d\d$/m);

@@ -99,7 +99,7 @@ function copyLines(database: DatabaseView): string[] {
   ];
 }
 
-/** The column has its unit in PostgreSQL only: elsewhere these are rows. */
+/** A number without a unit counts rows. */
 const behindOf = (sync: Sync): string =>
   sync.lag === undefined ? String(sync.behind ?? '') : (behindWords(sync) ?? '');
 
@@ -131,10 +131,14 @@ function memberLines({ members, nodes }: LabView): string[] {
     if (node === undefined) return '';
     return node.answers.answers ? 'yes' : 'no';
   };
-  const domain = ({ facts = [] }: MemberView) => facts.find(({ label }) => label === 'Failure domain')?.value ?? '';
   const rows = members.map((member) => [
-    ...[member.name, member.address, member.role, reportedStatus(member)],
-    ...[answers(member), domain(member), member.message ?? ''],
+    member.name,
+    member.address,
+    member.role,
+    reportedStatus(member),
+    answers(member),
+    member.failureDomain ?? '',
+    member.message ?? '',
   ]);
   const headings = ['MEMBER', 'ADDRESS', 'ROLE', 'STATUS', 'RESPONDS', 'FAILURE DOMAIN', 'MESSAGE'];
   const isShown = (_: string, column: number) => column < 4 || rows.some((row) => row[column] !== '');
@@ -146,9 +150,6 @@ function reportedStatus({ status, answers, observedAt }: MemberView): string {
   if (status === null || answers || observedAt === null) return status ?? '';
   return `${status} at ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
 }
-
-/** The most important facts of an object: why it is on its node, and what went wrong. */
-const reasons: readonly string[] = ['Why here', 'Constraints', 'Fail count', 'Failed'];
 
 /**
  * The objects of the product with their nodes, e.g. `resource  ovndb_servers  Promoted  node-1 Promoted, node-2
@@ -168,7 +169,7 @@ function entityLines(entities: readonly EntityView[]): string[] {
     ]),
     ...entities.flatMap(({ name, facts }) =>
       facts
-        .filter(({ label }) => reasons.includes(label))
+        .filter(({ explains }) => explains === true)
         .map(({ label, value }) => `${name}, ${label.toLowerCase()}: ${value}`),
     ),
   ];

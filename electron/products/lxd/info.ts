@@ -4,6 +4,7 @@ import type { Dialect } from './dialect.ts';
 import { placeholders } from './preseed.ts';
 import { defaultThreshold } from './settings.ts';
 import { dqlite } from './traits.ts';
+import { lxdWarnings } from './warning-codes.ts';
 
 /** The database with members, instances, pools and networks. */
 const databaseOf = ({ title }: Dialect) =>
@@ -20,6 +21,7 @@ export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'flows'> {
     summary: summaries[kind],
     defaultNodes: 3,
     databases: [databaseOf(dialect)],
+    warnings: lxdWarnings,
     parameters: parametersOf(dialect),
     console: [
       `${client} cluster list`,

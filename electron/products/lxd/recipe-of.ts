@@ -15,6 +15,7 @@ import { logsOf } from './logs.ts';
 export function recipeOf(dialect: Dialect): Recipe {
   return defineRecipe({
     info: infoOf(dialect),
+    programs: /^(?:lx[cd]|incus)$/,
     image: dialect.kind,
     logs: logsOf(dialect),
     upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },

@@ -17,6 +17,8 @@ import { addSteps, removeSteps } from './resize.ts';
 import type { LogFile } from '../../recipes/log-file.ts';
 import { serverLog } from '../postgres/logs.ts';
 import { streaming } from '../postgres/traits.ts';
+import { openatticWarnings } from './warning-codes.ts';
+import { psql } from '../postgres/psql.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streaming } as const;
 
@@ -28,6 +30,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   summary: 'Storage hosts that share one PostgreSQL database.',
   defaultNodes: 2,
   databases: [database],
+  warnings: openatticWarnings,
   parameters: [
     {
       key: 'form',
@@ -57,6 +60,7 @@ const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', f
 export const openattic = defineRecipe({
   info,
   image: 'openattic',
+  sql: psql,
   logs: [serverLog, agentLog],
   networks: () => networks,
   deploy: deploySteps,

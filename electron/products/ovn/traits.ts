@@ -20,5 +20,11 @@ export const ovsdbSync: Replication = {
 /** The membership of a Pacemaker cluster. It is no database, but it has votes. */
 export const corosync: Replication = {
   protocol: 'corosync',
-  traits: { decides: 'majority', label: 'corosync', words: { ...raftWords, id: 'Node ID' }, startsWithAllVoters: true },
+  traits: {
+    decides: 'majority',
+    label: 'corosync',
+    words: { ...raftWords, id: 'Node ID' },
+    startsWithAllVoters: true,
+    manager: 'Pacemaker',
+  },
 };

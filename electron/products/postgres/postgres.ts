@@ -10,6 +10,7 @@ import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { serverLog } from './logs.ts';
 import { streaming } from './traits.ts';
+import { psql } from './psql.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;
 
@@ -53,6 +54,8 @@ const info: Omit<RecipeInfo, 'flows'> = {
 export const postgres = defineRecipe({
   info,
   image: 'postgres',
+  programs: /^(?:psql|pg_\w+)$/,
+  sql: psql,
   logs: [serverLog],
   networks: () => networks,
   deploy: deploySteps,

@@ -80,5 +80,5 @@ it.each([
   ['databases.nb.quorum.term', '"databases.nb.quorum.term" does not name a node.'],
   ['databases.nb.quorum.leader = node-1', '"databases.nb.quorum.leader = node-1" is not a field of the lab.'],
 ])('reads the path %s', (path, message) => {
-  expect(whyNotFindable(path, { nodes: [], recipe: null })?.[0]).toBe(message);
+  expect(whyNotFindable(path, { nodes: [], recipe: null, recipes: new Map() })?.[0]).toBe(message);
 });

@@ -27,7 +27,7 @@ const namesNode = /^(?:nodes|members|.*\.(?:leader|node|replicas|on))$/;
 /** Why a path of `find` cannot name a node. Returns a message and a fix, or null. */
 export function whyNotFindable(
   path: string,
-  reading: Pick<Reading, 'nodes' | 'recipe'>,
+  reading: Pick<Reading, 'nodes' | 'recipe' | 'recipes'>,
 ): readonly [string, string] | null {
   const fix = 'E.g. `databases.nb.quorum.leader`, or `databases.nb.replicas[leads=false]` for the first of a list.';
   const condition = pathOf(path);

@@ -102,7 +102,7 @@ describe('conditions', () => {
   );
 
   it('refuse OVN in a lab without it, and two conditions in one check', () => {
-    expect(after(`- [ ] ${check}`, 'lxd').mistakes).toEqual([expect.stringContaining('has no OVN')]);
+    expect(after(`- [ ] ${check}`, 'lxd').mistakes).toEqual([expect.stringContaining('has no logical network')]);
     expect(after(`- [ ] ${check} and \`members.node-1\``).mistakes).toEqual([expect.stringContaining('Only the last')]);
   });
 

@@ -5,7 +5,7 @@ import { refuseUnknownNode } from './node-names.ts';
 import type { Add } from './problems.ts';
 import type { Reading } from './reading.ts';
 import { scanShell } from './commands/shell-text.ts';
-import { isSql } from './commands/sql.ts';
+import { isSql, sqlClientOf } from './commands/sql.ts';
 import { whyNotTypable } from './commands/typable.ts';
 
 /** Reports what keeps the condition of a check from working as it is meant. */
@@ -18,7 +18,11 @@ export function checkCondition(text: string, reading: Reading, add: Add, warn: A
     const { bare, missing } = scanShell(condition.command);
     if (bare.trim() === '') add('This command is a comment, so the check is always done.');
     else if (missing !== null) add(`This command lacks ${missing}.`);
-    else if (isSql(condition.command, '')) add('This is SQL, but a shell would run it.', 'Pass it to `psql -c`.');
+    else if (isSql(condition.command, '', reading))
+      add(
+        'This is SQL, but a shell would run it.',
+        `Pass it to ${sqlClientOf(reading)?.program ?? 'the client of a database'}.`,
+      );
     return;
   }
   const why = whyNoField(condition, reading) ?? whyNeverTrue(condition, reading);

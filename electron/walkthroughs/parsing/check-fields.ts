@@ -1,4 +1,4 @@
-import { warningCodes } from '../../../shared/model/warning-codes.ts';
+import { genericWarnings } from '../../../shared/model/warning-codes.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { readCondition, type ViewCondition } from '../checks/conditions.ts';
 import { isAside } from './node-names.ts';
@@ -11,7 +11,7 @@ export type Field =
 export type Fields = Readonly<Record<string, Field | undefined>>;
 
 /** What is known about a lab before it exists. */
-export type Lab = Pick<Reading, 'nodes' | 'recipe'>;
+export type Lab = Pick<Reading, 'nodes' | 'recipe' | 'recipes'>;
 
 /** `viewFields`, for code that follows any path. */
 export const allFields = viewFields as Fields;
@@ -64,11 +64,18 @@ export function looksLikeCondition(text: string): boolean {
 }
 
 /** What the items of a list can be called, if that is known before there is a lab. */
-function namesIn(list: string, { nodes, recipe }: Lab): readonly string[] | null {
+function namesIn(list: string, lab: Lab): readonly string[] | null {
+  const { nodes, recipe } = lab;
   if (recipe === null) return null;
   if (list === 'nodes' || list === 'replicas') return nodes;
-  if (list === 'warnings') return [...warningCodes, ...nodes];
+  if (list === 'warnings') return [...warningCodes(lab), ...nodes];
   return list === 'databases' ? recipe.databases.map(({ id }) => id) : null;
+}
+
+/** The codes of all recipes: a walkthrough may ask that a warning is absent, also one that its lab cannot have. */
+export function warningCodes({ recipes }: Lab): readonly string[] {
+  const tables = [genericWarnings, ...[...recipes.values()].map(({ info }) => info.warnings ?? {})];
+  return [...new Set(tables.flatMap((table) => Object.keys(table)))].toSorted();
 }
 
 /** E.g. `There is no field "x".`, with the most similar name or else all of them. */

@@ -5,7 +5,7 @@ import { readCommands, type Asked } from './commands/commands.ts';
 import { isShell, readFenceWords } from './fence-words.ts';
 import { hasPrompt, looksLikeCommand } from './commands/prompts.ts';
 import type { Reading } from './reading.ts';
-import { isSqlLanguage } from './commands/sql.ts';
+import { isSqlLanguage, sqlClientOf } from './commands/sql.ts';
 
 const plain = { language: '', on: null, save: null, fails: false, volatile: false } as const;
 
@@ -18,7 +18,7 @@ export const isRun = (action: string | undefined): boolean => /^exec(?:ute)?\b/.
  * matter names a default node.
  */
 export function readFence(fence: Code, reading: Reading): readonly Block[] {
-  const { problems, markdown, defaultNode, recipe } = reading;
+  const { problems, markdown, defaultNode } = reading;
   const { start: at = { line: 1, column: 1 }, end = at } = fence.position ?? {};
   const text = fence.value;
   const sample = [{ type: 'sample', text }] as const;
@@ -33,10 +33,11 @@ export function readFence(fence: Code, reading: Reading): readonly Block[] {
   if (words.on !== null) return readCommands({ ...asked, on: words.on }, reading);
   const action = markdown.actions.get(end.line);
   if (isRun(action) || words.save !== null || words.fails || words.volatile) return readOnDefault(asked, reading);
-  const hasPostgres = recipe?.databases.some(({ protocol }) => protocol === 'postgres-stream') === true;
   const { language } = words;
   const isCommand =
-    isShell(language) || (isSqlLanguage(language) && hasPostgres) || (language === '' && hasPrompt(text));
+    isShell(language) ||
+    (isSqlLanguage(language, reading) && sqlClientOf(reading) !== null) ||
+    (language === '' && hasPrompt(text));
   if (action !== undefined || text.trim() === '') return sample;
   if (isCommand && defaultNode !== null && marks !== undefined)
     return readOnDefault({ ...asked, isGuess: true }, reading);

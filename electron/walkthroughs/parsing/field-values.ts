@@ -1,9 +1,8 @@
 import type { ReplicaKind } from '../../../shared/model/database.ts';
 import type { LabState, NodeState, TunnelView } from '../../../shared/model/lab.ts';
 import type { QuorumState } from '../../../shared/verdict/quorum.ts';
-import { warningCodes } from '../../../shared/model/warning-codes.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { allFields, unknownName, type Field, type Fields, type Lab } from './check-fields.ts';
+import { allFields, unknownName, warningCodes, type Field, type Fields, type Lab } from './check-fields.ts';
 import type { Operator, ViewCondition } from '../checks/conditions.ts';
 import { isAside, whyNoNode } from './node-names.ts';
 import type { Why } from './problems.ts';
@@ -25,7 +24,6 @@ const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'd
     ...(['leader', 'voter', 'candidate', 'joining', 'active', 'standby', 'spare'] as const),
     ...(['frozen', 'unknown', 'gone', 'stopped', 'none'] as const),
   ),
-  'warnings.code': warningCodes,
   ...all('database', 'databases.id warnings.database'),
   ...all('node', 'nodes.name sync.node'),
   ...all('number', 'sync.behind lag.bytes'),
@@ -39,6 +37,8 @@ const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'd
     'quorum.leader replicas.leader replicas.node ports.node tunnels.from tunnels.to on.node warnings.node',
   ),
 };
+
+const valuesOf = (key: string, lab: Lab) => (key === 'warnings.code' ? warningCodes(lab) : values[key]);
 
 function all<T>(value: T, fields: string): Record<string, T> {
   return Object.fromEntries(fields.split(' ').map((field) => [field, value]));
@@ -92,8 +92,8 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
   const { comparisons, end, fields, key } = follow(condition);
   const name = path.at(-1)?.name ?? '';
   const root = path[0]?.name ?? '';
-  if (['logical', 'tunnels'].includes(root) && lab.recipe?.databases.some(({ id }) => id === 'nb') === false)
-    return [`${lab.recipe.title} has no OVN, so "${root}" is always empty.`];
+  if (['logical', 'tunnels'].includes(root) && lab.recipe !== null && lab.recipe.hasNetwork !== true)
+    return [`${lab.recipe.title} has no logical network, so "${root}" is always empty.`];
   const texts = [...path.flatMap((one) => [one.name, ...one.where.map(({ value }) => value)]), compare?.value ?? ''];
   const unknown = [...variablesIn(texts.join(' '))].find((one) => !lab.nodes.includes(`$${one}`));
   if (unknown !== undefined && lab.recipe !== null)
@@ -112,7 +112,7 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
     return [`"${name}" is a list, which exists even if it is empty.`, 'Compare its length, e.g. with `>= 1` or `= 0`.'];
   if (end === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
     return [`"${name}" has no value of its own.`, `Compare one of its fields: ${Object.keys(fields).join(', ')}.`];
-  const known = values[key];
+  const known = valuesOf(key, lab);
   if (end === 'value' && compare === null && typeof known === 'object')
     return [`"${name}" always has a value.`, `Compare it with one of these: ${known.join(', ')}.`];
   return comparisons.map((one) => whyNoValue(one, lab)).find((why) => why !== null) ?? null;
@@ -120,7 +120,7 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
 
 function whyNoValue({ key, field, operator, value }: Comparison, lab: Lab): Why | null {
   const name = key.slice(key.indexOf('.') + 1);
-  const kind = Array.isArray(field) ? ['true', 'false'] : values[key];
+  const kind = Array.isArray(field) ? ['true', 'false'] : valuesOf(key, lab);
   const known = kind === 'database' ? lab.recipe?.databases.map(({ id }) => id) : kind;
   if (known === 'number')
     return value === 'none' || /^-?\d+(?:\.\d+)?$/.test(value)

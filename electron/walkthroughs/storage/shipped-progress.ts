@@ -1,46 +1,5 @@
 import type { Progress } from './kept-progress.ts';
-
-/** The steps that had another title in a release: by the name of the walkthrough, today's id for each earlier one. */
-const renamed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'first-lab': {
-    'how-many-nodes-can-it-lose-now': 'what-if-a-second-node-failed-now',
-  },
-  'ovn-leaders': {
-    'change-the-patience-of-the-followers': 'change-the-election-timer',
-    'help-it-to-a-majority': 'restore-the-majority',
-    'could-node-1-have-become-the-leader-at-once': 'can-a-node-that-comes-back-be-elected-at-once',
-  },
-  'active-backup': {
-    'what-happens-when-node-1-dies': 'what-happens-when-the-active-server-dies',
-    'what-will-node-1-do-when-it-comes-back': 'what-will-the-old-server-do-when-it-comes-back',
-  },
-  'lxd-quorum': {
-    'you-stop-node-3-who-gets-its-vote': 'you-stop-the-voter-in-rack-3-who-gets-its-vote',
-    'stop-node-3': 'stop-a-voter',
-    'lose-the-reserves': 'lose-the-last-stand-by',
-  },
-  pacemaker: {
-    'the-updates-are-installed-will-the-address-return-to-node-1': 'will-the-address-return-after-the-standby',
-  },
-  'pacemaker-haproxy': {
-    'believe-the-guide': 'check-only-the-port',
-  },
-  'shared-database': {
-    'step-1-set-up-the-first-host': 'set-up-the-first-host',
-    'step-2-tell-the-second-host-where-the-database-is': 'tell-the-second-host-where-the-database-is',
-    'step-3-open-the-database-for-the-second-host': 'open-the-database-for-the-second-host',
-    'step-4-set-up-the-second-host': 'set-up-the-second-host',
-  },
-};
-
-/** The nodes that released walkthroughs named in their text, where they now look them up. A lab that was left halfway has to go on with these. */
-const assumed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'first-lab': { leader: 'node-1', other: 'node-2' },
-  'ovn-leaders': { leader: 'node-1', nb_leader: 'node-1', sb_leader: 'node-1', second: 'node-2', last: 'node-3' },
-  'active-backup': { active: 'node-1', backup: 'node-2', other: 'node-3' },
-  pacemaker: { active: 'node-1', survivor: 'node-1' },
-  'lxd-quorum': { voter1: 'node-1', voter2: 'node-2', voter3: 'node-3', standby1: 'node-4', standby2: 'node-5' },
-};
+import { assumed, renamed } from './course.ts';
 
 /** Stored progress in terms of today's steps. Answers to the question of a renamed step are dropped, since its choices can have changed, too. */
 export function currentProgress(name: string, progress: Progress): Progress {

@@ -5,8 +5,9 @@ import { recipes } from '../../products/index.ts';
 import { readCondition } from '../checks/conditions.ts';
 import { readWalkthrough } from '../parsing/read-walkthrough.ts';
 import { currentProgress } from './shipped-progress.ts';
-import { course, nextInCourse, pathOf, shippedNames, textOf } from './shipped.ts';
+import { nextInCourse, pathOf, shippedNames, textOf } from './shipped.ts';
 import { checksOf } from '../tasks.ts';
+import { course } from './course.ts';
 
 const names = await shippedNames();
 

@@ -4,25 +4,10 @@ import { LabError } from '../../../shared/errors.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
 import { packageRoot } from '../../package-root.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
+import { course } from './course.ts';
 
 /** Folder of the walkthroughs that are part of Quorate. */
 export const shippedFolder = join(packageRoot, 'resources', 'walkthroughs');
-
-/** The shipped walkthroughs as a course: its parts, each with its walkthroughs in the order in which they build on each other. */
-export const course: readonly { readonly title: string; readonly names: readonly string[] }[] = [
-  { title: 'Start here', names: ['first-lab'] },
-  {
-    title: 'MicroOVN: form, break and shrink a cluster',
-    names: ['microovn-by-hand', 'microovn-failed-joins', 'microovn-lose-nodes', 'microovn-shrink'],
-  },
-  { title: 'OVN: route and filter packets', names: ['routed-network', 'kill-a-gateway'] },
-  {
-    title: 'OVN: keep its databases available',
-    names: ['ovn-leaders', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
-  },
-  { title: 'LXD: run a cluster, and recover it', names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum'] },
-  { title: 'PostgreSQL: replicate and fail over', names: ['postgres-failover', 'shared-database'] },
-];
 
 const order = course.flatMap(({ names }) => names);
 

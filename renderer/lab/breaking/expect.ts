@@ -72,9 +72,9 @@ export function forecast(view: LabView, nodes: readonly string[], isDrill = fals
 /** The sentence without its subject. The verb depends on the number of databases. */
 type Outcome = (databases: number) => string;
 
-/** A load balancer has no vote, and all clients go through it. */
+/** Whether all clients connect through one of these nodes. */
 const isOnlyWay = ({ nodes }: LabView, names: readonly string[]): boolean =>
-  nodes.some(({ name, aside }) => aside !== undefined && names.includes(name));
+  nodes.some(({ name, entry }) => entry === true && names.includes(name));
 
 /** Null if the nodes have no vote in the database. */
 function outcomeOf(database: DatabaseView, nodes: readonly string[], isDrill: boolean): Outcome | null {

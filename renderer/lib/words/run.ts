@@ -1,4 +1,5 @@
 import { count } from '../format.ts';
+import { noRole } from '../../../shared/model/members.ts';
 
 const inQuotes = (title: string) => `"${title}"`;
 
@@ -127,7 +128,7 @@ export const runWords = {
       copy: (database: string, node: string) => `${database} has a server on ${node}`,
       role: 'role',
       roleWhen: (node: string, role: string) =>
-        role === 'PENDING' ? `${node} has a role other than PENDING` : `${node} is listed as ${role}`,
+        role === noRole ? `${node} has a role other than ${noRole}` : `${node} is listed as ${role}`,
       done: (when: string, time: string) => (time === '' ? `Observed: ${when}.` : `Observed at ${time}: ${when}.`),
       notYet: (when: string) => `Not observed yet: ${when}.`,
       noCopy: (node: string) => `${node} joined, but has no copy.`,

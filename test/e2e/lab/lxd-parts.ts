@@ -191,6 +191,7 @@ export function listed(name: string, index: number, status: string, domain: stri
     role: leads ? 'database-leader, database' : index < 3 ? 'database' : index < 5 ? 'database-standby' : '',
     status,
     message: status === 'Online' ? 'Fully operational' : 'No heartbeat for 21.3s (2026-11-21 12:20:37)',
+    failureDomain: domain,
     facts: [
       { label: 'Failure domain', value: domain },
       { label: 'Groups', value: 'default' },

@@ -19,7 +19,13 @@ export const ovsdbSync: Replication = {
 
 export const corosync: Replication = {
   protocol: 'corosync',
-  traits: { decides: 'majority', label: 'corosync', words: { ...raftWords, id: 'Node ID' }, startsWithAllVoters: true },
+  traits: {
+    decides: 'majority',
+    label: 'corosync',
+    words: { ...raftWords, id: 'Node ID' },
+    startsWithAllVoters: true,
+    manager: 'Pacemaker',
+  },
 };
 
 export const dqlite: Replication = {

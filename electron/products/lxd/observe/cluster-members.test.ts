@@ -26,6 +26,7 @@ test('shows members in the words of LXD, also running ones that it calls Offline
   expect(views[0]).toEqual({
     ...observed,
     name: 'node1',
+    failureDomain: 'default',
     address: '10.55.60.171:8443',
     role: 'leader',
     status: 'Offline',

@@ -82,6 +82,7 @@ export function memberView(member: ClusterMember, sources: MemberSources): Membe
   return {
     ...observed,
     name: member.name,
+    ...(member.failureDomain === '' ? {} : { failureDomain: member.failureDomain }),
     ...(node === null || node === member.name ? {} : { node }),
     address: member.address,
     role: databaseRole(member.roles) ?? server?.role ?? (own.length === member.roles.length ? 'spare' : ''),

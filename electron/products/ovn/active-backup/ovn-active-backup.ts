@@ -11,6 +11,7 @@ import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { centralLogs } from '../logs.ts';
 import { ovsdbSync } from '../traits.ts';
+import { syncWarnings } from '../warning-codes.ts';
 
 const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbSync } as const;
 const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbSync } as const;
@@ -23,6 +24,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   defaultNodes: 3,
   tunnels: false,
   databases: [northbound, southbound],
+  warnings: syncWarnings,
   parameters: [
     {
       key: 'demo',

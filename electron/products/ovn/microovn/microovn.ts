@@ -15,6 +15,7 @@ import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { logs } from './logs.ts';
 import { ovsdbRaft } from '../traits.ts';
+import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 
 const cluster = {
   id: 'cluster',
@@ -32,6 +33,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
   defaultNodes: 3,
   databases: [cluster, northbound, southbound],
+  warnings: { ...raftWarnings, ...chassisWarnings },
   parameters: [
     {
       key: 'form',
@@ -109,6 +111,7 @@ const canary: Canary = {
 export const microovn = defineRecipe({
   info,
   image: 'microovn',
+  programs: /^micro(?:ovn|cloud)/,
   logs,
   networks: () => ovnNetworks,
   check: checkDatapath,

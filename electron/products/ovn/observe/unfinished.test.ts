@@ -40,6 +40,7 @@ it('warns about members whose workload port is not connected, with the command t
   expect(warnings).toEqual(
     [2, 3].map((number) => ({
       code: 'port/unbound',
+      unfinished: true,
       message: `node-${number} is a member, but its workload port vm${number} is not connected.`,
       fix: '`quorate finish a`',
       remedies: [{ do: 'finish' }],

@@ -55,6 +55,7 @@ const portOf = (node: string) => node.replace('node-', 'vm');
 
 const warning = (lab: string, node: string): Warning => ({
   code: 'port/unbound',
+  unfinished: true,
   message: `${node} is a member, but its workload port ${portOf(node)} is not connected.`,
   ...advise(lab, '', { do: 'finish' }),
   node,

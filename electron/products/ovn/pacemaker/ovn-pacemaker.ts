@@ -19,6 +19,8 @@ import { parameters, readSettings, settingsOf } from './settings.ts';
 import { certificateOf } from './tls.ts';
 import { logs } from './logs.ts';
 import { ovsdbSync } from '../traits.ts';
+import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
+import { pacemakerWarnings } from './warning-codes.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
@@ -28,6 +30,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   defaultNodes: 3,
   memoryMiB: 512,
   databases: [membership, { ...northbound, ...ovsdbSync }, { ...southbound, ...ovsdbSync }],
+  warnings: { ...syncWarnings, ...chassisWarnings, ...pacemakerWarnings },
   parameters,
   console: [
     'pcs status',
@@ -42,6 +45,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     'ip -4 -o address show',
     'ping -c 3 -I vm1 10.0.0.2',
   ],
+  entryRole: 'balancer',
   asideConsole: {
     [balancer]: [
       "echo 'show stat' | socat - /var/lib/haproxy/stats.sock | cut -d, -f1,2,5,18,24,37",
@@ -85,6 +89,7 @@ const observeCluster = (context: ObserveContext): Observer =>
 export const ovnPacemaker = defineRecipe({
   info,
   image: 'pacemaker',
+  programs: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,
   otherImages: [balancerImage],
   logs,
   check: (request) => void readSettings(request),

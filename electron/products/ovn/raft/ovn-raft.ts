@@ -20,6 +20,7 @@ import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { hasServers } from './servers.ts';
 import { ovnLogs } from '../logs.ts';
+import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-raft',
@@ -29,6 +30,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
   defaultNodes: 3,
   maxNodes: nodeLimits.max,
   databases: [northbound, southbound],
+  warnings: { ...raftWarnings, ...chassisWarnings },
   parameters: [
     {
       key: 'transport',
@@ -92,6 +94,7 @@ const canary: Canary = {
 export const ovnRaft = defineRecipe({
   info,
   image: 'ovn',
+  programs: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
   logs: ovnLogs,
   networks: () => ovnNetworks,
   check: checkDatapath,

@@ -8,7 +8,7 @@ import type { Add, Why } from '../problems.ts';
 import { looksLikeCommand, readPassages, type Passage } from './prompts.ts';
 import type { Reading } from '../reading.ts';
 import { scanShell } from './shell-text.ts';
-import { isSql, sqlPassages } from './sql.ts';
+import { isSql, sqlClientOf, sqlPassages } from './sql.ts';
 import { whyNotTypable } from './typable.ts';
 
 /** A text that is meant to run. */
@@ -31,9 +31,9 @@ export function readCommands(asked: Asked, reading: Reading): readonly Block[] {
   const isOwn = on === 'quorate';
   if (!isOwn) refuseUnknownNode(on, reading, add);
   if (isOwn && asked.save !== null) add('Only the output of a command on a node can be saved.');
-  const isQuery = !isOwn && isSql(text, language);
+  const isQuery = !isOwn && isSql(text, language, reading);
   const parts = isQuery
-    ? sqlPassages(text, asked.save !== null)
+    ? sqlPassages(text, asked.save !== null, reading)
     : readPassages(text, isSession(language), reading, (line, why) => problems.warn(placeOf(line), ...why));
   const passages = isOwn ? parts.flatMap(oneByOne) : parts;
   const commands = passages.filter(({ is }) => is === 'command');
@@ -95,8 +95,8 @@ function whyNotRun(
   if (text.trim() === '') return ['This command is empty.'];
   if (commands.every((command) => scanShell(command.text).bare.trim() === ''))
     return ['This command has only comments, so it does nothing.', 'If `#` is the prompt of root, remove it.'];
-  if (isQuery && recipe?.databases.some(({ protocol }) => protocol === 'postgres-stream') === false)
-    return [`This is SQL, but ${recipe.title} has no PostgreSQL.`, 'Write the command that passes it to a database.'];
+  if (isQuery && recipe !== null && sqlClientOf(reading) === null)
+    return [`This is SQL, but ${recipe.title} has no SQL client.`, 'Write the command that passes it to a database.'];
   const isData =
     /^\s*(?:[\w.-]+:(?:\s|$)|\{\s*"|\[\s*["{\n]|\[[\w.-]+\]\s*\n|---|<[?\w]|[\w.]+ = |(?:import|def) |print\()/.test(
       text,

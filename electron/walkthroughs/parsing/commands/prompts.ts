@@ -18,12 +18,15 @@ const prompt =
 
 /** Programs with which commands of tutorials begin, and sentences hardly ever do. */
 const programs =
-  /^(?:sudo|apt(?:-get)?|dnf|yum|snap|systemctl|journalctl|sv|ip|ss|ping|curl|wget|ssh|cat|ls|cd|rm|cp|mv|mkdir|touch|chmod|chown|echo|grep|sed|awk|tail|ps|pkill|sleep|true|false|git|docker|kubectl|quorate|psql|pg_\w+|lx[cd]|incus|micro(?:ovn|cloud)\S*|ov[ns]-[a-z]+|ovsdb-[a-z]+|pcs|crm\w*|corosync-[a-z]+|\.?\/\w\S*)(?:\s|$)/;
+  /^(?:sudo|apt(?:-get)?|dnf|yum|snap|systemctl|journalctl|sv|ip|ss|ping|curl|wget|ssh|cat|ls|cd|rm|cp|mv|mkdir|touch|chmod|chown|echo|grep|sed|awk|tail|ps|pkill|sleep|true|false|git|docker|kubectl|quorate|\.?\/\w\S*)(?:\s|$)/;
 
 /** Whether a text begins with a prompt or a well-known program. */
-export function looksLikeCommand(text: string, { recipe }: Pick<Reading, 'recipe'>): boolean {
+export function looksLikeCommand(text: string, { recipe, recipes }: Pick<Reading, 'recipe' | 'recipes'>): boolean {
   const [line = ''] = text.trimStart().split('\n', 1);
-  const own = recipe?.console.some((command) => command.split(' ')[0] === line.split(' ')[0]) === true;
+  const [first = ''] = line.split(/\s/, 1);
+  const own =
+    recipe?.console.some((command) => command.split(' ')[0] === first) === true ||
+    [...recipes.values()].some((one) => one.programs?.test(first) === true);
   return (prompt.test(line) && line.replace(prompt, '') !== '') || own || (programs.test(line) && !/^\//.test(line));
 }
 
@@ -39,7 +42,7 @@ export const hasPrompt = (text: string): boolean =>
 export function readPassages(
   text: string,
   isSession: boolean,
-  reading: Pick<Reading, 'recipe'>,
+  reading: Pick<Reading, 'recipe' | 'recipes'>,
   warn: (line: number, why: Why) => void,
 ): readonly Passage[] {
   const lines = text.split('\n');

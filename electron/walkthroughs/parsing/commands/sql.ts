@@ -1,51 +1,42 @@
 import type { Passage } from './prompts.ts';
+import type { SqlClient } from '../../../recipes/sql-client.ts';
+import type { Reading } from '../reading.ts';
 
 const keywords =
   'SELECT|INSERT|UPDATE|DELETE|CREATE|ALTER|DROP|GRANT|REVOKE|SHOW|SET|RESET|BEGIN|WITH|TABLE|TRUNCATE|COPY|EXPLAIN|VACUUM|ANALYZE|CHECKPOINT|CALL|DO';
-/** `postgres=# `, and `postgres-# ` in further lines. */
-const prompt = /^\s*(\w+)[=('"$-][*!]?[#>](?: |$)/;
 
-/**
- * Whether a block is meant for `psql` and not for a shell. Some keywords are also commands, e.g. `set` and `truncate`, so in a fence of another
- * language they must be in capitals.
- */
-export function isSql(text: string, language: string): boolean {
-  const start = text.replace(/^(?:\s*--.*\n)*\s*/, '');
-  const isNamed = isSqlLanguage(language);
-  if (/^\w+=[#>] /.test(start) || new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, isNamed ? 'i' : '').test(start))
-    return true;
-  return isNamed && (start.startsWith('\\') || (start.trimEnd().endsWith(';') && !/\bpsql\b/.test(start)));
-}
+type Recipes = Pick<Reading, 'recipe' | 'recipes'>;
+
+/** The client of the walkthrough's recipe. Null if its labs cannot run SQL, or the recipe is unknown. */
+export const sqlClientOf = ({ recipe, recipes }: Recipes): SqlClient | null =>
+  (recipe && recipes.get(recipe.kind)?.sql) ?? null;
+
+/** SQL is also recognised in labs that cannot run it, so that its author is told why. */
+const allClients = ({ recipes }: Recipes) => [...recipes.values()].flatMap(({ sql }) => sql ?? []);
 
 /** Whether the language of a fence is SQL. */
-export const isSqlLanguage = (language: string): boolean => /^(?:p?g?sql|plpgsql|postgres(?:ql)?)$/.test(language);
+export const isSqlLanguage = (language: string, reading: Recipes): boolean =>
+  language === 'sql' || allClients(reading).some(({ languages }) => languages.includes(language));
 
 /**
- * The command that passes SQL to PostgreSQL, and fails if a statement does. What `psql` printed between its prompts follows it.
- * @param isSaved its output becomes a variable, so it prints only the values
+ * Whether a block is meant for a database and not for a shell. Some keywords are also commands, e.g. `set` and `truncate`, so in a fence of
+ * another language they must be in capitals.
  */
-export function sqlPassages(text: string, isSaved: boolean): readonly Passage[] {
-  const lines = text.trim().split('\n');
-  const database = prompt.exec(lines[0] ?? '')?.[1];
-  const typed: string[] = [];
-  const printed: string[] = [];
-  let isOpen = false;
-  for (const line of lines) {
-    if (database !== undefined && !prompt.test(line) && !isOpen) printed.push(line);
-    else {
-      const statement = database === undefined ? line : line.replace(prompt, '');
-      typed.push(statement);
-      isOpen = !/^\s*(?:\\|$)|;\s*(?:--.*)?$|\\g\w*\s*$/.test(statement);
-    }
-  }
-  const sql = typed.join('\n').trim();
-  const psql = `psql${isSaved ? ' -qAt' : ''}${database === undefined || database === 'postgres' ? '' : ` -d ${database}`}`;
-  // With `-c`, several statements would be one transaction.
-  const isSimple = !/["$`\\!\n]|;./.test(sql);
-  const command = isSimple ? `${psql} -c "${sql}"` : `${psql} -v ON_ERROR_STOP=1 <<'SQL'\n${sql}\nSQL`;
-  const output = printed.join('\n').trimEnd();
+export function isSql(text: string, language: string, reading: Recipes): boolean {
+  const start = text.replace(/^(?:\s*--.*\n)*\s*/, '');
+  const isNamed = isSqlLanguage(language, reading);
+  if (/^\w+=[#>] /.test(start) || new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, isNamed ? 'i' : '').test(start))
+    return true;
+  const callsClient = allClients(reading).some(({ program }) => start.split(/\W/).includes(program));
+  return isNamed && (start.startsWith('\\') || (start.trimEnd().endsWith(';') && !callsClient));
+}
+
+/** The command that runs a block of SQL, and what was printed between its prompts. See `SqlClient.command`. */
+export function sqlPassages(text: string, isSaved: boolean, reading: Recipes): readonly Passage[] {
+  const client = sqlClientOf(reading) ?? allClients(reading)[0];
+  const { line, printed } = client?.command(text, isSaved) ?? { line: text, printed: '' };
   return [
-    { is: 'command', text: command, line: 0 },
-    ...(output === '' ? [] : [{ is: 'output', text: output, line: 0 } as const]),
+    { is: 'command', text: line, line: 0 },
+    ...(printed === '' ? [] : [{ is: 'output', text: printed, line: 0 } as const]),
   ];
 }

@@ -29,7 +29,7 @@ describe('while Pacemaker responds on no node', () => {
       ],
       [
         ...['address', 'VirtualIP', 'Stopped', 0],
-        expect.arrayContaining([{ label: 'Constraints', value: constraint }]),
+        expect.arrayContaining([{ label: 'Constraints', value: constraint, explains: true }]),
       ],
     ]);
   });

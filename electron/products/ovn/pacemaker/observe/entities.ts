@@ -41,16 +41,16 @@ export function readEntities(all: readonly NodeReport[], reasons: Reasons | null
         ...fact('Address', ip),
         ...fact('Agent', agent),
         ...fact('Clone', first?.clone ?? undefined),
-        ...fact('Why here', why ?? undefined),
-        ...fact('Constraints', constraintsOf(cib, [resource, first?.clone])),
-        ...fact(
+        ...reason('Why here', why ?? undefined),
+        ...reason('Constraints', constraintsOf(cib, [resource, first?.clone])),
+        ...reason(
           'Fail count',
           mon.history
             .filter((one) => one.resource === resource && one.failCount > 0)
             .map(({ node, failCount, blocked }) => `${blocked ? 'blocked after a failure' : failCount} on ${node}`)
             .join(', '),
         ),
-        ...fact(
+        ...reason(
           'Failed',
           failures
             .map(({ task, node, result, reason, at }) => {
@@ -84,7 +84,7 @@ function storedEntities(all: readonly NodeReport[]): readonly EntityView[] {
       ...fact('Address', parameters['ip']),
       ...fact('Agent', agent),
       ...fact('Clone', clone ?? undefined),
-      ...fact('Constraints', constraintsOf(cib, [id, clone])),
+      ...reason('Constraints', constraintsOf(cib, [id, clone])),
     ],
   }));
 }
@@ -98,6 +98,9 @@ const constraintsOf = (cib: Cib | null | undefined, names: readonly (string | nu
 
 const fact = (label: string, value: string | undefined): readonly Fact[] =>
   value === undefined || value === '' ? [] : [{ label, value }];
+
+const reason = (label: string, value: string | undefined): readonly Fact[] =>
+  fact(label, value).map((one) => ({ ...one, explains: true }));
 
 /** `Promoted` if any instance is, else `Started` if any is. `Stopped` if there is none. */
 function stateOf(reported: readonly ReportedRole[]): string {

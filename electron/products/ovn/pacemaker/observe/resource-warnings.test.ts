@@ -52,7 +52,11 @@ it('describes a resource that is blocked after a failure with the same words eve
     'ovndb_servers is blocked on p2 after a failure: demote returned "not running".',
   );
   const [resource] = readEntities(reports, reasons());
-  expect(resource?.facts).toContainEqual({ label: 'Fail count', value: 'blocked after a failure on p2' });
+  expect(resource?.facts).toContainEqual({
+    label: 'Fail count',
+    value: 'blocked after a failure on p2',
+    explains: true,
+  });
   expect(resource?.facts.find(({ label }) => label === 'Why here')?.value).toMatch(
     /; blocked on p2 after a failure\.$/,
   );

@@ -1,0 +1,7 @@
+import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
+
+/** The warnings of openATTIC. */
+export const openatticWarnings: WarningCodes = {
+  'host/no-database': 'A host cannot reach the shared database.',
+  'mirror/alone': 'A mirror is not connected to its other host, so writes are not copied.',
+};

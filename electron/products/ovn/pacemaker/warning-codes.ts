@@ -1,0 +1,19 @@
+import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
+
+/** The warnings of Pacemaker and of the load balancer. */
+export const pacemakerWarnings: WarningCodes = {
+  'address/nowhere': 'No node has the virtual IP address.',
+  'address/twice': 'Several nodes have the virtual IP address.',
+  'balancer/away': 'The load balancer is stopped, paused or disconnected, or does not respond.',
+  'balancer/differs': 'The load balancer sends clients to another server than the promoted one.',
+  'balancer/no-server': 'The load balancer has no server for a database.',
+  'balancer/several-servers': 'The load balancer sends clients to several servers in turn.',
+  'cluster/silent': 'Pacemaker runs, but does not respond.',
+  'resource/disabled': 'A resource is disabled, so it runs on no node.',
+  'resource/failed': 'An operation of a resource has failed.',
+  'resource/moved': 'A constraint from an earlier move or ban is still in effect.',
+  'resource/role-differs': 'A server has another role than the one that Pacemaker lists.',
+  'resource/silent-notify': 'The clone lacks notify=true, so backups do not replicate.',
+  'resource/two-promoted': 'A resource is promoted on several nodes.',
+  'resource/unmanaged': 'Pacemaker does not manage a resource, so it would not repair it.',
+};

@@ -1,0 +1,22 @@
+import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
+
+/** The warnings of labs whose nodes are chassis. */
+export const chassisWarnings: WarningCodes = {
+  'chassis/not-working': 'ovn-controller or Open vSwitch does not work on a node.',
+  'port/unbound': 'The workload port of a member is not connected.',
+  'tunnel/down': 'Packets do not cross a tunnel, although both nodes run.',
+};
+
+/** The warnings of clustered databases. */
+export const raftWarnings: WarningCodes = {
+  'replica/half-connected': 'Two servers respond, but one cannot connect to the other.',
+  'replica/leftover': 'The cluster still counts the vote of a server that no longer exists.',
+  'replica/lost-entries': 'A database file is incomplete because the disk was full. Its server cannot start again.',
+};
+
+/** The warnings of active-backup databases. */
+export const syncWarnings: WarningCodes = {
+  'database/active-silent': 'The active server does not respond, although its node runs.',
+  'northd/absent': 'ovn-northd runs on no node.',
+  'replica/backup-of-backup': 'A backup replicates from another backup.',
+};
