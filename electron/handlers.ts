@@ -82,6 +82,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.past': async ({ lab, at }) => labs.past(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),
       'lab.documents': ({ lab }) => labDocuments(parts, lab),
+      'lab.nodeLines': async ({ lab }) => (await parts.engine.of(lab)).traits.lines.actions,
       'lab.followUps': ({ lab }) => runs.followUps(lab),
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),

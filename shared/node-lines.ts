@@ -1,43 +1,30 @@
-import { assertNever } from './errors.ts';
-import { incusNodeLines } from './incus-lines.ts';
 import type { NodeAddress } from './model/lab.ts';
+import { macOf } from './network/mac-address.ts';
 import type { NodeAction } from './rpc/rpc.ts';
 
-/** Seconds that a node has to shut down its daemons. OVSDB servers need less than one, Pacemaker on a busy machine more than five. */
-export const graceSeconds = 10;
-
 /**
- * The commands that a user would type for an action on a node, e.g. `docker kill ha-node-1`. `cut` and
- * `restore` have one line per network.
- * @param cli the engine's command, `docker`, `podman` or `incus`
- * @param container full name of the container
+ * What a user would type for each action on a node, as its engine says it, e.g. `docker kill {node}`. The lines that cut
+ * and reconnect a node are typed for each network, and can also have `{network}`, `{address}` and `{mac}`.
  */
+export type NodeLines = Readonly<Record<NodeAction, readonly string[]>>;
+
+/** The commands for an action on one node, e.g. `docker kill ha-node-1`. @param node its full name */
 export function nodeLines(
+  lines: NodeLines,
   action: NodeAction,
-  cli: string,
-  container: string,
-  addresses: readonly NodeAddress[],
+  node: string,
+  addresses: readonly NodeAddress[] = [],
 ): readonly string[] {
-  if (cli === 'incus') return incusNodeLines(action, container, addresses, graceSeconds);
-  switch (action) {
-    case 'start':
-    case 'kill':
-    case 'pause':
-      return [`${cli} ${action} ${container}`];
-    case 'stop':
-    case 'restart':
-      return [`${cli} ${action} -t ${graceSeconds} ${container}`];
-    case 'resume':
-      return [`${cli} unpause ${container}`];
-    case 'cut':
-      return addresses
-        .filter(({ connected }) => connected)
-        .map(({ network }) => `${cli} network disconnect ${network} ${container}`);
-    case 'restore':
-      return addresses
-        .filter(({ connected }) => !connected)
-        .map(({ network, address }) => `${cli} network connect --ip ${address} ${network} ${container}`);
-    default:
-      return assertNever(action);
-  }
+  const named = lines[action].map((line) => line.replaceAll('{node}', node));
+  if (action !== 'cut' && action !== 'restore') return named;
+  return addresses
+    .filter(({ connected }) => connected === (action === 'cut'))
+    .flatMap(({ network, address }) =>
+      named.map((line) =>
+        line
+          .replaceAll('{network}', network)
+          .replaceAll('{address}', address)
+          .replaceAll('{mac}', () => macOf(address)),
+      ),
+    );
 }

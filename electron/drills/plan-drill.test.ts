@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { dockerLines } from '../engines/docker/lines.ts';
 import { drillLimit, type DrillAsked, type Fault } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
@@ -12,7 +13,7 @@ import { finish } from '../../test/fakes/drills/drill.ts';
 import { planDrill, type DrillPlanDeps } from './plan-drill.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
-const deps = { engine: { traits: { cli: 'docker' } }, recipes } as unknown as DrillPlanDeps;
+const deps = { engine: { traits: { lines: dockerLines('docker') } }, recipes } as unknown as DrillPlanDeps;
 const request = {
   name: 'a',
   recipe: 'ovn-raft',
@@ -190,7 +191,7 @@ async function afterFault(fault: Fault, more: Partial<Canary> = {}, failing = ''
   };
   const typed: string[] = [];
   const engine = {
-    traits: { cli: 'docker' },
+    traits: { lines: dockerLines('docker') },
     attach: () => Promise.reject(new LabError('engine/unreachable', 'none')),
     nodes: {
       kill: (id: string) => Promise.resolve(void typed.push(`kill ${id}`)),

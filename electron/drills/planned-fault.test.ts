@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { dockerLines } from '../engines/docker/lines.ts';
 import type { Engine, ExecResult, FoundNode } from '../engines/engine.ts';
 import { planFault, runIn } from './planned-fault.ts';
 
@@ -42,7 +43,7 @@ it('allows more time for a command that waits for a starting node than for killi
   // `wait-for` waits up to 10 s for each of its three files.
   await runIn(one, node, { node: 'node-2', words: ['wait-for', 'a', 'b', 'c'] });
   expect(timeouts[0]).toBeGreaterThan(30_000);
-  const both = { ...one, traits: { cli: 'docker' } } as unknown as Parameters<typeof planFault>[2];
+  const both = { ...one, traits: { lines: dockerLines('docker') } } as unknown as Parameters<typeof planFault>[2];
   await planFault('process', node, both, { kill: { node: 'node-2', words: ['pkill'] }, start: null }).run();
   expect(timeouts[1]).toBe(10_000);
 });

@@ -37,12 +37,11 @@ export function planFault(
   engine: Pick<Engine, 'nodes' | 'exec' | 'traits'>,
   server: { readonly kill: NodeCommand; readonly start: NodeCommand | null },
 ): PlannedFault {
-  const { cli } = engine.traits;
   const name = node.node;
   /** @param connected whether the node is connected to its networks when this is typed */
   const typed = (action: NodeAction, connected = true) => {
     const addresses = node.attached.map((one) => ({ ...one, connected }));
-    return nodeLines(action, cli, node.name, addresses).map((line) => ({ on: 'engine', line }));
+    return nodeLines(engine.traits.lines.actions, action, node.name, addresses).map((line) => ({ on: 'engine', line }));
   };
   switch (fault) {
     case 'kill':

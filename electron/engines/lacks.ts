@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Ability, Engine, Lack } from './engine.ts';
+import type { Ability, EngineTraits, Lack } from './engine.ts';
 
-type Asked = Pick<Engine, 'traits'>;
+type Asked = { readonly traits: Pick<EngineTraits, 'lacks'> };
 
 /** Why an engine cannot do one of these things, as far as was known at its last health check. */
 export const lackOf = ({ traits }: Asked, wanted: readonly Ability[]): Lack | undefined =>

@@ -1,8 +1,7 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
-import { graceSeconds } from '../../shared/node-lines.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { NodeAction } from '../../shared/rpc/rpc.ts';
-import type { EngineNodes, EngineSnapshots, Found, FoundNode } from './engine.ts';
+import { graceSeconds, type EngineNodes, type EngineSnapshots, type Found, type FoundNode } from './engine.ts';
 import { label } from './labels.ts';
 
 export interface NodeActionDeps {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { dockerLines } from '../engines/docker/lines.ts';
 import { hasVotes } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { ledger } from '../steps/ledger.ts';
@@ -195,7 +196,8 @@ it.each([
   ],
 ])('%s needs only these privileges: %o', (kind, settings, needs) => {
   const steps = recipes.get(kind)?.deploy(labOf(kind, { found: found(), view: null }, settings));
-  const create = steps?.flatMap((step) => (step.kind === 'nodes' ? ledger(step, 'docker', 'a') : []))[0]?.line ?? '';
+  const create =
+    steps?.flatMap((step) => (step.kind === 'nodes' ? ledger(step, dockerLines('docker'), 'a') : []))[0]?.line ?? '';
   const given =
     create.match(
       /--cap-\S+ \S+|--device \S+|--device-cgroup-rule '[^']+'|--privileged|--volume \S+|--security-opt \S+/g,

@@ -1,7 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Engine } from '../engines/engine.ts';
 import { recordVolume, snapshotNote } from '../engines/snapshot-names.ts';
-import { recordLine } from '../steps/snapshot-lines.ts';
 import type { Step } from '../steps/step.ts';
 import type { Inventory } from './lab-inventory.ts';
 
@@ -24,7 +23,7 @@ export function destroySteps(engine: Engine, lab: string, { found, volumes, snap
       timeout,
       lines: snapshots.map((name) => ({
         on: 'engine',
-        line: recordLine(engine.traits.cli, 'remove', recordVolume({ lab, name })),
+        line: engine.traits.lines.record('remove', recordVolume({ lab, name })),
       })),
       run: async ({ signal }) => {
         // The engine continues to save nodes for a process that was killed.

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { dockerLines } from '../engines/docker/lines.ts';
 import { ExecutionRecord } from '../steps/execution-record.ts';
 import type { Step } from '../steps/step.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
@@ -8,7 +9,7 @@ const wait: Step = { kind: 'wait', id: 'w', title: 'w', timeout: 1, unmet: () =>
 
 /** Whether the status sources are open: before the run, when each step starts, and after the run. */
 function openDuring(kind: 'deploy' | 'flow', ...steps: readonly Step[]): readonly boolean[] {
-  const flow = new ExecutionRecord(steps, 'docker', 'a');
+  const flow = new ExecutionRecord(steps, dockerLines('docker'), 'a');
   let isOpen = false;
   let changed: () => void = () => undefined;
   const watch = (onValue: (view: never) => void) => {

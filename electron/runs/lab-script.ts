@@ -25,15 +25,8 @@ export async function labScript(
       : requestOf(target.lab, found);
   const steps = await planDeploy(deps, free, request, found);
   const { traits } = await ('lab' in target ? engine.of(target.lab) : engine.at());
-  // A script needs an engine that makes networks. It deploys the same lab on this computer.
-  const cli = traits.kind === 'incus' ? 'docker' : traits.cli;
   const { title } = recipeOf(recipes, request.recipe).info;
-  return toScript(steps, {
-    lab: request.name,
-    cli,
-    lacks: traits.lacks,
-    title: `${title}: ${request.nodes} nodes`,
-  });
+  return toScript(steps, { lab: request.name, lines: traits.script, title: `${title}: ${request.nodes} nodes` });
 }
 
 /**

@@ -35,7 +35,7 @@ export class LiveRun {
     private plan: RunPlan,
     private readonly deps: RunDeps,
   ) {
-    this.flow = new ExecutionRecord(plan.steps, deps.engine.traits.cli, plan.lab, deps.engine.traits.lacks);
+    this.flow = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
     this.#steps = this.#stepsOf(plan);
   }
 

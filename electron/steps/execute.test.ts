@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { dockerLines } from '../engines/docker/lines.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../lib/deferred.ts';
 import { ExecutionRecord } from './execution-record.ts';
@@ -26,7 +27,7 @@ async function engineWithNode(traits = {}): Promise<FakeEngine> {
 const { signal } = new AbortController();
 
 async function run(engine: FakeEngine, ...steps: readonly Step[]): Promise<void> {
-  const record = new ExecutionRecord(steps, 'docker', 'a');
+  const record = new ExecutionRecord(steps, dockerLines('docker'), 'a');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
   await execute(record, deps, { signal, changed: () => undefined });
 }

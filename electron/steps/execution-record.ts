@@ -1,7 +1,7 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { CommandView, StepState, StepView } from '../../shared/model/run.ts';
-import type { Lack } from '../engines/engine.ts';
+import type { EngineLines } from '../engines/engine.ts';
 import { ledger, type LedgerCommand } from './ledger.ts';
 import { Secrets } from './secrets.ts';
 import type { Step } from './step.ts';
@@ -46,10 +46,8 @@ export class ExecutionRecord {
 
   constructor(
     steps: readonly Step[],
-    /** The engine's command, `docker` or `podman`, as shown to users. */
-    readonly cli: string,
+    private readonly lines: EngineLines,
     readonly lab: string,
-    private readonly lacks: readonly Lack[] = [],
   ) {
     this.#steps = steps.map((step) => this.#fresh(step));
   }
@@ -101,7 +99,7 @@ export class ExecutionRecord {
   #fresh(step: Step): StepRecord {
     const printsSecret =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
-    const commands = ledger(step, this.cli, this.lab, this.lacks).map((command, index) =>
+    const commands = ledger(step, this.lines, this.lab).map((command, index) =>
       freshCommand(command, printsSecret[index] ?? false),
     );
     return {

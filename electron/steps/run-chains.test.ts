@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { dockerLines } from '../engines/docker/lines.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import type { ExecResult } from '../engines/engine.ts';
 import { ExecutionRecord } from './execution-record.ts';
@@ -41,7 +42,7 @@ const commands = (...chain: readonly Omit<NodeCommand, 'node'>[]): Extract<Step,
 });
 
 async function run(...steps: readonly Step[]): Promise<ExecutionRecord> {
-  const record = new ExecutionRecord(steps, 'docker', 'a');
+  const record = new ExecutionRecord(steps, dockerLines('docker'), 'a');
   const none = { ensure: async () => '' };
   const deps = { engine, images: none, labs: { waitFor: async () => undefined } };
   const changed = () => void notes.push(record.views()[0]?.note ?? '');
@@ -79,7 +80,7 @@ describe('the input of a command', () => {
   });
 
   it('shows a variable until the captured value is known', () => {
-    const [step] = new ExecutionRecord([commands(add, join)], 'docker', 'a').views();
+    const [step] = new ExecutionRecord([commands(add, join)], dockerLines('docker'), 'a').views();
     expect(step?.commands[1]?.line).toBe(`lxd init --preseed <<EOF\ncluster:\n  token: \${token_n}\nEOF`);
   });
 });
@@ -273,13 +274,13 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   });
   const nodes = ids.map((node) => ({ ...spec, lab: 'b', node, name: `b-${node}` }));
   const step = { title: '', timeout: 1000, kind: 'nodes', id: 'nodes', nodes } as const;
-  const record = new ExecutionRecord([{ ...step, first: 'node-1' }], 'docker', 'b');
+  const record = new ExecutionRecord([{ ...step, first: 'node-1' }], dockerLines('docker'), 'b');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
   const options = { signal: new AbortController().signal, changed: () => undefined };
   await execute(record, deps, options);
   expect(states).toEqual([[], ['node-1'], ['node-1']]);
   for (const { id } of (await engine.list('b')).nodes) await engine.nodes.remove(id, { keepVolumes: false });
   states.length = 0;
-  await execute(new ExecutionRecord([step], 'docker', 'b'), deps, options);
+  await execute(new ExecutionRecord([step], dockerLines('docker'), 'b'), deps, options);
   expect(states).toEqual([[], [], []]);
 });

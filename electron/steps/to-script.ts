@@ -1,17 +1,13 @@
 import { shellLine } from '../../shared/text/shell-line.ts';
 import { assertNever, LabError } from '../../shared/errors.ts';
-import type { Lack } from '../engines/engine.ts';
+import type { ScriptLines } from '../engines/engine.ts';
 import { commandParts, variableName } from './command-line.ts';
-import { createLines, ledger } from './ledger.ts';
-import { engineLine } from '../lib/shell-words.ts';
-import type { NodeCommand, Step, StepOf } from './step.ts';
+import { ledger } from './ledger.ts';
+import type { NodeCommand, Step } from './step.ts';
 
 export interface ScriptOptions {
   readonly lab: string;
-  /** `docker` or `podman`. */
-  readonly cli: string;
-  /** What the engine cannot do. */
-  readonly lacks?: readonly Lack[] | undefined;
+  readonly lines: ScriptLines;
   /** What the script does, for the comment at its start. */
   readonly title: string;
 }
@@ -21,18 +17,14 @@ export interface ScriptOptions {
  * become commands that wait. Chains run one after the other: this is slower, but easier to follow.
  */
 export function toScript(steps: readonly Step[], options: ScriptOptions): string {
-  const remove = [
-    `${options.cli} rm --force --volumes $(${options.cli} ps --all --quiet --filter label=io.quorate.lab=${options.lab})`,
-    `${options.cli} network rm $(${options.cli} network ls --quiet --filter label=io.quorate.lab=${options.lab})`,
-    ...(steps.some((step) => step.kind === 'nodes' && step.nodes.some(({ volumes = [] }) => volumes.length > 0))
-      ? [`${options.cli} volume rm $(${options.cli} volume ls --quiet --filter label=io.quorate.lab=${options.lab})`]
-      : []),
-  ];
+  const hasVolumes = steps.some(
+    (step) => step.kind === 'nodes' && step.nodes.some(({ volumes = [] }) => volumes.length > 0),
+  );
   const head = [
     '#!/bin/sh',
     `# ${options.title}`,
     '# To remove the lab:',
-    ...remove.map((line) => `#   ${line}`),
+    ...options.lines.removeLab(options.lab, hasVolumes).map((line) => `#   ${line}`),
     'set -eu',
   ];
   const body = steps.flatMap((step) => ['', `# ${step.title}`, ...noteLines(step), ...stepLines(step, options)]);
@@ -45,19 +37,19 @@ function noteLines({ note }: Step): readonly string[] {
 }
 
 function stepLines(step: Step, options: ScriptOptions): readonly string[] {
-  const { cli, lab } = options;
+  const { lines, lab } = options;
   switch (step.kind) {
     case 'image':
       return [
-        `${engineLine(cli, ['image', 'inspect', step.tag])} >/dev/null 2>&1 || {`,
-        `  echo ${shellLine([`The image ${step.tag} is missing. Deploy this recipe once with Quorate, or load the image with \`${cli} load\`.`])} >&2`,
+        `${lines.findImage(step.tag, step.vm)} >/dev/null 2>&1 || {`,
+        `  echo ${shellLine([`The image ${step.tag} is missing. Deploy this recipe once with Quorate, or load the image with \`${lines.loadImage}\`.`])} >&2`,
         '  exit 1',
         '}',
       ];
     case 'nodes':
       return [
-        ...step.nodes.flatMap((node) => createLines(cli, node, options.lacks)),
-        engineLine(cli, ['start', ...step.nodes.map((node) => node.name)]),
+        ...step.nodes.flatMap((node) => lines.createNode(node)),
+        lines.startAll(step.nodes.map((node) => node.name)),
       ];
     case 'commands':
       return step.chains.flat().map((command) => execLine(command, options));
@@ -66,14 +58,13 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
     case 'procedure':
       throw new LabError('internal', `The step "${step.title}" cannot be part of a script.`);
     case 'copy':
-      return copyLines(step, options);
     case 'networks':
     case 'work':
     case 'power-cut':
     case 'remove-nodes':
     case 'remove-networks':
     case 'remove-volumes':
-      return ledger(step, cli, lab).map(({ line }) => line);
+      return ledger(step, lines, lab).map(({ line }) => line);
     default:
       return assertNever(step);
   }
@@ -83,10 +74,9 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
  * One command, with its here-document. A failure ends the script (`set -e`), and so does the success of a command that is expected to
  * fail. The last line of captured output is extracted in a separate command, because a pipe would hide the exit code.
  */
-function execLine(command: NodeCommand, { cli, lab }: ScriptOptions): string {
+function execLine(command: NodeCommand, { lines, lab }: ScriptOptions): string {
   const { open, body } = commandParts(command);
-  const input = body === null ? [] : ['-i'];
-  const line = `${engineLine(cli, ['exec', ...input, `${lab}-${command.node}`])} ${open}`;
+  const line = `${lines.exec(`${lab}-${command.node}`, body !== null)} ${open}`;
   const document = body === null ? '' : `\n${body}`;
   if (command.refused === true) {
     const words = shellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
@@ -97,8 +87,4 @@ function execLine(command: NodeCommand, { cli, lab }: ScriptOptions): string {
   const kept = `${variable}=$(${line}${document}${body === null ? '' : '\n'})`;
   if (command.capture.last !== true) return kept;
   return `${kept}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;
-}
-
-function copyLines(step: StepOf<'copy'>, options: ScriptOptions): readonly string[] {
-  return ledger(step, options.cli, options.lab).map(({ line }) => line);
 }

@@ -3,6 +3,7 @@ import type { WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import { followLab } from '../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../shared/model/lab.ts';
+import type { NodeLines } from '../../shared/node-lines.ts';
 import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
 import { seconds, tenths } from '../lib/clock.svelte.ts';
 import { cardsOf, noCards, type Card } from './canvas/card.ts';
@@ -32,6 +33,9 @@ interface Sizes {
 export class LabState {
   #live = $state.raw<LabView | null>(null);
   #events = $state.raw<readonly LabEvent[]>([]);
+  #nodeLines = $state.raw<NodeLines | null>(null);
+  /** The engine's command for which `#nodeLines` were asked. Null if they have to be asked again. */
+  #linesAsked: Pick<LabView, 'cli'> | null = null;
   #cards: ReadonlyMap<string, Card> = noCards;
   readonly #shownCards = $derived.by(() => {
     this.#cards = this.view === null ? noCards : cardsOf(this.view, this.#cards);
@@ -86,8 +90,19 @@ export class LabState {
     this.#skew = view.at - Date.now();
     this.#end = null;
     this.#live = view;
+    if (this.#linesAsked === null || this.#linesAsked.cli !== view.cli) void this.#askLines(view);
     const present = this.#nodes.filter((name) => view.nodes.some((node) => node.name === name));
     if (present.length !== this.#nodes.length) this.#nodes = present;
+  }
+
+  async #askLines(asked: Pick<LabView, 'cli'>): Promise<void> {
+    this.#linesAsked = asked;
+    this.#nodeLines = null;
+    // It fails while the engine does not respond, which the view shows.
+    const lines = await this.client.call('lab.nodeLines', { lab: this.name }).catch(() => null);
+    if (this.#linesAsked !== asked) return;
+    this.#nodeLines = lines;
+    if (lines === null) this.#linesAsked = null;
   }
 
   /** After a reconnect, the backend sends all events again from the first one. */
@@ -104,6 +119,10 @@ export class LabState {
   /** The newest view, even if a past one is shown. */
   get live(): LabView | null {
     return this.#live;
+  }
+  /** What a user would type for actions on nodes. Null while the lab's engine has not said it. */
+  get nodeLines(): NodeLines | null {
+    return this.#nodeLines;
   }
   get events(): readonly LabEvent[] {
     return this.#events;

@@ -170,7 +170,7 @@ export class WalkthroughState {
   #question(action: LabAction, id: string): Question {
     const view = this.lab.live;
     if (action.verb === 'node' && isHarm(action.action) && action.node !== null && view !== null)
-      return harmQuestion(view, action.node, action.action, { engine: this.shell.stores.engine, measured: false });
+      return harmQuestion(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
     const flow = action.verb === 'flow' ? this.lab.recipe?.flows.find((one) => one.id === action.flow) : undefined;
     return {
       title: `${this.titleOf(action)}?`,

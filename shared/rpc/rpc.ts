@@ -12,6 +12,7 @@ import { traceInput, type Trace } from '../network/trace.ts';
 import type { LogBatch } from '../model/logs.ts';
 import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
+import type { NodeLines } from '../node-lines.ts';
 import type { RunView } from '../model/run.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
@@ -65,6 +66,8 @@ export const callSchemas = {
   'lab.script': v.union([labName, v.strictObject({ recipe: v.string() })]),
   /** The files that the lab was deployed with, e.g. preseeds. */
   'lab.documents': labName,
+  /** What a user would type for actions on its nodes. */
+  'lab.nodeLines': labName,
   /** The actions after the deploy, with their states. Can be empty. */
   'lab.followUps': labName,
   /**
@@ -208,6 +211,7 @@ interface Outputs {
   'lab.past': PastView;
   'lab.script': { readonly script: string };
   'lab.documents': LabDocuments;
+  'lab.nodeLines': NodeLines;
   'lab.followUps': readonly FollowUp[];
   'lab.finish': { readonly runId: string };
   'lab.destroy': { readonly runId: string };

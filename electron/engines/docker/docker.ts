@@ -7,6 +7,7 @@ import { imageFiles } from './export.ts';
 import { copyFrom, copyInto } from './files.ts';
 import { readEngine, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
+import { dockerLines } from './lines.ts';
 import { inspectNode, list } from './list.ts';
 import { connect, createNetwork, disconnect, removeNetwork, subnets } from './networks.ts';
 import { createNode, kill, pause, removeNode, start, stop, unpause } from './nodes.ts';
@@ -126,9 +127,11 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
 }
 
 function traitsOf({ kind, cli = kind }: DockerEngineOptions, lacks: readonly Lack[] = []): EngineTraits {
-  if (lacks.length === 0) return { kind, cli };
+  const lines = dockerLines(cli, lacks);
+  const traits = { kind, cli, lines, script: lines };
+  if (lacks.length === 0) return traits;
   const isUnlimited = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
-  return { kind, cli, lacks, ...(isUnlimited ? { note: 'no memory limit' } : {}) };
+  return { ...traits, lacks, ...(isUnlimited ? { note: 'no memory limit' } : {}) };
 }
 
 async function checkHealth(

@@ -44,7 +44,7 @@ it.each([
 it('refuses only what is lacking, with the reason and the fix', async () => {
   const able = { hasCgroups: true, limitsMemory: true, limitsProcesses: true, runtime: crun };
   const lacks = lacksOf({ title: 'Podman', rootless: true, ...able, tun: await tunProblem('/dev/net/no-such-device') });
-  const engine = { traits: { kind: 'podman', cli: 'podman', lacks } } as const;
+  const engine = { traits: { lacks } } as const;
   expect(() => refuseLacking(engine, ['pause', 'net-admin'])).not.toThrow();
   expect(() => refuseLacking(engine, ['networks'])).toThrow(
     expect.objectContaining({

@@ -5,6 +5,7 @@ import type { Engine, EngineImages } from '../engine.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attach } from '../commands/attach.ts';
 import { exec } from '../commands/exec.ts';
+import { dockerLines } from '../docker/lines.ts';
 import { NodeMaker } from './create-node.ts';
 import { followEvents } from './events.ts';
 import { NodeFiles } from './files.ts';
@@ -14,6 +15,7 @@ import { listHosts } from './hosts.ts';
 import { ClusterImages } from './images.ts';
 import { IncusApi } from './api.ts';
 import { IncusSessions } from './sessions.ts';
+import { incusLines } from './lines.ts';
 import { list } from './list.ts';
 import { hostsForMachines } from './machines.ts';
 import { createNetwork, listNetworks, removeNetwork } from './networks.ts';
@@ -27,6 +29,9 @@ import { label } from '../labels.ts';
 
 /** Milliseconds for our own commands in a node. */
 const commandTimeout = 10_000;
+
+/** A script needs an engine that makes networks, so it deploys the same lab on this computer. */
+const script = dockerLines('docker');
 
 /**
  * The engine whose nodes are instances of an Incus cluster, in one project of it.
@@ -61,7 +66,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
 
   return {
     get traits() {
-      return { kind: 'incus', cli: 'incus', timeoutFactor: api.timeoutFactor } as const;
+      return { kind: 'incus', cli: 'incus', lines: incusLines, script, timeoutFactor: api.timeoutFactor } as const;
     },
     health: () => health(api, place),
 

@@ -5,6 +5,7 @@ import { SharedWork } from '../../lib/shared-work.ts';
 import { StateFile } from '../../state/state-file.ts';
 import { DockerApi } from '../docker/api.ts';
 import { listImages } from '../docker/images.ts';
+import { dockerLines } from '../docker/lines.ts';
 import { saveDisk } from '../docker/snapshots.ts';
 import { createDockerEngine } from '../docker/docker.ts';
 import type { Engine, EngineImages, FoundImage } from '../engine.ts';
@@ -42,6 +43,7 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
   const machines = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
   const api = new DockerApi({ socketPath }, service);
   const cli = await writeCommand(folders);
+  const lines = dockerLines(cli);
   const disks = new SharedWork<void>();
   /** Makes the kit if necessary, since KVM is tried with its kernel. The result decides the time limits, and what users are told. */
   const tryKvm = async (signal: AbortSignal) => {
@@ -51,7 +53,14 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
     ...machines,
     get traits() {
       const { kind, timeoutFactor } = accelerator;
-      return { kind: 'vm' as const, cli, timeoutFactor, ...(kind === 'emulated' ? { note: 'emulated: slow' } : {}) };
+      return {
+        kind: 'vm' as const,
+        cli,
+        lines,
+        script: lines,
+        timeoutFactor,
+        ...(kind === 'emulated' ? { note: 'emulated: slow' } : {}),
+      };
     },
     health: async () => {
       const { health } = await lookForQemu(host);

@@ -47,7 +47,9 @@ export class KeptActions {
     /** Makes one call of the engine, with the line that does the same. */
     const call = async (action: NodeAction, id: string, calling: Promise<void>, network = '', address = '') => {
       const name = found.nodes.find((node) => node.id === id)?.name ?? id;
-      const lines = [...nodeLines(action, traits.cli, name, [{ network, address, connected: action === 'cut' }])];
+      const lines = [
+        ...nodeLines(traits.lines.actions, action, name, [{ network, address, connected: action === 'cut' }]),
+      ];
       const row: HistoryRow = { on: 'engine', lines, state: 'running', startedAt: Date.now(), endedAt: null };
       const end = (state: HistoryRow['state']) =>
         change({ rows: entry.rows.map((one) => (one === row ? { ...row, state, endedAt: Date.now() } : one)) });

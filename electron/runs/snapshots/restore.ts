@@ -5,7 +5,6 @@ import type { Engine, NetworkSpec, SnapshotId } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import { snapshotNote } from '../../engines/snapshot-names.ts';
 import { allEnded } from '../../lib/all-ended.ts';
-import { recordLine } from '../../steps/snapshot-lines.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import { overlaps } from '../../engines/subnets.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -113,7 +112,7 @@ function restoreSteps(
 }
 
 function noteStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
-  const line = recordLine(engine.traits.cli, 'create', snapshotNote(snapshot.lab));
+  const line = engine.traits.lines.record('create', snapshotNote(snapshot.lab));
   return {
     kind: 'work',
     id: 'begin',
@@ -125,7 +124,7 @@ function noteStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
 }
 
 function endStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
-  const line = recordLine(engine.traits.cli, 'remove', snapshotNote(snapshot.lab));
+  const line = engine.traits.lines.record('remove', snapshotNote(snapshot.lab));
   return {
     kind: 'work',
     id: 'end',
@@ -142,12 +141,12 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
   if (broken.length === 0) return [];
   const lines = broken.flatMap(({ spec, state, cut }) => [
     ...nodeLines(
+      engine.traits.lines.actions,
       'cut',
-      engine.traits.cli,
       spec.name,
       cut.map((network) => ({ network, address: '', connected: true })),
     ),
-    ...(state === 'paused' ? nodeLines('pause', engine.traits.cli, spec.name, []) : []),
+    ...(state === 'paused' ? nodeLines(engine.traits.lines.actions, 'pause', spec.name) : []),
   ]);
   return [
     {

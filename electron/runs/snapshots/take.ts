@@ -1,13 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { takeTitle } from '../../../shared/model/snapshot.ts';
-import type { FoundNode, NetworkSpec, NodeSpec } from '../../engines/engine.ts';
+import type { EngineLines, FoundNode, NetworkSpec, NodeSpec } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import { refuseLacking } from '../../engines/lacks.ts';
 import { recordVolume, savedVolume } from '../../engines/snapshot-names.ts';
 import { allEnded } from '../../lib/all-ended.ts';
-import { copyVolumeLine } from '../../steps/ledger.ts';
-import { recordLine, saveDiskLine } from '../../steps/snapshot-lines.ts';
 import type { StepOf } from '../../steps/step.ts';
 import { labelledAddresses } from '../../nodes/addresses.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -54,7 +52,7 @@ function saveStep({ engine }: RunsDeps, lab: LabWithRecipe, name: string): StepO
     id: 'save',
     title: nodes.length === 1 ? 'Save the node' : `Pause and save ${nodes.length} nodes`,
     timeout,
-    lines: linesOf(lab, name, engine.traits.cli).map((line) => ({ on: 'engine', line })),
+    lines: linesOf(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
       await engine.snapshots.begin(snapshot, JSON.stringify(recordOf(lab, Date.now())));
       await engine.snapshots.note(snapshot, 'take');
@@ -77,17 +75,18 @@ function saveStep({ engine }: RunsDeps, lab: LabWithRecipe, name: string): StepO
 }
 
 /** The commands a user would type for the same result. */
-function linesOf({ found, request, image }: LabWithRecipe, name: string, cli: string): readonly string[] {
+function linesOf({ found, request, image }: LabWithRecipe, name: string, lines: EngineLines): readonly string[] {
   const snapshot = { lab: request.name, name };
   const { nodes } = found;
   const running = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
-  const each = (verb: 'pause' | 'resume') => (running.length === 0 ? [] : nodeLines(verb, cli, running.join(' '), []));
+  const each = (verb: 'pause' | 'resume') =>
+    running.length === 0 ? [] : nodeLines(lines.actions, verb, running.join(' '));
   return [
-    recordLine(cli, 'create', recordVolume(snapshot)),
+    lines.record('create', recordVolume(snapshot)),
     ...each('pause'),
     ...nodes.flatMap((node) => [
-      ...volumesOf(node).map((volume) => copyVolumeLine(cli, volume, savedVolume(volume, snapshot), image)),
-      saveDiskLine(cli, node, snapshot),
+      ...volumesOf(node).map((volume) => lines.copyVolume(volume, savedVolume(volume, snapshot), image)),
+      lines.saveDisk(node, snapshot),
     ]),
     ...each('resume'),
   ];

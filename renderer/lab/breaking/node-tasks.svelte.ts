@@ -68,8 +68,7 @@ export class NodeTasks {
     const view = this.lab.live;
     if (view === null || this.busy(node)) return;
     if (isHarm(action)) {
-      const { engine } = this.shell.stores;
-      const question = harmQuestion(view, node, action, { engine, measured: false });
+      const question = harmQuestion(view, node, action, { lines: this.lab.nodeLines, measured: false });
       if (!(await this.shell.questions.ask(question))) return;
     }
     // Show the present, so that the user sees the effect.
@@ -156,12 +155,11 @@ export class NodeTasks {
     const seen = live?.nodes.find((one) => one.name === node);
     if (live === null || seen === undefined) return [];
     const actions = this.allowed(seen);
-    const engine = this.shell.stores.engine;
     const repairs = actions
       .filter((action) => action === 'restart' || !isHarm(action))
       .map((action) => ({
         ...this.#actionItem(seen, action),
-        lines: typedLines(engine, live, seen, action),
+        lines: typedLines(this.lab.nodeLines, live, seen, action),
       }));
     const breaks = { id: 'break', title: words.item, icon: Zap, keys: 'B', run: () => this.doors.openBreak(node) };
     const changes = [...repairs, ...(actions.some((action) => action !== 'restart' && isHarm(action)) ? [breaks] : [])];

@@ -1,6 +1,5 @@
-import type { EngineHealth } from '../../../shared/model/engine.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
-import { nodeLines } from '../../../shared/node-lines.ts';
+import { nodeLines, type NodeLines } from '../../../shared/node-lines.ts';
 import type { NodeAction } from '../../../shared/rpc/rpc.ts';
 import type { Question } from '../../lib/questions.svelte.ts';
 import { labWords } from '../words.ts';
@@ -10,13 +9,12 @@ const words = labWords.break;
 
 /** The commands of an action, as a user would type them. Empty if there is no engine. */
 export function typedLines(
-  engine: EngineHealth | null,
-  lab: Pick<LabView, 'name' | 'cli'>,
+  lines: NodeLines | null,
+  lab: Pick<LabView, 'name'>,
   { name, addresses }: NodeView,
   action: NodeAction,
 ): readonly string[] {
-  const cli = lab.cli === undefined ? (engine?.engine ?? null) : lab.cli;
-  return cli === null ? [] : nodeLines(action, cli, `${lab.name}-${name}`, addresses);
+  return lines === null ? [] : nodeLines(lines, action, `${lab.name}-${name}`, addresses);
 }
 
 /** The confirmation before a node is broken: what happens to the databases, how it is done, and what is measured. */
@@ -24,10 +22,10 @@ export function harmQuestion(
   view: LabView,
   node: string,
   harm: Harm,
-  more: { readonly engine: EngineHealth | null; readonly measured: boolean },
+  more: { readonly lines: NodeLines | null; readonly measured: boolean },
 ): Question {
   const seen = view.nodes.find(({ name }) => name === node);
-  const lines = seen === undefined || harm === 'process' ? [] : typedLines(more.engine, view, seen, harm);
+  const lines = seen === undefined || harm === 'process' ? [] : typedLines(more.lines, view, seen, harm);
   const does = words.does[harm](node);
   return {
     title: words.question(does),

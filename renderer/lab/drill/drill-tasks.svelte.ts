@@ -167,7 +167,7 @@ export class DrillTasks {
   async start(fault: Fault, node: string): Promise<void> {
     const view = this.lab.live;
     if (view === null) return;
-    const question = harmQuestion(view, node, fault, { engine: this.shell.stores.engine, measured: true });
+    const question = harmQuestion(view, node, fault, { lines: this.lab.nodeLines, measured: true });
     if (await this.shell.questions.ask(question)) await this.#begin(fault, node);
   }
 

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import type { Page, WebSocketRoute } from '@playwright/test';
+import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { WireError } from '../../../shared/errors.ts';
 import type { StoredDrill } from '../../../shared/model/drill.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
@@ -254,6 +255,7 @@ export class Door {
     if (name === 'recipe.list') return ok([recipe, lxdRecipe('lxd')]);
     if (name === 'lab.script') return ok({ script: '#!/bin/sh\nset -eu\ndocker network create microovn-1-mgmt\n' });
     if (name === 'lab.documents') return ok({ request: this.#view.request, documents: [] });
+    if (name === 'lab.nodeLines') return ok(dockerLines('docker').actions);
     if (name === 'lab.followUps') return ok([]);
     if (name === 'lab.past') return ok(this.past(Number(input['at'])));
     if (name === 'terminal.busy') return ok({ busy: false, command: '' });

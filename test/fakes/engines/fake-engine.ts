@@ -1,3 +1,4 @@
+import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type {
   Attached,
   AttachOptions,
@@ -55,7 +56,9 @@ export class FakeEngine implements Engine, Engines {
     now: () => number = Date.now,
     private readonly idPrefix = '',
   ) {
-    this.traits = { kind: 'fake', cli: 'docker', ...traits };
+    const { cli = 'docker', lacks } = traits;
+    const lines = dockerLines(cli, lacks);
+    this.traits = { kind: 'fake', cli, lines, script: lines, ...traits };
     this.sentEvents = new FakeEvents(now);
     this.storedNodes = new FakeNodes(this.sentEvents, now);
     this.storedNetworks = new FakeNetworks(this.sentEvents, () => this.newId());

@@ -1,3 +1,4 @@
+import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { ReplicaKind } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { database, replica } from '../shared/replicas.ts';
@@ -112,7 +113,7 @@ export function plan(id: string, given: Given = {}): readonly Step[] {
 
 /** Lines a user would type, with where. */
 export const lines = (steps: readonly Step[]) =>
-  steps.flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+  steps.flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
 /** The lines of a plan. */
 export const typed = (id: string, given: Given = {}) => lines(plan(id, given));
 

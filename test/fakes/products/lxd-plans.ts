@@ -1,3 +1,4 @@
+import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
@@ -76,7 +77,7 @@ export const ids = (steps: readonly Step[]) => steps.map(({ id }) => id);
 export const typed = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
-    .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+    .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
 
 /** The input of a command in these steps, with `NAME` for captured values. */
 export function preseedOf(steps: readonly Step[], id: string): string {

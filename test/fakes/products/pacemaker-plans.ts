@@ -1,3 +1,4 @@
+import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import { database, replica } from '../shared/replicas.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
@@ -105,7 +106,7 @@ export function viewOf(
 export const lines = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
-    .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+    .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
 /** Everything that a plan is made from. */
 export const labOf = (now: LabNow, request = requestFor()): Lab => ({ request, subnets, image: 'tag', ...now });
 /** The plan of a deploy. */

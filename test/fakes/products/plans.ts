@@ -1,3 +1,4 @@
+import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
@@ -74,7 +75,7 @@ export function viewOf(names: readonly string[], silent: readonly string[] = [])
 export const typed = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
-    .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+    .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
 
 export const names = ['node-1', 'node-2', 'node-3'];
 export const running = found(...names.map((name) => node(name, 'running')));

@@ -8,6 +8,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import type { FakeExec } from '../engines/fake-exec.ts';
+import { replicationOf } from '../shared/traits.ts';
 
 /** A token as `microovn cluster add` prints it. */
 export const secret = `eyJzZWNyZXQiOi${'J0b2tlbiI6IjEyMzQ1Njc4OTAi'.repeat(4)}`;
@@ -110,7 +111,12 @@ async function viewOf(engine: FakeEngine, lab: string): Promise<LabView> {
   const { nodes } = await engine.list(lab);
   const answers = { source: 'test', observedAt: 1, answers: true };
   const replica = (node: string) => ({ node, kind: 'none' as const, servers: [], ...answers, answers: false });
-  const databases = ['nb', 'sb'].map((id) => ({ id, short: id, replicas: nodes.map(({ node }) => replica(node)) }));
+  const databases = ['nb', 'sb'].map((id) => ({
+    id,
+    short: id,
+    ...replicationOf('ovsdb-raft'),
+    replicas: nodes.map(({ node }) => replica(node)),
+  }));
   return {
     name: lab,
     nodes: nodes.map(({ node }) => ({ name: node, services: [], answers })),

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { dockerLines } from '../../../engines/docker/lines.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
 import type { Setting } from '../../../../shared/model/request.ts';
 import { ledger } from '../../../steps/ledger.ts';
@@ -10,7 +11,7 @@ import { ovnActiveBackup } from './ovn-active-backup.ts';
 const typed = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
-    .flatMap((step) => ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`));
+    .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
 
 function plan(id: string, present: Lab, node: string | null, settings: Record<string, Setting> = {}): readonly Step[] {
   const action = ovnActiveBackup.actions.find(({ info }) => info.id === id) ?? expect.fail(`no action ${id}`);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { dockerLines } from '../../../engines/docker/lines.ts';
 import { database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../../shared/model/request.ts';
@@ -73,7 +74,7 @@ const deploy = (request = requestFor(), of = nothing) => ovnPacemaker.deploy({ r
 const nodesIn = (steps: readonly Step[]) => steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
 const lines = (steps: readonly Step[]) =>
   steps.flatMap((step) =>
-    step.kind === 'commands' ? ledger(step, 'docker', 'a').map(({ on, line }) => `${on}: ${line}`) : [],
+    step.kind === 'commands' ? ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`) : [],
   );
 const configuring = (steps: readonly Step[]) => lines(steps).filter((line) => line.startsWith('balancer: '));
 const serversIn = (steps: readonly Step[]) =>

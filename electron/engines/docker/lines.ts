@@ -1,0 +1,117 @@
+import { shellLine } from '../../../shared/text/shell-line.ts';
+import { graceSeconds, type Ability, type Lack, type NetworkSpec, type NodeSpec, type ScriptLines } from '../engine.ts';
+import { label } from '../labels.ts';
+import { savedImage, savedVolume } from '../snapshot-names.ts';
+import { needsWords } from './needs.ts';
+import { networkOptions } from './network-options.ts';
+
+const engineLine = (cli: string, words: readonly string[]): string => `${cli} ${shellLine(words)}`;
+
+/**
+ * What a user would type for Docker or Podman.
+ * @param cli the command with its options, e.g. `docker --context far`
+ * @param lacks of the engine. Limits that it cannot set are left out
+ */
+export function dockerLines(cli: string, lacks: readonly Lack[] = []): ScriptLines {
+  const line = (...words: readonly string[]) => engineLine(cli, words);
+  return {
+    actions: {
+      start: [`${cli} start {node}`],
+      stop: [`${cli} stop -t ${graceSeconds} {node}`],
+      restart: [`${cli} restart -t ${graceSeconds} {node}`],
+      kill: [`${cli} kill {node}`],
+      pause: [`${cli} pause {node}`],
+      resume: [`${cli} unpause {node}`],
+      cut: [`${cli} network disconnect {network} {node}`],
+      restore: [`${cli} network connect --ip {address} {network} {node}`],
+    },
+    findImage: (tag) => line('image', 'inspect', tag),
+    createNetwork: (network) => networkLine(cli, network),
+    createNode: (node) => createLines(cli, node, lacks),
+    copyFile: (from, to, path) =>
+      `${line('cp', `${from}:${path}`, '-')} | ${line('cp', '-', `${to}:${path.slice(0, path.lastIndexOf('/') + 1)}`)}`,
+    removeNode: (node, keepVolumes) => line('rm', '--force', ...(keepVolumes ? [] : ['--volumes']), node),
+    removeNetwork: (network) => line('network', 'rm', network),
+    removeVolume: (volume) => line('volume', 'rm', volume),
+    copyVolume: (from, to, image) => copyVolumeLine(cli, from, to, image),
+    saveDisk: ({ name, node }, snapshot) => line('commit', '--pause=false', name, savedImage(snapshot, node)),
+    record: (change, name) => line('volume', change === 'create' ? 'create' : 'rm', name),
+
+    loadImage: `${cli} load`,
+    startAll: (nodes) => line('start', ...nodes),
+    exec: (node, hasInput) => line('exec', ...(hasInput ? ['-i'] : []), node),
+    removeLab: (lab, hasVolumes) => {
+      const ofLab = `--quiet --filter label=${label.lab}=${lab}`;
+      return [
+        `${cli} rm --force --volumes $(${cli} ps --all ${ofLab})`,
+        `${cli} network rm $(${cli} network ls ${ofLab})`,
+        ...(hasVolumes ? [`${cli} volume rm $(${cli} volume ls ${ofLab})`] : []),
+      ];
+    },
+  };
+}
+
+/** E.g. `docker network create --subnet 172.28.31.0/24 --label … ovn-raft-1-mgmt`. */
+function networkLine(cli: string, network: NetworkSpec): string {
+  const options = networkOptions(network, cli === 'podman' ? 'podman' : 'docker');
+  return engineLine(cli, [
+    'network',
+    'create',
+    '--subnet',
+    network.subnet,
+    ...(network.internal ? ['--internal'] : []),
+    ...Object.entries(options).flatMap(([key, value]) => ['--opt', `${key}=${value}`]),
+    ...labelWords(network.labels),
+    network.name,
+  ]);
+}
+
+/** Docker before 25 accepts only one network at creation, so each further network needs its own command. */
+function createLines(cli: string, node: NodeSpec, lacks: readonly Lack[]): readonly string[] {
+  const can = (wanted: Ability) => !lacks.some(({ abilities }) => abilities.includes(wanted));
+  const [first, ...more] = node.networks;
+  const volumes = node.volumes ?? [];
+  const owner = labelWords({ [label.lab]: node.lab, [label.node]: node.node });
+  const create = engineLine(cli, [
+    'create',
+    '--init',
+    '--name',
+    node.name,
+    '--hostname',
+    node.hostname ?? node.node,
+    ...Object.entries(node.hosts ?? {}).flatMap(([name, address]) => ['--add-host', `${name}:${address}`]),
+    ...(first === undefined ? [] : ['--network', first.name, '--ip', first.address]),
+    ...needsWords(node.needs, cli),
+    ...volumes.flatMap(({ name, path }) => ['--mount', `type=volume,source=${name},target=${path}`]),
+    '--tmpfs',
+    '/run',
+    ...(can('memory-limit') ? ['--memory', `${node.memoryMiB}m`, '--memory-swap', `${node.memoryMiB}m`] : []),
+    '--ulimit',
+    'nofile=4096',
+    ...(can('process-limit') ? ['--pids-limit', String(node.pids)] : []),
+    ...Object.entries(node.environment).flatMap(([key, value]) => ['--env', `${key}=${value}`]),
+    ...labelWords(node.labels),
+    node.snapshot === undefined ? node.image : savedImage({ lab: node.lab, name: node.snapshot }, node.node),
+  ]);
+  return [
+    ...(node.takesOver === true
+      ? []
+      : volumes.map(({ name }) => engineLine(cli, ['volume', 'create', ...owner, name]))),
+    ...(node.snapshot === undefined
+      ? []
+      : volumes.map(({ name }) =>
+          copyVolumeLine(cli, savedVolume(name, { lab: node.lab, name: node.snapshot ?? '' }), name, node.image),
+        )),
+    create,
+    ...more.map((network) => engineLine(cli, ['network', 'connect', '--ip', network.address, network.name, node.name])),
+  ];
+}
+
+function copyVolumeLine(cli: string, from: string, to: string, image: string): string {
+  const options = ['--rm', '--network', 'none', '--volume', `${from}:/from:ro`, '--volume', `${to}:/to`];
+  return engineLine(cli, ['run', ...options, '--entrypoint', 'cp', image, '--archive', '/from/.', '/to/']);
+}
+
+function labelWords(labels: Readonly<Record<string, string>>): readonly string[] {
+  return Object.entries(labels).flatMap(([key, value]) => ['--label', `${key}=${value}`]);
+}

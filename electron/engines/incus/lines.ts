@@ -1,0 +1,61 @@
+import { macOf } from '../../../shared/network/mac-address.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
+import { graceSeconds, type EngineLines, type NodeSpec } from '../engine.ts';
+import { savedVolume } from '../snapshot-names.ts';
+import { aliasOf } from './images.ts';
+import { machineMemoryMiB } from './machines.ts';
+import { savedInstance } from './saved-instance.ts';
+
+const line = (...words: readonly string[]): string => shellLine(['incus', ...words]);
+
+/** The storage pool of a project, as a word of the shell. */
+const poolWord = '"$(incus profile device get default root pool)"';
+
+/** Gives an instance an interface in a network of a lab. The profile of the network says which bridge it uses. */
+const attachLine = (instance: string, network: string, mac: string): string =>
+  `incus config device add ${instance} ${network} nic network="$(incus profile get ${network} user.quorate.bridge)" hwaddr=${mac}`;
+
+/** What a user would type for an Incus cluster. Each object of a lab has a profile, see `records.ts`. */
+export const incusLines: EngineLines = {
+  actions: {
+    start: ['incus start {node}'],
+    stop: [`incus stop --timeout ${graceSeconds} {node}`],
+    restart: [`incus restart --timeout ${graceSeconds} {node}`],
+    kill: ['incus stop --force {node}'],
+    pause: ['incus pause {node}'],
+    resume: ['incus resume {node}'],
+    cut: ['incus config device remove {node} {network}'],
+    restore: [attachLine('{node}', '{network}', '{mac}'), 'incus exec {node} -- init address'],
+  },
+  findImage: (tag, vm) => line('image', 'info', aliasOf(tag, vm)),
+  createNetwork: ({ name }) => line('profile', 'create', name),
+  createNode: createLines,
+  copyFile: (from, to, path) => `${line('file', 'pull', from + path, '-')} | ${line('file', 'push', '-', to + path)}`,
+  removeNode: (node) => line('delete', '--force', node),
+  removeNetwork: (network) => line('profile', 'delete', network),
+  removeVolume: (volume) => `incus storage volume delete ${poolWord} ${volume}`,
+  copyVolume: (from, to) => `incus storage volume copy --volume-only ${poolWord}/${from} ${poolWord}/${to}`,
+  saveDisk: ({ name }, snapshot) => line('copy', '--instance-only', name, savedInstance(savedVolume(name, snapshot))),
+  record: (change, name) => line('profile', change === 'create' ? 'create' : 'delete', name),
+};
+
+function createLines({ name, image, memoryMiB, pids, networks, volumes = [], vm }: NodeSpec): readonly string[] {
+  const options = vm
+    ? [
+        '--vm',
+        '--config',
+        `limits.memory=${memoryMiB + machineMemoryMiB}MiB`,
+        '--config',
+        'security.csm=true',
+        '--config',
+        'security.secureboot=false',
+      ]
+    : ['--config', `limits.memory=${memoryMiB}MiB`, '--config', `limits.processes=${pids}`];
+  return [
+    line('profile', 'create', name),
+    line('create', aliasOf(image, vm), name, '--profile', 'default', '--profile', name, ...options),
+    ...(vm ? [`incus config device add ${name} agent disk source=agent:config`] : []),
+    ...networks.map((network) => attachLine(name, network.name, macOf(network.address))),
+    ...volumes.map((volume) => `incus storage volume create ${poolWord} ${volume.name}${vm ? ' --type block' : ''}`),
+  ];
+}
