@@ -47,6 +47,9 @@ export interface SourceOptions {
   readonly onChange: () => void;
 }
 
+type OpenSource<S> = (options: SourceOptions, node: WatchedNode) => S;
+type NodeFilter = (node: FoundNode) => boolean;
+
 /** A lab while it is observed, as the watch of a product sees it. */
 export interface ObservedLab {
   readonly request: LabRequest;
@@ -59,13 +62,16 @@ export interface ObservedLab {
   readonly changed: () => void;
   /** Includes a part in the life cycle. Parts are called in the order in which they were added, the watch last. */
   add<P extends Part>(part: P): P;
-  /** Keeps one source on each node: opened at each start, frozen while the node is paused, and waited for. */
-  sources<S extends Source>(open: (options: SourceOptions, node: WatchedNode) => S): NodeSources<S>;
+  /**
+   * Keeps one source on each node, or on those that it `includes`: opened at each start, frozen while the node is
+   * paused, and waited for.
+   */
+  sources<S extends Source>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
   /**
    * Observes another product in the same lab, on all nodes or on those that it `includes`.
    * @returns a function for its current observations
    */
-  nest(open: OpenWatch, includes?: (node: FoundNode) => boolean): () => Observations;
+  nest(open: OpenWatch, includes?: NodeFilter): () => Observations;
 }
 
 /** Makes the `observe` of a recipe from a watch. */
@@ -128,13 +134,14 @@ class LifeCycle implements ObservedLab {
     return part;
   }
 
-  sources<S extends Source>(open: (options: SourceOptions, node: WatchedNode) => S): NodeSources<S> {
+  sources<S extends Source>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
     const { now, changed: onChange } = this;
     const sources = new NodeSources((node) =>
       open({ node: node.name, sockets: this.sockets(node.id), now, onChange }, node),
     );
     this.add({
-      follow: (nodes) => {
+      follow: () => {
+        const nodes = watchedNodes(this.nodes.all.filter(includes));
         sources.set(nodes);
         // An engine that does not respond says nothing about its nodes.
         for (const { name, state } of nodes) if (state !== 'unreachable') sources.of(name)?.freeze(state === 'paused');
@@ -147,7 +154,7 @@ class LifeCycle implements ObservedLab {
     return sources;
   }
 
-  nest(open: OpenWatch, includes: (node: FoundNode) => boolean = () => true): () => Observations {
+  nest(open: OpenWatch, includes: NodeFilter = () => true): () => Observations {
     const inner = new LifeCycle({ ...this.context, onChange: this.changed }, this.shared, open);
     this.add({
       follow: () => inner.follow(this.nodes.all.filter(includes)),

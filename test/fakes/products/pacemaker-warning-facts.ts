@@ -3,7 +3,9 @@ import { readEntities } from '../../../electron/products/ovn/pacemaker/observe/e
 import { membershipView } from '../../../electron/products/ovn/pacemaker/observe/membership.ts';
 import type { NodeReport } from '../../../electron/products/ovn/pacemaker/observe/node-reports.ts';
 import { reasons } from './pacemaker-opinions.ts';
-import { PacemakerWarnings, type WarningFacts } from '../../../electron/products/ovn/pacemaker/observe/warnings.ts';
+import type { WarningFacts } from '../../../electron/products/ovn/pacemaker/observe/warning-facts.ts';
+import { pacemakerWarnings } from '../../../electron/products/ovn/pacemaker/observe/warnings.ts';
+import { afterLasting } from './after-lasting.ts';
 
 /** Everything that the warnings are made from, for a cluster with these reports. */
 export const factsOf = (reports: readonly NodeReport[], change: Partial<WarningFacts> = {}): WarningFacts => ({
@@ -18,16 +20,13 @@ export const factsOf = (reports: readonly NodeReport[], change: Partial<WarningF
   roles: [],
   resource: 'ovndb_servers',
   running: reports.map(({ node }) => node),
-  now: 0,
   ...change,
 });
 
 /** The warnings that are shown immediately. */
-export const warningsAtOnce = (facts: WarningFacts): readonly Warning[] => new PacemakerWarnings().of(facts);
+export const warningsAtOnce = (facts: WarningFacts): readonly Warning[] => pacemakerWarnings(facts, () => false);
 
 /** The warnings after everything has stayed the same for 7 s. */
 export function warningsLater(facts: WarningFacts): readonly Warning[] {
-  const warnings = new PacemakerWarnings();
-  warnings.of(facts);
-  return warnings.of({ ...facts, now: 7000 });
+  return afterLasting(7000, (lasts) => pacemakerWarnings(facts, lasts));
 }

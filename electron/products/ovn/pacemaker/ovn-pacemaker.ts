@@ -1,10 +1,9 @@
-import { observeBalancer } from './haproxy/observe-balancer.ts';
+import { watchBalancer } from './haproxy/observe-balancer.ts';
 import { membership } from './observe/membership.ts';
-import { observePacemaker } from './observe/observe-pacemaker.ts';
-import { observeWith } from '../../../observe/observed-lab.ts';
+import { watchPacemaker } from './observe/observe-pacemaker.ts';
+import { observeWith, type OpenWatch } from '../../../observe/observed-lab.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
-import type { Observer, ObserveContext } from '../../../observe/observer.ts';
 import { untilEnded } from '../../../recipes/commands.ts';
 import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
 import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
@@ -79,10 +78,10 @@ const canary: Canary = {
   killServer: (node) => on(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 
-const observeCluster = (context: ObserveContext): Observer =>
-  observePacemaker(context, {
+const watchCluster: OpenWatch = (lab) =>
+  watchPacemaker(lab, {
     resource,
-    managed: observeWith((lab) => watchOvn(lab, { ...ovnSources, sync: { promotedBy: 'Pacemaker' } })),
+    managed: (inner) => watchOvn(inner, { ...ovnSources, sync: { promotedBy: 'Pacemaker' } }),
   });
 
 /** OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation. */
@@ -103,8 +102,9 @@ export const ovnPacemaker = defineRecipe({
   canary,
   documents: ({ request, subnets, found }) =>
     balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),
-  observe: (context) =>
-    hasBalancer(context.request)
-      ? observeBalancer(context, { node: balancer, backends, resource, behind: observeCluster })
-      : observeCluster(context),
+  observe: observeWith((lab) =>
+    hasBalancer(lab.request)
+      ? watchBalancer(lab, { node: balancer, backends, resource, behind: watchCluster })
+      : watchCluster(lab),
+  ),
 });

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import { askSocket } from '../../../../nodes/ask-socket.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../../observe/polled-source.ts';
 import { readShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
 
@@ -25,13 +25,6 @@ export interface WatchedBackend extends BackendStat {
   readonly servers: readonly WatchedServer[];
 }
 
-export interface BalancerSourceOptions {
-  readonly sockets: NodeSockets;
-  readonly node: string;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
-}
-
 /**
  * The state of the servers behind a load balancer, as HAProxy sees it. HAProxy has to be asked again and again. A
  * response costs it less than a millisecond.
@@ -41,7 +34,7 @@ export class BalancerSource extends PolledSource {
   #absent = false;
   readonly #openedAt: Millis;
 
-  constructor(private readonly options: BalancerSourceOptions) {
+  constructor(private readonly options: SourceOptions) {
     super(options.now);
     this.#openedAt = options.now();
     void this.poll();
@@ -61,6 +54,10 @@ export class BalancerSource extends PolledSource {
   get late(): boolean {
     const since = this.lastAnswerAt ?? this.#openedAt;
     return this.open && !this.answers && !this.#absent && this.options.now() - since < lateAfter;
+  }
+
+  override get settled(): boolean {
+    return !this.asking && !this.late;
   }
 
   protected async ask(): Promise<void> {

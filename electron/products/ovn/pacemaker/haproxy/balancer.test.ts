@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { WatchedServer } from './balancer-source.ts';
 import { backendEntities, serverWords } from './entities.ts';
 import { balancerProblemOf, type BalancerFacts } from './facts.ts';
-import { BalancerWarnings } from './warnings.ts';
+import { afterLasting } from '../../../../../test/fakes/products/after-lasting.ts';
+import { Lasting } from '../../../../observe/lasting.ts';
+import { balancerWarnings } from './warnings.ts';
 
 const backends = [{ name: 'nb', database: 'nb', short: 'OVN NB' }];
 const server = (number: number, status: string, check: string, sessions = 0): WatchedServer => ({
@@ -31,11 +33,10 @@ function facts(servers: readonly WatchedServer[], more: Partial<BalancerFacts> =
   };
 }
 
-const warned = (of: BalancerFacts, promoted: readonly string[] | null = ['node-1'], after = 60_000) => {
-  const warnings = new BalancerWarnings();
-  warnings.of(of, backends, promoted, 0);
-  return warnings.of(of, backends, promoted, after).map(({ code, message }) => `${code}: ${message}`);
-};
+const warned = (of: BalancerFacts, promoted: readonly string[] | null = ['node-1'], after = 60_000) =>
+  afterLasting(after, (lasts) => balancerWarnings({ balancer: of, backends, promoted }, lasts)).map(
+    ({ code, message }) => `${code}: ${message}`,
+  );
 
 describe('the backends of a balancer', () => {
   it('are on each server that is up, and say why the others are not', () => {
@@ -124,9 +125,11 @@ describe('the warnings about a balancer', () => {
   it('report two servers that accept writes though Pacemaker promoted one, once that lasts', () => {
     expect(warned(facts([up(1), up(2)]), ['node-2'], 5900)).toEqual([]);
     expect(warned(facts([up(1), up(2)]), ['node-2']).join()).toContain('Both accept writes: the database is split.');
-    const warnings = new BalancerWarnings();
+    const lasting = new Lasting();
     const at = (now: number, ...servers: readonly WatchedServer[]) =>
-      warnings.of(facts(servers), backends, ['node-2'], now).map(({ message }) => message);
+      lasting
+        .round(now, (lasts) => balancerWarnings({ balancer: facts(servers), backends, promoted: ['node-2'] }, lasts))
+        .map(({ message }) => message);
     at(0, up(1), server(2, 'UP', 'INI'));
     expect(at(5000, up(1), up(2))).toEqual([]);
     expect(at(7000, up(1), up(2)).join()).not.toContain('split');

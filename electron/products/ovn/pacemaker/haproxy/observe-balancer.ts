@@ -2,15 +2,15 @@ import type { EntitiesView, Millis, Observed } from '../../../../../shared/model
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../../engines/engine.ts';
 import { auxiliaryRole } from '../../../../engines/labels.ts';
-import { detachedAddresses } from '../../../../nodes/addresses.ts';
-import { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import type { Observations, ObserveContext, Observer } from '../../../../observe/observer.ts';
-import { NodeSources, watchedNodes } from '../../../../observe/node-sources.ts';
+import type { NodeSources } from '../../../../observe/node-sources.ts';
+import type { ObservedLab, OpenWatch, Watch } from '../../../../observe/observed-lab.ts';
+import type { Observations } from '../../../../observe/observer.ts';
+import { observedBy } from '../../../../observe/poll-nodes.ts';
 import { BalancerSource } from './balancer-source.ts';
 import { backendEntities } from './entities.ts';
 import type { Backend, BalancerFacts } from './facts.ts';
 import { balancerOutage } from './outages.ts';
-import { BalancerWarnings } from './warnings.ts';
+import { balancerWarnings } from './warnings.ts';
 
 export interface BalancerSources {
   /** Name of the node, which is also its role (`auxiliaryRole`). */
@@ -18,126 +18,59 @@ export interface BalancerSources {
   readonly backends: readonly Backend[];
   /** The resource whose promoted node must be the only server that is up. */
   readonly resource: string;
-  /** Opens the sources of the cluster behind it. */
-  readonly behind: (context: ObserveContext) => Observer;
+  /** Watches the cluster behind it. */
+  readonly behind: OpenWatch;
 }
 
-/** Observes a lab behind a load balancer: HAProxy's statistics, and the cluster itself. */
-export function observeBalancer(context: ObserveContext, sources: BalancerSources): Observer {
-  return new BalancerObserver(context, sources);
+/** Watches a lab behind a load balancer: HAProxy's statistics, and the cluster itself. */
+export function watchBalancer(lab: ObservedLab, { node, backends, resource, behind }: BalancerSources): Watch {
+  const isBalancer = ({ labels }: FoundNode) => auxiliaryRole(labels) === node;
+  const sources = lab.sources((options) => new BalancerSource(options), isBalancer);
+  const observeCluster = lab.nest(behind, (one) => !isBalancer(one));
+  return {
+    current: (lasts) => {
+      const cluster = observeCluster();
+      const balancer = factsOf(node, sources);
+      const observed = observedBy('show stat of HAProxy', balancer);
+      const databases = cluster.databases.map((database) => {
+        const backend = backends.find((one) => one.database === database.id);
+        const outage = backend === undefined ? null : balancerOutage(balancer, backend, quorumOf(database).leader);
+        return outage === null ? database : { ...database, outage };
+      });
+      const promoted = promotedNodes(cluster, resource);
+      return {
+        ...cluster,
+        databases,
+        entities: joined(cluster.entities ?? null, observed, backendEntities(balancer, backends)),
+        services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
+        answers: new Map([...cluster.answers, [node, observed]]),
+        warnings: [...balancerWarnings({ balancer, backends, promoted }, lasts), ...cluster.warnings],
+      };
+    },
+  };
 }
 
-class BalancerObserver implements Observer {
-  #node: FoundNode | null = null;
-  #sockets: { readonly id: string; readonly of: NodeSockets } | null = null;
-  readonly #sources: NodeSources<BalancerSource>;
-  readonly #behind: Observer;
-  readonly #warnings = new BalancerWarnings(() => this.#changed());
-  #still = false;
-  #closed = false;
+function factsOf(node: string, sources: NodeSources<BalancerSource>): BalancerFacts {
+  const [found] = sources.nodes;
+  const source = sources.of(node);
+  const runs = found?.state === 'running';
+  return {
+    node,
+    state: found?.state ?? null,
+    cut: found !== undefined && found.detached.length > 0,
+    answers: runs && source?.answers === true,
+    asking: sources.asking(node) || (runs && source?.late === true),
+    absent: source?.absent === true,
+    lastAnswerAt: source?.lastAnswerAt ?? null,
+    stats: source?.backends ?? [],
+  };
+}
 
-  constructor(
-    private readonly context: ObserveContext,
-    private readonly sources: BalancerSources,
-  ) {
-    const { now } = context;
-    const onChange = () => this.#changed();
-    this.#sources = new NodeSources(
-      ({ id, name }) => new BalancerSource({ sockets: this.#socketsOf(id), node: name, now, onChange }),
-    );
-    this.#behind = sources.behind({ ...context, onChange });
-  }
-
-  nodes(nodes: readonly FoundNode[]): void {
-    const isBalancer = ({ labels }: FoundNode) => auxiliaryRole(labels) === this.sources.node;
-    this.#node = nodes.find(isBalancer) ?? null;
-    const watched = this.#node === null ? [] : [this.#node];
-    // Report all changes as one. A view in between would show the node in two states.
-    this.#still = true;
-    this.#sources.set(watchedNodes(watched));
-    for (const { node, state } of watched) this.#sources.of(node)?.freeze(state === 'paused');
-    this.#behind.nodes(nodes.filter((node) => !isBalancer(node)));
-    this.#still = false;
-    this.#changed();
-  }
-
-  current(): Observations {
-    const behind = this.#behind.current();
-    const { now } = this.context;
-    const facts = this.#facts();
-    const { backends, node } = this.sources;
-    const observed: Observed = {
-      source: 'show stat of HAProxy',
-      observedAt: facts.lastAnswerAt,
-      answers: facts.answers,
-      ...(facts.asking ? { asking: true as const } : {}),
-    };
-    const databases = behind.databases.map((database) => {
-      const backend = backends.find((one) => one.database === database.id);
-      const outage = backend === undefined ? null : balancerOutage(facts, backend, quorumOf(database).leader);
-      return outage === null ? database : { ...database, outage };
-    });
-    return {
-      ...behind,
-      databases,
-      entities: joined(behind.entities ?? null, observed, backendEntities(facts, backends)),
-      services: new Map([...behind.services, [node, facts.answers ? ['haproxy'] : []]]),
-      answers: new Map([...behind.answers, [node, observed]]),
-      warnings: [...this.#warnings.of(facts, backends, this.#promoted(behind), now()), ...behind.warnings],
-    };
-  }
-
-  settled(): boolean {
-    const runs = this.#node?.state === 'running';
-    const source = this.#sources.of(this.sources.node);
-    return (!runs || (source?.asking !== true && source?.late !== true)) && this.#behind.settled();
-  }
-
-  awaitsWarnings(): boolean {
-    return this.#warnings.waiting || this.#behind.awaitsWarnings?.() === true;
-  }
-
-  close(): void {
-    this.#closed = true;
-    this.#warnings.close();
-    this.#sources.close();
-    this.#behind.close();
-    this.#sockets?.of.close();
-  }
-
-  #changed(): void {
-    if (!this.#closed && !this.#still) this.context.onChange();
-  }
-
-  /** The sockets in the current container of the node. */
-  #socketsOf(id: string): NodeSockets {
-    if (this.#sockets?.id === id) return this.#sockets.of;
-    this.#sockets?.of.close();
-    this.#sockets = { id, of: new NodeSockets(this.context.engine, id) };
-    this.#sockets.of.patience = this.#node?.timeoutFactor ?? 1;
-    return this.#sockets.of;
-  }
-
-  #facts(): BalancerFacts {
-    const node = this.#node;
-    const source = this.#sources.of(this.sources.node);
-    return {
-      node: this.sources.node,
-      state: node?.state ?? null,
-      cut: node !== null && detachedAddresses(node).length > 0,
-      answers: node?.state === 'running' && source?.answers === true,
-      asking: this.#sources.asking(this.sources.node) || (node?.state === 'running' && source?.late === true),
-      absent: source?.absent === true,
-      lastAnswerAt: source?.lastAnswerAt ?? null,
-      stats: source?.backends ?? [],
-    };
-  }
-
-  #promoted({ entities }: Observations): readonly string[] | null {
-    if (entities?.answers !== true) return null;
-    const resource = entities.entities.find(({ name }) => name === this.sources.resource);
-    return (resource?.on ?? []).filter(({ state }) => state === 'Promoted').map(({ node }) => node);
-  }
+/** Null while that is unknown. */
+function promotedNodes({ entities }: Observations, resource: string): readonly string[] | null {
+  if (entities?.answers !== true) return null;
+  const places = entities.entities.find(({ name }) => name === resource)?.on ?? [];
+  return places.filter(({ state }) => state === 'Promoted').map(({ node }) => node);
 }
 
 /**

@@ -1,7 +1,7 @@
-import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/lab.ts';
 import { actionRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
+import type { Lasts } from '../../../../observe/lasting.ts';
 import type { WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 
@@ -10,117 +10,94 @@ import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts'
  * good check. A check without a response takes 2 s. So during a failover, the old server can be UP beside the new one for up to 5 s. When HAProxy
  * starts, all servers are UP.
  */
-const lasts = { noServer: 500, differs: 4000, several: 6000 };
+const delays = { noServer: 500, differs: 4000, several: 6000 };
+
+export interface WarningFacts {
+  readonly balancer: BalancerFacts;
+  readonly backends: readonly Backend[];
+  /** Nodes that are promoted according to the cluster manager; null if that is unknown. */
+  readonly promoted: readonly string[] | null;
+}
 
 /** Warnings about a load balancer, and about differences between its view and that of the cluster manager. */
-export class BalancerWarnings {
-  readonly #lasting: Lasting;
+export function balancerWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const condition = balancerProblemOf(facts.balancer);
+  return condition === null ? opinions(facts, lasts) : [unreachable(facts.balancer, condition)];
+}
 
-  /** @param onDue called when a state has lasted long enough for its warning */
-  constructor(onDue?: () => void) {
-    this.#lasting = new Lasting(onDue);
-  }
-
-  /** Whether a warning appears soon if nothing changes. */
-  get waiting(): boolean {
-    return this.#lasting.waiting;
-  }
-
-  close(): void {
-    this.#lasting.close();
-  }
-
-  /** @param promoted nodes that are promoted according to the cluster manager; null if that is unknown */
-  of(
-    facts: BalancerFacts,
-    backends: readonly Backend[],
-    promoted: readonly string[] | null,
-    now: Millis,
-  ): readonly Warning[] {
-    this.#lasting.begin(now);
-    const condition = balancerProblemOf(facts);
-    const warnings = condition === null ? this.#opinions(facts, backends, promoted) : [unreachable(facts, condition)];
-    this.#lasting.end();
-    return warnings;
-  }
-
-  #opinions(
-    { node, answers, stats }: BalancerFacts,
-    backends: readonly Backend[],
-    promoted: readonly string[] | null,
-  ): readonly Warning[] {
-    if (!answers) return [];
-    return backends.flatMap(({ name, database, short }): readonly Warning[] => {
-      const servers = stats.find((one) => one.name === name)?.servers;
-      if (servers === undefined) return [];
-      const up = servers.filter((server) => server.up);
-      const names = up.map((server) => server.name);
-      if (names.length === 0) {
-        if (!this.#lasting.lasts(`${name} none`, lasts.noServer)) return [];
-        const checks = servers.map((server) => `${server.name} ${server.check ?? server.status}`).join(', ');
-        const message = `${node} has no server for ${short} (${checks}), so clients cannot connect.`;
-        return [
-          {
-            code: 'balancer/no-server',
-            message,
-            fix: 'Check in `pcs status` why no server is promoted.',
-            node,
-            database,
-          },
-        ];
-      }
-      if (up.length > 1) {
-        const why = this.#whySeveral(name, up, promoted);
-        if (why === null) return [];
-        const message = `${node} considers ${listed(names)} active in ${short}, and sends clients to each in turn. ${why.text}`;
-        return [{ code: 'balancer/several-servers', message, ...why.advice, node, database }];
-      }
-      if (promoted === null || promoted.length !== 1 || promoted[0] === names[0]) return [];
-      if (!this.#lasting.lasts(`${name} differs`, lasts.differs)) return [];
-      const message = `${node} sends clients of ${short} to ${listed(names)}, but Pacemaker promoted ${listed(promoted)}.`;
+function opinions({ balancer, backends, promoted }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const { node, answers, stats } = balancer;
+  if (!answers) return [];
+  return backends.flatMap(({ name, database, short }): readonly Warning[] => {
+    const servers = stats.find((one) => one.name === name)?.servers;
+    if (servers === undefined) return [];
+    const up = servers.filter((server) => server.up);
+    const names = up.map((server) => server.name);
+    if (names.length === 0) {
+      if (!lasts(`${name} none`, delays.noServer)) return [];
+      const checks = servers.map((server) => `${server.name} ${server.check ?? server.status}`).join(', ');
+      const message = `${node} has no server for ${short} (${checks}), so clients cannot connect.`;
       return [
-        { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
+        {
+          code: 'balancer/no-server',
+          message,
+          fix: 'Check in `pcs status` why no server is promoted.',
+          node,
+          database,
+        },
       ];
-    });
-  }
+    }
+    if (up.length > 1) {
+      const why = whySeveral({ name, up }, promoted, lasts);
+      if (why === null) return [];
+      const message = `${node} considers ${listed(names)} active in ${short}, and sends clients to each in turn. ${why.text}`;
+      return [{ code: 'balancer/several-servers', message, ...why.advice, node, database }];
+    }
+    if (promoted === null || promoted.length !== 1 || promoted[0] === names[0]) return [];
+    if (!lasts(`${name} differs`, delays.differs)) return [];
+    const message = `${node} sends clients of ${short} to ${listed(names)}, but Pacemaker promoted ${listed(promoted)}.`;
+    return [
+      { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
+    ];
+  });
+}
 
-  /** Null as long as it can be normal: during a failover, and when HAProxy starts. */
-  #whySeveral(
-    backend: string,
-    up: readonly WatchedServer[],
-    promoted: readonly string[] | null,
-  ): { readonly text: string; readonly advice: Advice } | null {
-    if (up.every(({ check }) => check === 'L4OK')) {
-      const text = 'Its check only opens a connection, which standbys also accept. They refuse the writes of clients.';
-      return {
-        text,
-        advice: { fix: 'Use a check that only the active server passes', remedies: [actionRemedy('transact-check')] },
-      };
-    }
-    // The last check can be older than a failover. By the end of this time, there is a newer one.
-    const writes = up.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
-    const persists = this.#lasting.lasts(`${backend} takes writes ${writes.join(' ')}`, lasts.several);
-    if (writes.length > 1 && (persists || writes.filter((name) => promoted?.includes(name)).length > 1)) {
-      const text = `${writes.length === 2 ? 'Both accept' : `${listed(writes)} accept`} writes: the database is split.`;
-      return { text, advice: { fix: 'Demote one of them.' } };
-    }
-    if (!this.#lasting.lasts(`${backend} several`, lasts.several)) return null;
-    const others = up.filter(({ name }) => promoted?.includes(name) !== true);
-    const statuses = (others.length > 0 ? others : up).map(
-      ({ name, status, check }) => `${name} ${words(status, check)}`,
-    );
-    const by =
-      promoted === null
-        ? 'It is unknown which of them Pacemaker promoted'
-        : promoted.length === 0
-          ? 'Pacemaker promoted none of them'
-          : `Pacemaker promoted ${listed(promoted)}`;
-    const late = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
+/** Null as long as it can be normal: during a failover, and when HAProxy starts. */
+function whySeveral(
+  { name: backend, up }: { readonly name: string; readonly up: readonly WatchedServer[] },
+  promoted: readonly string[] | null,
+  lasts: Lasts,
+): { readonly text: string; readonly advice: Advice } | null {
+  if (up.every(({ check }) => check === 'L4OK')) {
+    const text = 'Its check only opens a connection, which standbys also accept. They refuse the writes of clients.';
     return {
-      text: `${by}${late} (${statuses.join(', ')}).`,
-      advice: { fix: 'Compare `pcs status` with `show stat` of HAProxy.' },
+      text,
+      advice: { fix: 'Use a check that only the active server passes', remedies: [actionRemedy('transact-check')] },
     };
   }
+  // The last check can be older than a failover. By the end of this time, there is a newer one.
+  const writes = up.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
+  const persists = lasts(`${backend} takes writes ${writes.join(' ')}`, delays.several);
+  if (writes.length > 1 && (persists || writes.filter((name) => promoted?.includes(name)).length > 1)) {
+    const text = `${writes.length === 2 ? 'Both accept' : `${listed(writes)} accept`} writes: the database is split.`;
+    return { text, advice: { fix: 'Demote one of them.' } };
+  }
+  if (!lasts(`${backend} several`, delays.several)) return null;
+  const others = up.filter(({ name }) => promoted?.includes(name) !== true);
+  const statuses = (others.length > 0 ? others : up).map(
+    ({ name, status, check }) => `${name} ${words(status, check)}`,
+  );
+  const by =
+    promoted === null
+      ? 'It is unknown which of them Pacemaker promoted'
+      : promoted.length === 0
+        ? 'Pacemaker promoted none of them'
+        : `Pacemaker promoted ${listed(promoted)}`;
+  const late = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
+  return {
+    text: `${by}${late} (${statuses.join(', ')}).`,
+    advice: { fix: 'Compare `pcs status` with `show stat` of HAProxy.' },
+  };
 }
 
 const words = (status: string, check: string | null): string => (check === null ? status : `${status} ${check}`);

@@ -1,8 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
 import { askSocket } from '../../../../nodes/ask-socket.ts';
-import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSocket } from '../../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
+import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../../observe/polled-source.ts';
 import { readOpinion, readReasons, type Opinion, type Reasons } from './opinion.ts';
 
@@ -26,11 +26,7 @@ const patience = 15_000;
 /** Milliseconds from one question to the next after a change: twice as long as the last question took, but within these limits. */
 const gap = { times: 2, least: 250, most: 750 };
 
-export interface NodeSourceOptions {
-  readonly sockets: NodeSockets;
-  readonly node: string;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
+export interface NodeSourceOptions extends SourceOptions {
   /** The node reports a different membership. The others should then be asked too, because a node that hangs reports nothing. */
   readonly onMembers: () => void;
 }
@@ -93,6 +89,10 @@ export class NodeSource extends PolledSource {
   /** The node did not respond completely, but may still do so. It is asked repeatedly, and plans wait up to a time limit. */
   get late(): boolean {
     return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < patience;
+  }
+
+  override get settled(): boolean {
+    return !this.asking && !this.explaining && !this.late;
   }
 
   /** Whether to ask for the reasons after each change. */

@@ -3,10 +3,12 @@ import type { EntityView, MemberView, Observed } from '../../../../../shared/mod
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../../engines/engine.ts';
 import { detachedAddresses } from '../../../../nodes/addresses.ts';
-import { LabSockets } from '../../../../nodes/lab-sockets.ts';
+import type { Lasts } from '../../../../observe/lasting.ts';
 import { Leaderless } from '../../../../observe/leaderless.ts';
-import type { Observations, ObserveContext, Observer } from '../../../../observe/observer.ts';
-import { NodeSources, watchedNodes } from '../../../../observe/node-sources.ts';
+import type { NodeSources } from '../../../../observe/node-sources.ts';
+import type { ObservedLab, OpenWatch, Watch } from '../../../../observe/observed-lab.ts';
+import type { Observations } from '../../../../observe/observer.ts';
+import { observedBy } from '../../../../observe/poll-nodes.ts';
 import { blockerOf, withBlockers, type Blocker } from './blockers.ts';
 import type { CrmMon } from './crm-mon.ts';
 import { readEntities } from './entities.ts';
@@ -18,64 +20,44 @@ import { addressOutage } from './outages.ts';
 import { ownRoles } from './own-roles.ts';
 import type { Scores } from './scores.ts';
 import { unmanagedIn } from './unmanaged.ts';
-import { PacemakerWarnings } from './warnings.ts';
+import { pacemakerWarnings } from './warnings.ts';
 
 export interface PacemakerSources {
   /** The resource that manages the databases, e.g. `ovndb_servers`. */
   readonly resource: string;
-  /** Observes what it manages. */
-  readonly managed: (context: ObserveContext) => Observer;
+  /** Watches what it manages. */
+  readonly managed: OpenWatch;
 }
 
-/** Observes a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
-export function observePacemaker(context: ObserveContext, sources: PacemakerSources): Observer {
-  return new PacemakerObserver(context, sources);
+/** Watches a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
+export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): Watch {
+  return new PacemakerWatch(lab, sources);
 }
 
-class PacemakerObserver implements Observer {
-  #found: readonly FoundNode[] = [];
-  readonly #sockets: LabSockets;
+class PacemakerWatch implements Watch {
   readonly #sources: NodeSources<NodeSource>;
-  readonly #managed: Observer;
-  readonly #warnings = new PacemakerWarnings(() => this.#changed());
+  readonly #managed: () => Observations;
   readonly #leaderless = new Leaderless();
-  #isQuiet = false;
-  #closed = false;
 
   constructor(
-    private readonly context: ObserveContext,
+    private readonly lab: ObservedLab,
     private readonly sources: PacemakerSources,
   ) {
-    const { now, engine } = context;
-    this.#sockets = new LabSockets(engine);
-    this.#sources = new NodeSources(
-      (node) =>
-        new NodeSource({
-          sockets: this.#sockets.of(node.id),
-          node: node.name,
-          now,
-          onChange: () => this.#changed(),
-          onMembers: () => this.#sources.all.forEach((source) => source.node !== node.name && source.news()),
-        }),
-    );
-    this.#managed = sources.managed({ ...context, onChange: () => this.#changed() });
+    this.#sources = lab.sources((options) => {
+      const onMembers = () => this.#sources.all.forEach((source) => source.node !== options.node && source.news());
+      return new NodeSource({ ...options, onMembers });
+    });
+    this.#managed = lab.nest(sources.managed);
   }
 
-  nodes(nodes: readonly FoundNode[]): void {
-    this.#sockets.setPatience(nodes);
-    this.#found = nodes;
-    // Report all of this as one change, or a view in between would show a node in two states at once.
-    this.#isQuiet = true;
-    this.#sources.set(watchedNodes(nodes));
-    for (const node of nodes) this.#sources.of(node.node)?.freeze(node.state === 'paused');
-    this.#managed.nodes(nodes);
-    this.#sockets.keep(nodes);
-    this.#isQuiet = false;
-    this.#changed();
+  react(): void {
+    const { state, leader } = quorumOf(this.#membership());
+    // If nobody responds, it is unknown whether there is a DC.
+    if (state !== 'unknown') this.#leaderless.see(leader !== null, this.lab.now());
   }
 
-  current(): Observations {
-    const managed = this.#managed.current();
+  current(lasts: Lasts): Observations {
+    const managed = this.#managed();
     const reports = this.#reports();
     const best = bestReport(reports);
     for (const source of this.#sources.all) source.explain(source.node === best?.node);
@@ -107,14 +89,15 @@ class PacemakerObserver implements Observer {
       });
     return {
       ...managed,
-      clients: [],
       databases: [corosync, ...databases],
       members,
       entities: { ...observed, entities },
       services: new Map(
-        this.#found.map(({ node }) => [node, [...this.#services(node), ...(managed.services.get(node) ?? [])]]),
+        this.lab.nodes.all.map(({ node }) => [node, [...this.#services(node), ...(managed.services.get(node) ?? [])]]),
       ),
-      answers: new Map(this.#found.map((node) => [node.node, this.#answers(node, managed.answers.get(node.node))])),
+      answers: new Map(
+        this.lab.nodes.all.map((node) => [node.node, this.#answers(node, managed.answers.get(node.node))]),
+      ),
       unfinished: new Set(
         reports
           .filter(({ opinion }) => opinion?.unstarted.includes('ovn-controller'))
@@ -123,50 +106,28 @@ class PacemakerObserver implements Observer {
           .filter((node) => managed.services.get(node)?.includes('chassis') !== true),
       ),
       warnings: [
-        ...this.#warnings.of({
-          corosync,
-          databases,
-          reports,
-          reasons,
-          entities,
-          roles: ownRoles(databases),
-          resource: this.sources.resource,
-          running: this.#found.filter(({ node }) => this.#sources.of(node)?.answers === true).map(({ node }) => node),
-          now: this.context.now(),
-        }),
+        ...pacemakerWarnings(
+          {
+            corosync,
+            databases,
+            reports,
+            reasons,
+            entities,
+            roles: ownRoles(databases),
+            resource: this.sources.resource,
+            running: this.lab.nodes.all
+              .filter(({ node }) => this.#sources.of(node)?.answers === true)
+              .map(({ node }) => node),
+          },
+          lasts,
+        ),
         ...managed.warnings,
       ],
     };
   }
 
-  settled(): boolean {
-    const running = this.#found.filter(({ state }) => state === 'running');
-    const open = running.flatMap(({ node }) => this.#sources.of(node) ?? []);
-    return open.every(({ asking, explaining, late }) => !asking && !explaining && !late) && this.#managed.settled();
-  }
-
-  awaitsWarnings(): boolean {
-    return this.#warnings.waiting || this.#managed.awaitsWarnings?.() === true;
-  }
-
-  close(): void {
-    this.#closed = true;
-    this.#warnings.close();
-    this.#sources.close();
-    this.#managed.close();
-    this.#sockets.close();
-  }
-
-  #changed(): void {
-    if (this.#closed || this.#isQuiet) return;
-    const { state, leader } = quorumOf(this.#membership());
-    // If nobody responds, it is unknown whether there is a DC.
-    if (state !== 'unknown') this.#leaderless.see(leader !== null, this.context.now());
-    this.context.onChange();
-  }
-
   #reports(): readonly NodeReport[] {
-    return this.#found.map((node) => {
+    return this.lab.nodes.all.map((node) => {
       const source = this.#sources.of(node.node);
       return {
         node: node.node,
@@ -199,7 +160,7 @@ class PacemakerObserver implements Observer {
   #membership(): DatabaseView {
     const reports = this.#reports();
     return membershipView(
-      this.#found.map((node, index) => ({
+      this.lab.nodes.all.map((node, index) => ({
         node: node.node,
         state: node.state,
         cut: isCut(node, reports[index]?.opinion?.links?.links[0]?.address),
@@ -228,13 +189,11 @@ class PacemakerObserver implements Observer {
   #answers(node: FoundNode, managed: Observed | undefined): Observed {
     const source = this.#sources.of(node.node);
     const at = Math.max(source?.lastAnswerAt ?? 0, managed?.observedAt ?? 0);
-    const asking = at === 0 && this.#sources.asking(node.node);
-    return {
-      source: 'cluster-state',
-      observedAt: at === 0 ? null : at,
+    return observedBy('cluster-state', {
+      lastAnswerAt: at === 0 ? null : at,
       answers: (node.state === 'running' && source?.answers === true) || managed?.answers === true,
-      ...(asking ? { asking: true as const } : {}),
-    };
+      asking: at === 0 && this.#sources.asking(node.node),
+    });
   }
 }
 

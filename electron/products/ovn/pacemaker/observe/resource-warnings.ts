@@ -3,7 +3,7 @@ import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remed
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { bestReport } from './node-reports.ts';
 import { unmanagedIn } from './unmanaged.ts';
-import type { WarningFacts } from './warnings.ts';
+import type { WarningFacts } from './warning-facts.ts';
 
 /** Warnings about the configuration and the failures of resources. */
 export function resourceWarnings(facts: WarningFacts): readonly Warning[] {

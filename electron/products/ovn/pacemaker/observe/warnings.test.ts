@@ -3,7 +3,8 @@ import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
 import { healthy, isolated, opinionOf, reportsOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 import type { OwnRole } from './own-roles.ts';
 import { factsOf, warningsAtOnce, warningsLater } from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
-import { PacemakerWarnings } from './warnings.ts';
+import { afterLasting } from '../../../../../test/fakes/products/after-lasting.ts';
+import { pacemakerWarnings } from './warnings.ts';
 
 const codesOf = (warnings: readonly { readonly code: string }[]) => warnings.map(({ code }) => code);
 
@@ -14,9 +15,9 @@ it('shows no warning for a healthy cluster', () => {
 it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
   const silent = (node: string) => ({ opinion: opinionOf(node, { pacemaker: null, silent: ['pacemaker'] }) });
   const reports = reportsOf({ p1: silent('p1'), p2: silent('p2'), p3: null });
-  const warnings = new PacemakerWarnings();
-  expect([warnings.of(factsOf(reports)), warnings.waiting]).toEqual([[], true]);
-  expect(warnings.of(factsOf(reports, { now: 5000 }))).toEqual([
+  const after = (ms: number) => afterLasting(ms, (lasts) => pacemakerWarnings(factsOf(reports), lasts));
+  expect(after(4999)).toEqual([]);
+  expect(after(5000)).toEqual([
     {
       code: 'cluster/silent',
       message: 'Pacemaker runs on p1 and p2 but has not responded for 5 s, so the state of the cluster is unknown.',

@@ -1,131 +1,94 @@
-import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import { holdersOf } from '../../../../../shared/model/holders.ts';
-import type { EntityView, Millis, Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
+import type { Lasts } from '../../../../observe/lasting.ts';
 import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
-import { bestReport, reportedRoles, silentNodes, type NodeReport } from './node-reports.ts';
-import type { Reasons } from './opinion.ts';
-import type { OwnRole } from './own-roles.ts';
+import { bestReport, reportedRoles, silentNodes } from './node-reports.ts';
 import { resourceWarnings } from './resource-warnings.ts';
+import type { WarningFacts } from './warning-facts.ts';
 
 /** Milliseconds that a problem must last before it is shown. A failover promotes, moves the address and notifies the others step by step. */
-const lasting = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
+const delays = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
-export interface WarningFacts {
-  readonly corosync: DatabaseView;
-  /** The databases that Pacemaker manages. */
-  readonly databases: readonly DatabaseView[];
-  readonly reports: readonly NodeReport[];
-  readonly reasons: Reasons | null;
-  readonly entities: readonly EntityView[];
-  readonly roles: readonly OwnRole[];
-  /** The resource that manages the databases. */
-  readonly resource: string;
-  /** Nodes that are running. */
-  readonly running: readonly string[];
-  readonly now: Millis;
+/** All warnings about the cluster. */
+export function pacemakerWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const warnings = [
+    ...quorumWarning(facts),
+    ...silence(facts, lasts),
+    ...disagreement(facts.corosync, lasts),
+    ...split(facts),
+    // Causes come before their effects.
+    ...resourceWarnings(facts),
+    ...addresses(facts, lasts),
+    ...differing(facts, lasts),
+    ...outsiders(facts, lasts),
+  ];
+  return [...warnings, ...impaired(facts, warnings)];
 }
 
-/** All warnings about the cluster. It remembers since when there is a problem, because some are only shown if they last. */
-export class PacemakerWarnings {
-  readonly #lasting: Lasting;
-
-  /** @param onDue called when a problem has lasted long enough to be shown */
-  constructor(onDue?: () => void) {
-    this.#lasting = new Lasting(onDue);
-  }
-
-  /** There is a problem that has not lasted long enough to be shown. */
-  get waiting(): boolean {
-    return this.#lasting.waiting;
-  }
-
-  close(): void {
-    this.#lasting.close();
-  }
-
-  of(facts: WarningFacts): readonly Warning[] {
-    this.#lasting.begin(facts.now);
-    const warnings = [
-      ...quorumWarning(facts),
-      ...this.#silent(facts),
-      ...disagreement(facts.corosync, (key, ms) => this.#lasting.lasts(key, ms)),
-      ...split(facts),
-      // Causes come before their effects.
-      ...resourceWarnings(facts),
-      ...this.#addresses(facts),
-      ...this.#differing(facts),
-      ...this.#outsiders(facts),
-    ];
-    this.#lasting.end();
-    return [...warnings, ...impaired(facts, warnings)];
-  }
-
-  /** Servers whose role differs from what Pacemaker says, and backups that replicate nothing. Pacemaker itself notices neither. */
-  #differing({ roles, reports, resource, reasons }: WarningFacts): readonly Warning[] {
-    const reported = reportedRoles(reports).filter((one) => one.resource === resource);
-    const clone = reasons?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
-    return roles.flatMap(({ database, short, node, state, line }) => {
-      const role = reported.find((one) => one.node === node)?.role;
-      const expected = role === 'Promoted' ? 'active' : role === 'Unpromoted' ? 'backup' : null;
-      if (expected === null) return [];
-      const replicates = state === 'active' || line?.startsWith('replicating: ') === true;
-      if (state === expected && replicates) return [];
-      if (!this.#lasting.lasts(`${database} ${node} ${role} ${state}`, lasting.differ)) return [];
-      const problem =
-        state === expected
-          ? `replicates nothing, and Pacemaker does not notice. Its status is \`${line ?? state}\``
-          : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${resource} there as ${role}`;
-      return [
-        {
-          code: 'resource/role-differs',
-          message: `${short} on ${node} ${problem}.`,
-          ...adviseCommand(`pcs resource restart ${clone} ${node}`),
-          node,
-          database,
-        },
-      ];
-    });
-  }
-
-  /** Clients only know this address. */
-  #addresses({ entities, reports, databases }: WarningFacts): readonly Warning[] {
-    if (bestReport(reports) === null) return [];
-    return entities
-      .filter((entity) => entity.kind === 'address' && holdersOf(entity).length === 0)
-      .filter(() => databases.some((database) => quorumOf(database).leaders.length > 0))
-      .filter(({ name }) => this.#lasting.lasts(`address ${name}`, lasting.address))
-      .map(({ name }) => ({
-        code: 'address/nowhere',
-        message: `No node has the address of ${name}, so clients cannot reach the databases.`,
-        ...adviseCommand(`pcs resource refresh ${name}`),
-      }));
-  }
-
-  #silent({ reports }: WarningFacts): readonly Warning[] {
-    const silent = silentNodes(reports);
-    const [node] = silent;
-    if (node === undefined || !this.#lasting.lasts('silent', lasting.silent)) return [];
-    const message = `Pacemaker runs on ${listed(silent)} but has not responded for ${lasting.silent / 1000} s, so the state of the cluster is unknown.`;
-    return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
-  }
-
-  #outsiders({ running, reports }: WarningFacts): readonly Warning[] {
-    const members = bestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
-    if (members === undefined) return [];
-    return running
-      .filter((node) => !members.includes(node) && this.#lasting.lasts(`outsider ${node}`, lasting.outsider))
-      .map((node) => ({
-        code: 'node/not-a-member',
-        message: `${node} is running, but is not a member of the cluster.`,
-        fix: 'Finish the lab, or remove the node.',
-        remedies: [{ do: 'finish' }],
+/** Servers whose role differs from what Pacemaker says, and backups that replicate nothing. Pacemaker itself notices neither. */
+function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const reported = reportedRoles(reports).filter((one) => one.resource === resource);
+  const clone = reasons?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
+  return roles.flatMap(({ database, short, node, state, line }) => {
+    const role = reported.find((one) => one.node === node)?.role;
+    const expected = role === 'Promoted' ? 'active' : role === 'Unpromoted' ? 'backup' : null;
+    if (expected === null) return [];
+    const replicates = state === 'active' || line?.startsWith('replicating: ') === true;
+    if (state === expected && replicates) return [];
+    if (!lasts(`${database} ${node} ${role} ${state}`, delays.differ)) return [];
+    const problem =
+      state === expected
+        ? `replicates nothing, and Pacemaker does not notice. Its status is \`${line ?? state}\``
+        : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${resource} there as ${role}`;
+    return [
+      {
+        code: 'resource/role-differs',
+        message: `${short} on ${node} ${problem}.`,
+        ...adviseCommand(`pcs resource restart ${clone} ${node}`),
         node,
-      }));
-  }
+        database,
+      },
+    ];
+  });
+}
+
+/** Clients only know this address. */
+function addresses({ entities, reports, databases }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  if (bestReport(reports) === null) return [];
+  return entities
+    .filter((entity) => entity.kind === 'address' && holdersOf(entity).length === 0)
+    .filter(() => databases.some((database) => quorumOf(database).leaders.length > 0))
+    .filter(({ name }) => lasts(`address ${name}`, delays.address))
+    .map(({ name }) => ({
+      code: 'address/nowhere',
+      message: `No node has the address of ${name}, so clients cannot reach the databases.`,
+      ...adviseCommand(`pcs resource refresh ${name}`),
+    }));
+}
+
+function silence({ reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const silent = silentNodes(reports);
+  const [node] = silent;
+  if (node === undefined || !lasts('silent', delays.silent)) return [];
+  const message = `Pacemaker runs on ${listed(silent)} but has not responded for ${delays.silent / 1000} s, so the state of the cluster is unknown.`;
+  return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
+}
+
+function outsiders({ running, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const members = bestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
+  if (members === undefined) return [];
+  return running
+    .filter((node) => !members.includes(node) && lasts(`outsider ${node}`, delays.outsider))
+    .map((node) => ({
+      code: 'node/not-a-member',
+      message: `${node} is running, but is not a member of the cluster.`,
+      fix: 'Finish the lab, or remove the node.',
+      remedies: [{ do: 'finish' }],
+      node,
+    }));
 }
 
 /** Why nodes do not vote or cannot take over. Each reason is shown once, and only if no other warning has the same fix. */

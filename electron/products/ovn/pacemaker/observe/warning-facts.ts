@@ -1,0 +1,20 @@
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { EntityView } from '../../../../../shared/model/lab.ts';
+import type { NodeReport } from './node-reports.ts';
+import type { Reasons } from './opinion.ts';
+import type { OwnRole } from './own-roles.ts';
+
+/** Everything that the warnings about a cluster are made from. */
+export interface WarningFacts {
+  readonly corosync: DatabaseView;
+  /** The databases that Pacemaker manages. */
+  readonly databases: readonly DatabaseView[];
+  readonly reports: readonly NodeReport[];
+  readonly reasons: Reasons | null;
+  readonly entities: readonly EntityView[];
+  readonly roles: readonly OwnRole[];
+  /** The resource that manages the databases. */
+  readonly resource: string;
+  /** Nodes that are running. */
+  readonly running: readonly string[];
+}
