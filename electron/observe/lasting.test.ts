@@ -8,9 +8,7 @@ it('calls back when a problem has lasted long enough', () => {
   const due = vi.fn();
   const lasting = new Lasting(due);
   const round = (...keys: readonly string[]) => {
-    lasting.begin(Date.now());
-    const lasted = keys.filter((key) => lasting.lasts(key, 500));
-    lasting.end();
+    const lasted = lasting.round(Date.now(), (lasts) => keys.filter((key) => lasts(key, 500)));
     return [lasted, lasting.waiting];
   };
   expect(round('split')).toEqual([[], true]);
@@ -26,4 +24,15 @@ it('calls back when a problem has lasted long enough', () => {
   lasting.close();
   vi.advanceTimersByTime(5000);
   expect(due).toHaveBeenCalledTimes(1);
+});
+
+it('counts the problems of the first complete round at once, until they are over', () => {
+  const lasting = new Lasting();
+  const round = (now: number, isComplete: boolean, ...keys: readonly string[]) =>
+    lasting.round(now, (lasts) => keys.filter((key) => lasts(key, 500)), { isComplete });
+  expect(round(0, false, 'old')).toEqual([]);
+  expect(round(1, true, 'old')).toEqual(['old']);
+  expect(round(2, true, 'old', 'new')).toEqual(['old']);
+  expect(round(3, true, 'new')).toEqual([]);
+  expect(round(502, true, 'old', 'new')).toEqual(['new']);
 });

@@ -1,4 +1,5 @@
-import { observeLxd } from './observe/observe-lxd.ts';
+import { observeWith } from '../../observe/observed-lab.ts';
+import { watchLxd } from './observe/observe-lxd.ts';
 import { incusSources, lxdSources } from './observe/sources.ts';
 import { defineRecipe, type Recipe } from '../../recipes/recipe.ts';
 import { deploySteps } from './deploy.ts';
@@ -27,7 +28,7 @@ export function recipeOf(dialect: Dialect): Recipe {
     removeMember: (lab) => removeSteps(dialect, lab),
     actions: lxdActions(dialect),
     documents: (lab) => documentsOf(dialect, lab),
-    observe: (context) => observeLxd(context, dialect.kind === 'lxd' ? lxdSources : incusSources),
+    observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
     respondsUnformed: true,
     formsCluster: ({ settings }) => settings['form'] !== false,
   });

@@ -4,7 +4,7 @@ import type { FoundNode } from '../../../engines/engine.ts';
 import { assess, type AssessmentFacts } from './assessment.ts';
 import { clusterDefaults } from './cluster-config.ts';
 import type { DaemonFacts, Server } from './database-view.ts';
-import { LastingOrInitial } from './lasting-or-initial.ts';
+import { Lasting } from '../../../observe/lasting.ts';
 import type { RaftNode } from './raft-node.ts';
 import { dqlite } from '../traits.ts';
 
@@ -54,7 +54,7 @@ function assessed(servers: readonly Server[], more: Partial<AssessmentFacts> = {
     now: 0,
   };
   const unreachable = new Set<string>();
-  const { reported, database } = assess({ ...facts, unreachable, lasting: new LastingOrInitial(), ...more });
+  const { reported, database } = assess({ ...facts, unreachable, lasting: new Lasting(), ...more });
   const { state, voters, answering, canLose, impaired } = quorumOf(database);
   const follows = reported.replicas.map(({ leader }) => leader);
   const kinds = reported.replicas.map(({ kind, role }) => `${kind} ${role ?? ''}`);

@@ -5,7 +5,7 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { databaseView, nodeAt, leaderServerList, type Server } from './database-view.ts';
 import { impairmentsOf, withImpairments } from './impairments.ts';
-import type { LastingOrInitial } from './lasting-or-initial.ts';
+import type { Lasting, Lasts } from '../../../observe/lasting.ts';
 import { rollingUpgrade, type RollingUpgrade } from './rolling-upgrade.ts';
 import type { Row } from './sql-results.ts';
 
@@ -24,7 +24,7 @@ export interface AssessmentFacts {
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
   /** The same object in each call for a lab. */
-  readonly lasting: LastingOrInitial;
+  readonly lasting: Lasting;
   readonly now: Millis;
 }
 
@@ -41,9 +41,13 @@ export interface Assessment {
 
 /** Compares what the servers report with what the leader and the product know. */
 export function assess(facts: AssessmentFacts): Assessment {
-  const { lab, config, product, about, servers, rows, members, unreachable, lasting, now } = facts;
-  lasting.begin(now, rows !== null && leaderServerList(servers) !== null);
-  const reported = databaseView({ servers, rows, lasting, about });
+  const isComplete = facts.rows !== null && leaderServerList(facts.servers) !== null;
+  return facts.lasting.round(facts.now, (lasts) => compare(facts, lasts), { isComplete });
+}
+
+function compare(facts: AssessmentFacts, lasts: Lasts): Assessment {
+  const { lab, config, product, about, servers, rows, members, unreachable } = facts;
+  const reported = databaseView({ servers, rows, lasts, about });
   const nodeWith = (address: string) => nodeAt(servers, address);
   const upgrade = rollingUpgrade({
     notServing: servers
@@ -61,9 +65,8 @@ export function assess(facts: AssessmentFacts): Assessment {
     members,
     unreachable,
     upgrade,
-    lasting,
+    lasts,
   });
-  lasting.end();
   const serves = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);
   const database = withImpairments(reported, impairments, serves);
   const outage = serves || upgrade !== null ? null : startOutage(product, servers, database);

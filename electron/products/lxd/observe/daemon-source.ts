@@ -4,6 +4,7 @@ import type { Millis } from '../../../../shared/model/lab.ts';
 import type { NodeAccess } from '../../../engines/engine.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
+import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
 import { askDaemon } from './ask-daemon.ts';
 import { DqliteSource, type DqliteStatus } from './dqlite-source.ts';
@@ -24,19 +25,15 @@ const pace = { ask: 1000, askAlone: 500, first: 10_000, answer: 2000, answerAlon
 /** Milliseconds after the start of a node in which its daemon may not listen yet. */
 const starting = 5000;
 
-export interface DaemonOptions {
+export interface DaemonOptions extends SourceOptions {
   readonly engine: NodeAccess;
-  readonly sockets: NodeSockets;
   readonly sources: LxdSources;
   /** Engine id of the node. */
   readonly nodeId: string;
-  readonly node: string;
   /** When the node started; null if the engine does not say. */
   readonly since: Millis | null;
   /** Addresses of the node, to find its own row in the list of servers. */
   readonly addresses: readonly string[];
-  readonly now: () => Millis;
-  readonly onChange: () => void;
   /** A lifecycle event, or null if some may have been missed. */
   readonly onEvent: (action: string | null) => void;
 }
@@ -59,7 +56,6 @@ export class DaemonSource extends PolledSource {
   #metadata: RaftMetadata | null = null;
   /** The status of its dqlite server, once the matching metadata was read. */
   #dqliteStatus: DqliteStatus | null = null;
-  #reported = '';
 
   constructor(private readonly options: DaemonOptions) {
     const { sockets, sources, now, onEvent } = options;
@@ -134,12 +130,6 @@ export class DaemonSource extends PolledSource {
   override get settled(): boolean {
     const hasStatus = this.#dqlite.settled && (this.#dqlite.status === null || this.#dqliteStatus !== null);
     return !this.asking && (!this.answers || hasStatus);
-  }
-
-  override freeze(frozen: boolean): void {
-    super.freeze(frozen);
-    // The change to "does not respond" was not reported, so the next response is a change in any case.
-    if (frozen) this.#reported = '';
   }
 
   override close(): void {
@@ -260,20 +250,8 @@ export class DaemonSource extends PolledSource {
   #report(): void {
     if (this.closed) return;
     const { answers, databaseAnswers, absent, serves, settled, address, raft, dqlite, metadata } = this;
-    const reported = JSON.stringify({
-      answers,
-      databaseAnswers,
-      absent,
-      serves,
-      settled,
-      address,
-      raft,
-      dqlite,
-      metadata,
-    });
-    if (reported === this.#reported) return;
-    this.#reported = reported;
-    this.options.onChange();
+    if (this.isNews(answers, databaseAnswers, absent, serves, settled, address, raft, dqlite, metadata))
+      this.options.onChange();
   }
 }
 

@@ -3,7 +3,7 @@ import type { Observed } from '../../../../shared/model/lab.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../../../nodes/addresses.ts';
 import type { DaemonSource } from './daemon-source.ts';
-import type { LastingOrInitial } from './lasting-or-initial.ts';
+import type { Lasts } from '../../../observe/lasting.ts';
 import type { RaftNode } from './raft-node.ts';
 import { replicaOf, type FormerMember } from './replica.ts';
 import { textOf, type Row } from './sql-results.ts';
@@ -30,8 +30,7 @@ export interface DatabaseFacts {
   readonly servers: readonly Server[];
   /** Rows of the table `nodes`; null while unknown. */
   readonly rows: readonly Row[] | null;
-  /** In a round that has begun. */
-  readonly lasting: LastingOrInitial;
+  readonly lasts: Lasts;
   readonly about: Omit<DatabaseView, 'replicas'>;
 }
 
@@ -58,13 +57,13 @@ export function leaderServerList(servers: readonly Server[]): readonly RaftNode[
 }
 
 /** The database as its servers report it, corrected by what the leader and the table of members know better. */
-export function databaseView({ servers, rows, lasting, about }: DatabaseFacts): DatabaseView {
+export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): DatabaseView {
   const raft = leaderServerList(servers);
   const isListed = (address: string) => rows?.some((row) => textOf(row, 'address') === address) === true;
   const formerMember = (name: string, own: RaftNode | null, byLeader: RaftNode | null): FormerMember | null => {
     const server = byLeader ?? own;
     if (raft === null || rows === null || server === null || isListed(server.address)) return null;
-    if (!lasting.lasts(`${name} has no row`, withoutRow)) return null;
+    if (!lasts(`${name} has no row`, withoutRow)) return null;
     return byLeader === null ? 'removed' : 'leftover';
   };
   const isOf = (row: Row, name: string) =>

@@ -5,7 +5,7 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../../../shared/verdict/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { impairmentsOf, secondsSinceHeartbeat, withImpairments, type ImpairmentFacts } from './impairments.ts';
-import { LastingOrInitial } from './lasting-or-initial.ts';
+import { Lasting } from '../../../observe/lasting.ts';
 import { rollingUpgrade } from './rolling-upgrade.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3'];
@@ -21,15 +21,13 @@ const lost = (seconds: number) => ({
 /** Impairments, quorum and verdict of a lab of three whose servers all respond. */
 function look(more: Partial<ImpairmentFacts>, serves = true) {
   const database = more.database ?? dqlite(['up', 'up', 'up']);
-  const lasting = new LastingOrInitial();
-  lasting.begin(0, true);
   const facts = {
     lab: 'a',
     product: 'LXD',
     offlineThreshold: 20,
     members: null,
     upgrade: null,
-    lasting,
+    lasts: () => true,
     nodeAt,
     unreachable: new Set<string>(),
   };
@@ -72,13 +70,9 @@ test('a voter that knows no leader, although there is one, does not count; right
   const isolated = replicas.map((one) => (one.node === 'node-3' ? { ...one, leader: null } : one));
   const database = { ...rest, replicas: isolated };
   expect(look({ database })).toMatchObject({ canLose: 0, detail: 'node-3 receives nothing from the leader, node-1' });
-  const lasting = new LastingOrInitial();
-  const round = (now: number, has: typeof database) => {
-    lasting.begin(now, true);
-    const { canLose } = look({ database: has, lasting });
-    lasting.end();
-    return canLose;
-  };
+  const lasting = new Lasting();
+  const round = (now: number, has: typeof database) =>
+    lasting.round(now, (lasts) => look({ database: has, lasts }).canLose);
   expect([round(0, { ...rest, replicas: [...replicas] }), round(100, database), round(2100, database)]).toEqual([
     1, 1, 0,
   ]);

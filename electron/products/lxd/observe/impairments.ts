@@ -3,7 +3,7 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { ClusterMember } from './cluster-members.ts';
-import type { LastingOrInitial } from './lasting-or-initial.ts';
+import type { Lasts } from '../../../observe/lasting.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 
 export interface ImpairmentFacts {
@@ -19,8 +19,7 @@ export interface ImpairmentFacts {
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
   readonly upgrade: RollingUpgrade | null;
-  /** In a round that has begun. */
-  readonly lasting: LastingOrInitial;
+  readonly lasts: Lasts;
   /** Node of the lab that has this address. */
   readonly nodeAt: (address: string) => string | null;
 }
@@ -104,12 +103,12 @@ function ofConnection(
 
 /** A voter that knows no leader, although there is one, has no connection to it. */
 function ofFollower(
-  { lab, lasting }: ImpairmentFacts,
+  { lab, lasts }: ImpairmentFacts,
   { node, votes, leads, leader: follows }: Replica,
   leader: string | null,
 ): Impairment | null {
   if (leader === null || votes !== true || leads !== false || follows !== null) return null;
-  if (!lasting.lasts(`${node} knows no leader`, newLeader)) return null;
+  if (!lasts(`${node} knows no leader`, newLeader)) return null;
   return {
     cause: 'unreachable',
     message: `${node} receives nothing from the leader, ${leader}`,

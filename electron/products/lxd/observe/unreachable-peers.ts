@@ -101,7 +101,7 @@ export class UnreachablePeers {
   }
 
   /** @param sockets of the node that leads; null while none does */
-  follow(sockets: NodeSockets | null): void {
+  watch(sockets: NodeSockets | null): void {
     if (sockets === this.#sockets) return;
     this.#stop();
     this.#sockets = sockets;
@@ -111,7 +111,7 @@ export class UnreachablePeers {
   }
 
   close(): void {
-    this.follow(null);
+    this.watch(null);
   }
 
   async #look(sockets: NodeSockets): Promise<void> {

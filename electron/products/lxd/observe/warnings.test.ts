@@ -2,21 +2,21 @@ import { describe, expect, test } from 'vitest';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { lxdSources } from './sources.ts';
-import { LxdWarnings, type WarningFacts } from './warnings.ts';
+import { Lasting } from '../../../observe/lasting.ts';
+import { findLeftovers, lxdWarnings, type WarningFacts } from './warnings.ts';
 
 const database = dqlite(['up', 'up', 'up']);
 const raft = (database.replicas[0]?.servers ?? []).map(({ id, address }) => ({ id, address, role: 'voter' }));
 const rows = raft.map(({ address }, i) => ({ name: `node-${i + 1}`, address, state: 0 }));
 const names = ['node-1', 'node-2', 'node-3'];
 const members = raft.map(({ address }) => ({ address, failureDomain: 'default' }) as ClusterMember);
-const facts = (now: number, more: Partial<WarningFacts> = {}): WarningFacts => ({
+const facts = (more: Partial<WarningFacts>): WarningFacts => ({
   lab: 'a',
   sources: lxdSources,
   database,
   impairments: new Map(),
   upgrade: null,
-  now,
-  raft,
+  leftovers: [],
   rows,
   members,
   nodeAt: (address) => {
@@ -26,21 +26,26 @@ const facts = (now: number, more: Partial<WarningFacts> = {}): WarningFacts => (
   running: names,
   ...more,
 });
+/** Returns the warnings of one lab at a time. */
+const make =
+  (lasting = new Lasting()) =>
+  (now: number, more: Partial<WarningFacts> = {}) =>
+    lasting.round(now, (lasts) => lxdWarnings(facts(more), lasts));
 /** The warnings after a condition has lasted this long. */
 const after = (ms: number, more: Partial<WarningFacts>) => {
-  const warnings = new LxdWarnings();
-  expect(warnings.of(facts(0, more)).filter(({ code }) => code !== 'database/no-quorum')).toEqual([]);
-  return warnings.of(facts(ms, more));
+  const warnings = make();
+  expect(warnings(0, more).filter(({ code }) => code !== 'database/no-quorum')).toEqual([]);
+  return warnings(ms, more);
 };
 
-describe('LxdWarnings', () => {
+describe('the warnings of LXD', () => {
   test('are empty for a healthy lab', () => {
     expect(after(60_000, {})).toEqual([]);
   });
 
   test('name a lost majority, how to bring back each voter, and how to recover without them', () => {
     const lost = dqlite(['gone', 'paused', 'up'], false);
-    expect(new LxdWarnings().of(facts(0, { database: lost, raft: null, members: null, rows: null }))).toEqual([
+    expect(make()(0, { database: lost, members: null, rows: null })).toEqual([
       {
         code: 'database/no-quorum',
         message:
@@ -52,7 +57,7 @@ describe('LxdWarnings', () => {
     ]);
   });
 
-  test('name a leftover in Raft: immediately at the first look, later only if it lasts', () => {
+  test('name a leftover in Raft if it lasts', () => {
     const left = { id: '9', address: '172.28.31.19:8443', role: 'voter' };
     const warning = {
       code: 'database/leftover',
@@ -62,14 +67,11 @@ describe('LxdWarnings', () => {
       node: 'node-9',
       database: 'dqlite',
     };
-    const withLeft = { raft: [...raft, left] };
-    expect(new LxdWarnings().of(facts(0, withLeft))).toEqual([warning]);
+    expect(make()(0, { leftovers: [left] })).toEqual([warning]);
+    const lasting = new Lasting();
+    const at = (now: number) => lasting.round(now, (lasts) => findLeftovers([...raft, left], rows, lasts));
     // While a member is removed, this is normal.
-    const warnings = new LxdWarnings();
-    warnings.of(facts(0));
-    warnings.of(facts(1000, withLeft));
-    expect(warnings.of(facts(5999, withLeft))).toEqual([]);
-    expect(warnings.of(facts(6000, withLeft))).toEqual([warning]);
+    expect([at(1000), at(5999), at(6000)]).toEqual([[], [], [left]]);
   });
 
   test('name the row of a join that hangs, but not of one in progress', () => {
@@ -97,28 +99,13 @@ describe('LxdWarnings', () => {
     ]);
   });
 
-  test('are awaited while a condition has not lasted long enough', async () => {
-    let onDue = () => {};
-    const due = new Promise<void>((resolve) => (onDue = resolve));
-    const warnings = new LxdWarnings(() => onDue());
-    const start = Date.now();
-    expect(warnings.of(facts(start))).toEqual([]);
-    expect(warnings.waiting).toBe(false);
-    warnings.of(facts(start, { members: null }));
-    expect(warnings.waiting).toBe(true);
-    await due;
-    expect(warnings.of(facts(start + 3000, { members: null }))).toHaveLength(1);
-    expect(warnings.waiting).toBe(false);
-    warnings.close();
-  });
-
   test('count the time again after an interruption', () => {
-    const warnings = new LxdWarnings();
+    const warnings = make();
     const strange = { running: [...names, 'node-4'] };
-    warnings.of(facts(0, strange));
-    warnings.of(facts(3000));
-    warnings.of(facts(4000, strange));
-    expect(warnings.of(facts(8999, strange))).toEqual([]);
-    expect(warnings.of(facts(9000, strange))).toHaveLength(1);
+    warnings(0, strange);
+    warnings(3000);
+    warnings(4000, strange);
+    expect(warnings(8999, strange)).toEqual([]);
+    expect(warnings(9000, strange)).toHaveLength(1);
   });
 });

@@ -1,14 +1,13 @@
 import type { DatabaseView, Impairment } from '../../../../shared/model/database.ts';
-import type { Millis, Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import { Lasting } from '../../../observe/lasting.ts';
+import type { Lasts } from '../../../observe/lasting.ts';
 import { disagreement, impairments, joinAdvice, remedies } from '../../../observe/quorum-remedies.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { domainWarning } from './failure-domains.ts';
 import { withImpairments } from './impairments.ts';
-import { LastingOrInitial } from './lasting-or-initial.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 import type { LxdSources } from './sources.ts';
@@ -18,7 +17,7 @@ import { textOf, type Row } from './sql-results.ts';
  * Milliseconds after which a condition is a problem. Members join and leave in several steps, and a join takes 1 to 3 s (up to 10 s on a busy
  * machine).
  */
-const lasting = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
+const delays = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
 
 export interface WarningFacts {
   /** Name of the lab, for commands. */
@@ -30,9 +29,8 @@ export interface WarningFacts {
   readonly impairments: ReadonlyMap<string, Impairment>;
   /** Null if nobody waits for an upgrade. */
   readonly upgrade: RollingUpgrade | null;
-  readonly now: Millis;
-  /** Servers of the database according to the leader; null if there is none. */
-  readonly raft: readonly RaftNode[] | null;
+  /** See {@link findLeftovers}. */
+  readonly leftovers: readonly RaftNode[];
   /** Rows of the table `nodes`; null while unknown. */
   readonly rows: readonly Row[] | null;
   /** LXD's list of members; null while unknown. */
@@ -45,111 +43,95 @@ export interface WarningFacts {
   readonly stuck?: { readonly nodes: readonly string[]; readonly hanging: readonly string[] };
 }
 
-/** The warnings of a lab. Remembers how long each condition has lasted. */
-export class LxdWarnings {
-  readonly #lasting: Lasting;
-  readonly #lastingLeftovers: LastingOrInitial;
+/** The warnings of a lab. */
+export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  return [
+    ...quorumWarning(facts),
+    ...impairmentWarnings(facts),
+    ...domainWarning(facts),
+    ...disagreement(facts.database, lasts),
+    ...silentApi(facts, lasts),
+    ...stuckWarnings(facts),
+    ...removedWarnings(facts),
+    ...nonMembers(facts, lasts),
+    ...leftoverWarnings(facts),
+    ...pending(facts, lasts),
+  ];
+}
 
-  /** @param onDue called when a condition has lasted long enough for a warning */
-  constructor(onDue?: () => void) {
-    this.#lasting = new Lasting(onDue);
-    this.#lastingLeftovers = new LastingOrInitial(onDue);
-  }
+/** dqlite elects a leader within seconds, but LXD may keep its connection to one that vanished (30 to 40 s were measured). */
+function silentApi({ database, members, sources, upgrade }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const { leader } = quorumOf(database);
+  if (leader === null || members !== null || upgrade !== null || !lasts('silent', delays.silent)) return [];
+  return [
+    {
+      code: 'database/api-silent',
+      message: `${sources.product}'s API does not respond, although ${leader} leads the database.`,
+      fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
+      database: database.id,
+    },
+  ];
+}
 
-  /** There is a condition that becomes a warning if it lasts. */
-  get waiting(): boolean {
-    return this.#lasting.waiting || this.#lastingLeftovers.waiting;
-  }
+function nonMembers(
+  { lab, members, running, sources, database, nodeAt }: WarningFacts,
+  lasts: Lasts,
+): readonly Warning[] {
+  if (members === null) return [];
+  const known = new Set([
+    ...members.map(({ address }) => nodeAt(address)),
+    // These have their own warnings.
+    ...database.replicas.filter(({ role }) => role === 'removed' || role === 'leftover').map(({ node }) => node),
+  ]);
+  return running
+    .filter((node) => !known.has(node) && lasts(`member ${node}`, delays.member))
+    .map((node) => ({
+      code: 'node/not-a-member',
+      message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
+      ...joinAdvice(lab, node),
+      node,
+    }));
+}
 
-  of(facts: WarningFacts): readonly Warning[] {
-    this.#lasting.begin(facts.now);
-    this.#lastingLeftovers.begin(facts.now, facts.raft !== null && facts.rows !== null);
-    const warnings = [
-      ...quorumWarning(facts),
-      ...impairmentWarnings(facts),
-      ...domainWarning(facts),
-      ...disagreement(facts.database, (key, ms) => this.#lasting.lasts(key, ms)),
-      ...this.#silentApi(facts),
-      ...stuckWarnings(facts),
-      ...removedWarnings(facts),
-      ...this.#nonMembers(facts),
-      ...this.#leftovers(facts),
-      ...this.#pending(facts),
-    ];
-    this.#lasting.end();
-    this.#lastingLeftovers.end();
-    return warnings;
-  }
+/**
+ * Servers of the database that are no members. They still count for the majority, but nobody will start them.
+ * @param raft the servers according to the leader; null if there is none
+ */
+export function findLeftovers(
+  raft: readonly RaftNode[] | null,
+  rows: readonly Row[] | null,
+  lasts: Lasts,
+): readonly RaftNode[] {
+  if (raft === null || rows === null) return [];
+  const addresses = rows.map((row) => textOf(row, 'address'));
+  return raft.filter(({ address }) => !addresses.includes(address) && lasts(`leftover ${address}`, delays.leftover));
+}
 
-  close(): void {
-    this.#lasting.close();
-    this.#lastingLeftovers.close();
-  }
+function leftoverWarnings({ lab, leftovers, nodeAt, database }: WarningFacts): readonly Warning[] {
+  return leftovers.map(({ address, role }) => {
+    const node = nodeAt(address);
+    return {
+      code: 'database/leftover',
+      message: `${node === null ? address : `${node} (${address})`} is a leftover: a ${role} of the database, but not a member.`,
+      ...advise(lab, '', { do: 'flow', flow: 'remove-raft-node', settings: { address } }),
+      ...(node === null ? {} : { node }),
+      database: database.id,
+    };
+  });
+}
 
-  /** dqlite elects a leader within seconds, but LXD may keep its connection to one that vanished (30 to 40 s were measured). */
-  #silentApi({ database, members, sources, upgrade }: WarningFacts): readonly Warning[] {
-    const { leader } = quorumOf(database);
-    if (leader === null || members !== null || upgrade !== null || !this.#lasting.lasts('silent', lasting.silent))
-      return [];
-    return [
-      {
-        code: 'database/api-silent',
-        message: `${sources.product}'s API does not respond, although ${leader} leads the database.`,
-        fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
-        database: database.id,
-      },
-    ];
-  }
-
-  #nonMembers({ lab, members, running, sources, database, nodeAt }: WarningFacts): readonly Warning[] {
-    if (members === null) return [];
-    const known = new Set([
-      ...members.map(({ address }) => nodeAt(address)),
-      // These have their own warnings.
-      ...database.replicas.filter(({ role }) => role === 'removed' || role === 'leftover').map(({ node }) => node),
-    ]);
-    return running
-      .filter((node) => !known.has(node) && this.#lasting.lasts(`member ${node}`, lasting.member))
-      .map((node) => ({
-        code: 'node/not-a-member',
-        message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
-        ...joinAdvice(lab, node),
-        node,
-      }));
-  }
-
-  /** A server of the database that is no member. It still counts for the majority, but nobody will start it. */
-  #leftovers({ lab, raft, rows, nodeAt, database }: WarningFacts): readonly Warning[] {
-    if (raft === null || rows === null) return [];
-    const addresses = rows.map((row) => textOf(row, 'address'));
-    return raft
-      .filter(({ address }) => !addresses.includes(address))
-      .filter(({ address }) => this.#lastingLeftovers.lasts(`leftover ${address}`, lasting.leftover))
-      .map(({ address, role }) => {
-        const node = nodeAt(address);
-        return {
-          code: 'database/leftover',
-          message: `${node === null ? address : `${node} (${address})`} is a leftover: a ${role} of the database, but not a member.`,
-          ...advise(lab, '', { do: 'flow', flow: 'remove-raft-node', settings: { address } }),
-          ...(node === null ? {} : { node }),
-          database: database.id,
-        };
-      });
-  }
-
-  /** A join begins with a row in state 1 of the table `nodes`. No list of members shows it. */
-  #pending({ rows, sources }: WarningFacts): readonly Warning[] {
-    return (rows ?? [])
-      .filter((row) => row['state'] === 1)
-      .map((row) => textOf(row, 'name'))
-      .filter((name) => this.#lasting.lasts(`pending ${name}`, lasting.pending))
-      .map((name) => ({
-        code: 'member/pending',
-        message: `${name} has not finished joining. ${sources.product} keeps a row for it that no list shows and no command removes.`,
-        fix: `Create ${name} again and let it join with a new token. It then takes over the row.`,
-        node: name,
-      }));
-  }
+/** A join begins with a row in state 1 of the table `nodes`. No list of members shows it. */
+function pending({ rows, sources }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  return (rows ?? [])
+    .filter((row) => row['state'] === 1)
+    .map((row) => textOf(row, 'name'))
+    .filter((name) => lasts(`pending ${name}`, delays.pending))
+    .map((name) => ({
+      code: 'member/pending',
+      message: `${name} has not finished joining. ${sources.product} keeps a row for it that no list shows and no command removes.`,
+      fix: `Create ${name} again and let it join with a new token. It then takes over the row.`,
+      node: name,
+    }));
 }
 
 /** If no member responds, there is one warning for all. */
