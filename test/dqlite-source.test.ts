@@ -38,7 +38,7 @@ beforeEach(async () => {
     return file(path.endsWith('.key') ? pair.key : pair.certificate);
   };
   source = new DqliteSource({
-    sockets: { stream, patience: 1 } as unknown as NodeSockets,
+    sockets: { stream, timeoutFactor: 1 } as unknown as NodeSockets,
     sources: lxdSources,
     now: Date.now,
     onChange: () => statuses.push(source.status),

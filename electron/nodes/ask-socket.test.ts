@@ -6,7 +6,7 @@ it('closes the socket as soon as a response has more than 4 MiB', async () => {
   let send: (text: string) => void = () => undefined;
   const onText = (listener: typeof send) => (send = listener);
   const stream = { onText, onAbsent: vi.fn(), onClose: vi.fn(), write: vi.fn(), close: vi.fn() };
-  const sockets = { open: () => stream, patience: 1 } as unknown as NodeSockets;
+  const sockets = { open: () => stream, timeoutFactor: 1 } as unknown as NodeSockets;
   const asking = askSocket(sockets, { node: 'node-1', socket: '/stats.sock', line: 'show stat', timeout: 1000 });
   send('x'.repeat(4 * 1024 * 1024));
   expect(stream.close).not.toHaveBeenCalled();

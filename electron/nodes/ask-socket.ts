@@ -24,7 +24,7 @@ export interface SocketQuestion {
  */
 export function askSocket(sockets: NodeSockets, question: SocketQuestion): Promise<string> {
   const { node, socket, line, onAbsent = () => {} } = question;
-  const timeout = question.timeout * sockets.patience;
+  const timeout = question.timeout * sockets.timeoutFactor;
   return new Promise((resolve, reject) => {
     const stream = sockets.open(socket);
     let text = '';

@@ -15,8 +15,9 @@ export class LabSockets {
   }
 
   /** Gives slow nodes more time. To be called before their sources ask the first question. */
-  setPatience(nodes: readonly Pick<FoundNode, 'id' | 'timeoutFactor'>[]): void {
-    for (const { id, timeoutFactor: patience } of nodes) if (patience !== undefined) this.of(id).patience = patience;
+  setTimeoutFactors(nodes: readonly Pick<FoundNode, 'id' | 'timeoutFactor'>[]): void {
+    for (const { id, timeoutFactor } of nodes)
+      if (timeoutFactor !== undefined) this.of(id).timeoutFactor = timeoutFactor;
   }
 
   /** Closes the sockets of all other nodes, and of those that are gone. */

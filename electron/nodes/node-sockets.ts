@@ -34,8 +34,8 @@ export class NodeSockets {
    */
   #offset = Number.POSITIVE_INFINITY;
 
-  /** How many times as long as usual an answer can take (`FoundNode.patience`). */
-  patience = 1;
+  /** How many times as long as usual an answer can take (`FoundNode.timeoutFactor`). */
+  timeoutFactor = 1;
 
   constructor(
     private readonly engine: NodeAccess,

@@ -46,7 +46,7 @@ export class FakeRaft {
         close: () => {},
       };
     };
-    return { open, patience: 1 } as unknown as NodeSockets;
+    return { open, timeoutFactor: 1 } as unknown as NodeSockets;
   }
 
   #answer(number: number, method: string): unknown {

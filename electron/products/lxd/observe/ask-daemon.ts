@@ -19,7 +19,7 @@ export interface Question {
  */
 export async function askDaemon(sockets: NodeSockets, socket: string, question: Question): Promise<unknown> {
   const { path, body } = question;
-  const timeout = question.timeout * sockets.patience;
+  const timeout = question.timeout * sockets.timeoutFactor;
   const answer = await new Promise<string>((resolve, reject) => {
     const sent = request(
       {

@@ -22,7 +22,9 @@ beforeEach(async () => {
     response.end(JSON.stringify({ type: 'sync', metadata: [] }));
   });
   await new Promise<void>((resolve) => server.listen(join(folder, 'sock'), resolve));
-  const member = { sockets: { stream: () => connect(join(folder, 'sock')), patience: 1 } } as unknown as DaemonSource;
+  const member = {
+    sockets: { stream: () => connect(join(folder, 'sock')), timeoutFactor: 1 },
+  } as unknown as DaemonSource;
   // No dqlite server is steady, so there are no SQL queries.
   source = new ClusterSource({
     sources: lxdSources,

@@ -19,7 +19,7 @@ it('reports that a daemon responds again after a pause of its node, although its
   const reported: boolean[] = [];
   const source: DaemonSource = new DaemonSource({
     engine: {} as Engine,
-    sockets: { stream, patience: 1 } as unknown as NodeSockets,
+    sockets: { stream, timeoutFactor: 1 } as unknown as NodeSockets,
     sources: lxdSources,
     now: Date.now,
     nodeId: 'id',
@@ -56,7 +56,7 @@ it('does not say that the API responds while the daemon waits for the upgrade of
   const stream = (path: string) => connect(join(folder, path === lxdSources.socket ? 'sock' : 'no file'));
   const source = new DaemonSource({
     engine: {} as Engine,
-    sockets: { stream, patience: 1 } as unknown as NodeSockets,
+    sockets: { stream, timeoutFactor: 1 } as unknown as NodeSockets,
     sources: lxdSources,
     now: Date.now,
     nodeId: 'id',

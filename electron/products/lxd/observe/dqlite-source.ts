@@ -135,13 +135,13 @@ export class DqliteSource {
 
   #awaitResponse(): void {
     this.#stopTimer();
-    const { patience } = this.options.sockets;
+    const { timeoutFactor } = this.options.sockets;
     this.#stopTimer = this.#hasTried
       ? nodeTimers.after(
-          pace.late * patience,
+          pace.late * timeoutFactor,
           () => (this.#stopTimer = nodeTimers.after(pace.grace, () => this.#late())),
         )
-      : nodeTimers.after(pace.first * patience, () => this.#broke());
+      : nodeTimers.after(pace.first * timeoutFactor, () => this.#broke());
   }
 
   /** Keeps the connection for a while: a busy server still responds, and a new connection would be more work for it. */

@@ -74,7 +74,11 @@ export class ServerSource extends PolledSource {
   protected async ask(): Promise<void> {
     try {
       this.#client ??= this.#connect();
-      const { rows } = await this.#client.query(reportQuery, [], intervals.timeout * this.options.sockets.patience);
+      const { rows } = await this.#client.query(
+        reportQuery,
+        [],
+        intervals.timeout * this.options.sockets.timeoutFactor,
+      );
       this.#report = readReport(rows[0]?.['report']);
       this.#absence = 'unknown';
       this.#refusal = null;

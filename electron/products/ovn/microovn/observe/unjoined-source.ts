@@ -28,7 +28,7 @@ export class UnjoinedSource extends PolledSource {
     const { sockets, path, hasServers } = this.options;
     const answer = hasServers()
       ? null
-      : await askDaemon(sockets, path, '/core/1.0/ready', limits.answer * sockets.patience);
+      : await askDaemon(sockets, path, '/core/1.0/ready', limits.answer * sockets.timeoutFactor);
     if (/"database":\s*"uninitialised"/.test(answer ?? '')) this.heard();
     else this.silent();
   }

@@ -61,7 +61,7 @@ export class BridgeLink implements Bridge {
     const id = this.#nextId++;
     return new Promise((resolve) => {
       const replies: Message[] = [];
-      const stop = nodeTimers.after(limit * this.sockets.patience, () => this.#drop('silent'));
+      const stop = nodeTimers.after(limit * this.sockets.timeoutFactor, () => this.#drop('silent'));
       const end = (answered: boolean) => {
         stop();
         this.#calls.delete(id);

@@ -17,7 +17,7 @@ const delays = {
 export interface TimedNode {
   /** When the node started. */
   readonly since: Millis | null;
-  readonly patience: number;
+  readonly timeoutFactor: number;
 }
 
 /** Reports that a problem of these nodes exists now. @returns whether it has lasted long enough for a warning */
@@ -55,12 +55,12 @@ export class ChassisDelays {
     this.#waiting = false;
     return this.#lasting.round(now, (lasts) =>
       check((key, kind, nodes) => {
-        const patience = Math.max(...nodes.map((node) => node.patience));
-        const isOld = (at: Millis) => nodes.every(({ since }) => at - (since ?? 0) >= times.start * patience);
-        const found = before.get(key) ?? (isOld(openedAt) && now - openedAt < times.firstLook * patience);
+        const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
+        const isOld = (at: Millis) => nodes.every(({ since }) => at - (since ?? 0) >= times.start * timeoutFactor);
+        const found = before.get(key) ?? (isOld(openedAt) && now - openedAt < times.firstLook * timeoutFactor);
         this.#problems.set(key, found);
         const ms = found ? delays[kind].found : Math.max(delays[kind].begun, isOld(now) ? 0 : times.start);
-        const due = lasts(key, ms * patience);
+        const due = lasts(key, ms * timeoutFactor);
         if (!due && found && kind !== 'slow') this.#waiting = true;
         return due;
       }),

@@ -113,7 +113,7 @@ export class ChassisSource extends PolledSource {
         });
         this.#controller = new JsonRpcSession(`ovn-controller on ${this.options.node}`, socket, nodeTimers);
       }
-      const status = await this.#controller.call('connection-status', [], pace.answer * sockets.patience);
+      const status = await this.#controller.call('connection-status', [], pace.answer * sockets.timeoutFactor);
       return typeof status === 'string' && status.startsWith('not') ? 'controller-disconnected' : null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -126,7 +126,7 @@ export class ChassisSource extends PolledSource {
     const { sockets, ovnRun } = this.options;
     const stream = sockets.stream(`file:${ovnRun}/ovn-controller.pid`);
     const late = () => stream.destroy(new LabError('source/silent', 'The pid of ovn-controller was not read in time'));
-    const stop = nodeTimers.after(pace.answer * sockets.patience, late);
+    const stop = nodeTimers.after(pace.answer * sockets.timeoutFactor, late);
     return /^\d+$/m.exec(await text(stream).finally(stop))?.[0] ?? null;
   }
 }

@@ -33,7 +33,7 @@ function mesh(size: number) {
         { ...a, port: b.index },
         { ...b, port: a.index },
       ] as const;
-      return { key: `${a.node} ${b.node}`, ends, rank: b.index - a.index, patience: 1 };
+      return { key: `${a.node} ${b.node}`, ends, rank: b.index - a.index, timeoutFactor: 1 };
     }),
   );
   const results = () => tunnels.map(({ key }) => probe.crosses(key));

@@ -17,7 +17,7 @@ export interface ProbedTunnel {
   /** Lower ones are tested first. */
   readonly rank: number;
   /** How many times as long as usual its nodes can take. */
-  readonly patience: number;
+  readonly timeoutFactor: number;
 }
 
 type Counters = readonly number[];
@@ -43,7 +43,7 @@ interface Test {
  */
 const rest = { least: 3000, perTunnel: 200, broken: 1000 };
 /** A tunnel is down after so many lost tests in so many milliseconds. The first packet to an address is always lost, to its ARP request. */
-const patienceWithLoss = { tests: 8, ms: 2000 };
+const toleratedLoss = { tests: 8, ms: 2000 };
 /**
  * So many tunnels get their first test together, and each delays the next ones by `ms`. Every tunnel adds two entries to the kernel's ARP table,
  * which all containers share with their host, and which has room for 1024.
@@ -132,7 +132,7 @@ export class TunnelProbe {
     test.lost = crossed === false ? lost + 1 : 0;
     if (test.lost === 1) test.lostSince = startedAt;
     const isDown =
-      test.lost >= patienceWithLoss.tests && now - test.lostSince >= patienceWithLoss.ms * test.tunnel.patience;
+      test.lost >= toleratedLoss.tests && now - test.lostSince >= toleratedLoss.ms * test.tunnel.timeoutFactor;
     if (crossed !== false || isDown) test.crosses = crossed;
     test.dueAt = this.#nextTurn(test, now);
     if (crosses !== false && test.crosses === false) for (const { node } of test.tunnel.ends) this.#suspect(node, now);

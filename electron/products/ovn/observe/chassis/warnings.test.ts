@@ -17,7 +17,7 @@ interface Lab {
 function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab, begin: number) {
   const services = { controller: 'chassis', vswitchd: 'switch' };
   const delays = new ChassisDelays(openedAt);
-  const good = (node: string): ChassisFacts => ({ node, since: 0, patience: 1, fault: null, registered: true });
+  const good = (node: string): ChassisFacts => ({ node, since: 0, timeoutFactor: 1, fault: null, registered: true });
   const chassis = [good('node-1'), good('node-2'), ...(third === null ? [] : [{ ...good('node-3'), ...third }])];
   const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
   for (let second = begin; second < begin + 120; second++) {

@@ -99,13 +99,13 @@ export class ChassisWatch implements Part {
     if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) => tunnelView(pair, this.#crosses(probed[index] ?? null)));
     const chassis = nodes.all.flatMap((found) => {
-      const { node, state, since, timeoutFactor: patience = 1 } = found;
+      const { node, state, since, timeoutFactor = 1 } = found;
       const registered = registry.registered.has(node);
       const isMeant = registry.isEnabled(node) && (registered || this.switches.of(node)?.hasRemote === true);
       const wanted = isMeant && state === 'running' && detachedAddresses(found).length === 0;
       const source = this.#chassis.of(node);
       source?.want(wanted);
-      return wanted ? [{ node, since, patience, registered, fault: source?.fault ?? null }] : [];
+      return wanted ? [{ node, since, timeoutFactor, registered, fault: source?.fault ?? null }] : [];
     });
     const { southboundWorks } = registry;
     const picture = { lab: request.name, services: this.paths.services, chassis, tunnels, southboundWorks };
@@ -142,7 +142,7 @@ export class ChassisWatch implements Part {
       key: `${a.key} ${b.key}`,
       ends: [a, b],
       rank,
-      patience: Math.max(a.timeoutFactor ?? 1, b.timeoutFactor ?? 1),
+      timeoutFactor: Math.max(a.timeoutFactor ?? 1, b.timeoutFactor ?? 1),
     };
   }
 }

@@ -17,7 +17,7 @@ let echoes: number[];
 /** `answers` after each change. */
 let changes: boolean[];
 
-function connect(use: Probe | null = null, patience = 1): OvsdbConnection {
+function connect(use: Probe | null = null, timeoutFactor = 1): OvsdbConnection {
   const open = (): NodeSocket => {
     const one: Opened = { text: () => {}, absent: () => {}, close: () => {} };
     opened.push(one);
@@ -30,7 +30,7 @@ function connect(use: Probe | null = null, patience = 1): OvsdbConnection {
     };
   };
   connection = new OvsdbConnection({
-    sockets: { open, patience } as unknown as NodeSockets,
+    sockets: { open, timeoutFactor } as unknown as NodeSockets,
     socket: '/run/db.sock',
     name: 'OVN_Northbound on node-1',
     now: () => Date.now(),

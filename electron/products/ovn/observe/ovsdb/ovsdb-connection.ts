@@ -124,7 +124,7 @@ export class OvsdbConnection {
   #probe(): void {
     const { probe, now, sockets } = this.options;
     if (probe === null || this.#closed) return;
-    const limit = probe.limit * sockets.patience;
+    const limit = probe.limit * sockets.timeoutFactor;
     const due = this.#echoSentAt === null ? (this.#lastAnswerAt ?? now()) + probe.idle : this.#echoSentAt + limit;
     this.#after(Math.max(1, due - now()), () => {
       // If this process was busy itself, the answer may be waiting in its input, which is read before the next timer.

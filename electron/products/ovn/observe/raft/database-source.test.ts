@@ -23,7 +23,7 @@ class Server {
   readonly questions: Question[] = [];
   #closes: ((reason: string) => void)[] = [];
 
-  readonly sockets = { open: () => this.#open(), patience: 1 } as unknown as NodeSockets;
+  readonly sockets = { open: () => this.#open(), timeoutFactor: 1 } as unknown as NodeSockets;
 
   #open(): NodeSocket {
     let text: (piece: string) => void = () => {};

@@ -199,7 +199,7 @@ export class DatabaseSource {
       const answer = await session.call(
         'cluster/status',
         [this.options.database.name],
-        (this.#statusAt === null ? firstAnswer : statusTimeout) * this.options.sockets.patience,
+        (this.#statusAt === null ? firstAnswer : statusTimeout) * this.options.sockets.timeoutFactor,
       );
       const before = this.#status;
       this.#status = readClusterStatus(typeof answer === 'string' ? answer : '');

@@ -24,7 +24,7 @@ export interface Surroundings {
 /** Milliseconds between two questions to each server. The leader is asked more often, see `leader-view.ts`. */
 const pace = { calm: 3000, electing: 150, stalled: 1000 };
 /** Milliseconds after which an election without result is followed at a slower pace. */
-const patience = 30_000;
+const hurryFor = 30_000;
 
 /** One database over all nodes. */
 export class DatabaseWatch {
@@ -34,7 +34,7 @@ export class DatabaseWatch {
   /** The server that describes itself as the leader, can write and is not cut off. */
   #leader: DatabaseSource | null = null;
   #electingSince: Millis | null = null;
-  #stopPatience: () => void = () => {};
+  #stopHurry: () => void = () => {};
   #view: DatabaseView | null = null;
 
   constructor(
@@ -101,7 +101,7 @@ export class DatabaseWatch {
   }
 
   close(): void {
-    this.#stopPatience();
+    this.#stopHurry();
     this.#sources.close();
   }
 
@@ -166,15 +166,15 @@ export class DatabaseWatch {
     const settled = quorum.leader !== null && quorum.disagreement === null && !waiting;
     if (settled || quorum.state === 'unknown') {
       this.#electingSince = null;
-      this.#stopPatience();
+      this.#stopHurry();
       this.#setPace(pace.calm);
       return;
     }
     if (this.#electingSince === null) {
       this.#electingSince = now();
       this.#setPace(pace.electing);
-      this.#stopPatience();
-      this.#stopPatience = nodeTimers.after(patience, () => this.#setPace(pace.stalled));
+      this.#stopHurry();
+      this.#stopHurry = nodeTimers.after(hurryFor, () => this.#setPace(pace.stalled));
     }
   }
 

@@ -3,7 +3,7 @@ import type { Impairment, Outage, Replica } from '../../../../../shared/model/da
 import type { Millis } from '../../../../../shared/model/lab.ts';
 
 /** Milliseconds after which an active server that does not respond counts as hanging. A busy machine responds late. */
-const patience = 5000;
+const hangsAfter = 5000;
 
 /** What was measured of one copy. */
 export interface CopyFacts {
@@ -45,7 +45,7 @@ export function syncOutage(replicas: readonly Replica[], now: Millis): Outage | 
     return isBroken && first.impaired !== undefined ? { why: first.impaired.message } : null;
   }
   const hung = replicas.find(
-    (replica) => mayBeActive(replica) && replica.asking !== true && now - (replica.observedAt ?? now) > patience,
+    (replica) => mayBeActive(replica) && replica.asking !== true && now - (replica.observedAt ?? now) > hangsAfter,
   );
   return hung === undefined ? null : { why: `${hung.node} is active, but does not respond` };
 }

@@ -32,7 +32,7 @@ function server(status = 'state: active\n') {
       close: () => {},
     };
   };
-  return { asked, sockets: { open, patience: 1 } as unknown as NodeSockets };
+  return { asked, sockets: { open, timeoutFactor: 1 } as unknown as NodeSockets };
 }
 
 /** One connection to 172.28.31.11 port 6641. */
@@ -107,7 +107,7 @@ test.each([
   });
   return new Promise<void>((resolve) => {
     const made: SyncSource = new SyncSource({
-      sockets: { open, patience: 1 } as unknown as NodeSockets,
+      sockets: { open, timeoutFactor: 1 } as unknown as NodeSockets,
       node: 'node-1',
       database: { ...database, file: '/nb.db' },
       now: () => 5,

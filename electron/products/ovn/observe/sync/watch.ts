@@ -26,9 +26,9 @@ export interface SyncWatchOptions {
   readonly onChange: () => void;
 }
 
-/** Milliseconds between two questions to each server: while all is well, for `patience` after a problem started, and later. */
+/** Milliseconds between two questions to each server: while all is well, for `hurryFor` after a problem started, and later. */
 const pace = { calm: calmPace, news: 100, stalled: 500 };
-const patience = 30_000;
+const hurryFor = 30_000;
 /** Milliseconds for which changes are collected, to compare them together. */
 const comparePace = 150;
 /** The same before the first comparison, because somebody may wait for it. */
@@ -43,7 +43,7 @@ export class SyncWatch {
   readonly #leaderless = new Leaderless();
   #hasProblem = false;
   #pace: number = pace.calm;
-  #stopPatience: () => void = () => {};
+  #stopHurry: () => void = () => {};
   #comparing = false;
   #stopCompare: () => void = () => {};
   #view: DatabaseView | null = null;
@@ -121,7 +121,7 @@ export class SyncWatch {
 
   close(): void {
     this.#closed = true;
-    this.#stopPatience();
+    this.#stopHurry();
     this.#stopCompare();
     this.#sources.close();
     this.#contents.close();
@@ -158,9 +158,9 @@ export class SyncWatch {
       return;
     }
     this.#hasProblem = hasProblem;
-    this.#stopPatience();
+    this.#stopHurry();
     this.#setPace(hasProblem ? pace.news : pace.calm);
-    if (hasProblem) this.#stopPatience = nodeTimers.after(patience, () => this.#setPace(pace.stalled));
+    if (hasProblem) this.#stopHurry = nodeTimers.after(hurryFor, () => this.#setPace(pace.stalled));
   }
 
   #setPace(ms: number): void {

@@ -25,7 +25,7 @@ it('a balancer is late for a while before it counts as not responding', async ()
       close: () => {},
     };
   };
-  const sockets = { open, patience: 1 } as unknown as NodeSockets;
+  const sockets = { open, timeoutFactor: 1 } as unknown as NodeSockets;
   const source = new BalancerSource({ sockets, node: 'balancer', now: () => Date.now(), onChange: () => {} });
   await vi.advanceTimersByTimeAsync(100);
   expect([source.answers, source.late]).toEqual([true, false]);

@@ -13,7 +13,7 @@ class FakeNode {
   /** The answer to `state`. */
   report = part('addresses', '');
   says: (word: 'changed' | 'same') => void = () => {};
-  readonly sockets = { open: () => this.#open(), patience: 1 } as unknown as NodeSockets;
+  readonly sockets = { open: () => this.#open(), timeoutFactor: 1 } as unknown as NodeSockets;
 
   #open(): NodeSocket {
     let send: (text: string) => void = () => {};

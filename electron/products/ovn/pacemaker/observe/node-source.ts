@@ -22,7 +22,7 @@ const pace = {
   reasons: 500,
 };
 /** Milliseconds that a plan waits for an answer that is late or incomplete. After that, it is made without the answer. */
-const patience = 15_000;
+const lateLimit = 15_000;
 /** Milliseconds from one question to the next after a change: twice as long as the last question took, but within these limits. */
 const gap = { times: 2, least: 250, most: 750 };
 
@@ -88,7 +88,7 @@ export class NodeSource extends PolledSource {
 
   /** The node did not respond completely, but may still do so. It is asked repeatedly, and plans wait up to a time limit. */
   get late(): boolean {
-    return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < patience;
+    return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < lateLimit;
   }
 
   override get settled(): boolean {
