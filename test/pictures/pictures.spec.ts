@@ -17,6 +17,8 @@ const forget = () => rm(state, { recursive: true, force: true });
 test.beforeAll(forget);
 const app = useApp({ XDG_STATE_HOME: state });
 test.afterAll(forget);
+// The suggestions for a first lab are only shown if the engine has no other lab.
+test.beforeEach(({ page }) => page.addInitScript(() => localStorage.setItem('quorate.firstLab', '')));
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
@@ -37,8 +39,6 @@ test('deploy, lab', async ({ page }) => {
 
   const lab = new LabPage(page);
   await lab.ready();
-  // The hints for a first lab would take the place of the node's panel.
-  await button(page, 'Dismiss these suggestions').click();
   const shell = await lab.openShell('node-2');
   await shell.type('microovn cluster list');
   await shell.says('ONLINE');
@@ -54,7 +54,6 @@ test('network, drill, walkthrough', async ({ page }) => {
   const name = await app.deploy({ recipe: 'ovn-raft', name: 'manual-2', settings: { example: true } });
   const lab = await open(page, name);
   await lab.ready();
-  await button(page, 'Dismiss these suggestions').click();
 
   await button(page, 'Network').click();
   await drawn(page, 'Port web-1').click();
@@ -69,7 +68,7 @@ test('network, drill, walkthrough', async ({ page }) => {
   await button(page, 'Cluster').click();
   const leader = await leaderOf(app.client, name, 'nb');
   await lab.select(leader);
-  await button(page, `Break ${leader}`).click();
+  await lab.side.getByRole('button', { name: `Break ${leader}` }).click();
   await page.getByRole('menuitemcheckbox', { name: 'Measure the failover' }).click();
   await page.getByRole('menuitem', { name: 'Kill…' }).click();
   await button(page, `Kill ${leader} and measure`).click();
@@ -100,14 +99,14 @@ test('network, drill, walkthrough', async ({ page }) => {
 test('replication', async ({ page }) => {
   const name = await app.deploy({ recipe: 'postgres', name: 'manual-3' });
   const lab = await open(page, name);
-  await button(page, 'Dismiss these suggestions').click();
   await inNode(name, 'node-3', 'psql', '-c', 'SELECT pg_wal_replay_pause()');
   const shell = await lab.openShell('node-1');
   await shell.type("psql -c 'CREATE TABLE numbers AS SELECT generate_series(1, 50000) AS n'");
   await shell.says('SELECT 50000');
-  await expect(lab.node('node-3')).toContainText(/[kM]i?B.* behind/);
   await shell.type("psql -c 'SELECT application_name, state, sent_lsn, replay_lsn FROM pg_stat_replication'");
   await shell.says('(2 rows)');
   await lab.select('node-3');
+  await expect(lab.node('node-3')).toContainText('replay paused');
+  await expect(lab.side).toContainText(/\d MB/);
   await save('replication', await capture(page));
 });

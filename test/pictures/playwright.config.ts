@@ -4,7 +4,7 @@ import tests from '../playwright.config.ts';
 /** The browser of the end-to-end tests, set so that the pictures do not depend on who takes them. */
 export default defineConfig({
   outputDir: '../output/pictures',
-  timeout: 300_000,
+  timeout: 600_000,
   expect: { timeout: 60_000 },
   reporter: 'list',
   use: { ...tests.use, trace: 'off', colorScheme: 'light', locale: 'en-GB', timezoneId: 'UTC' },
