@@ -81,7 +81,7 @@ export function observeWith(open: OpenWatch): (context: ObserveContext) => Obser
     const cycle = new LifeCycle(context, sockets, open);
     return {
       nodes: (nodes) => {
-        sockets.setPatience(nodes);
+        sockets.setTimeoutFactors(nodes);
         cycle.follow(nodes);
         sockets.keep(nodes);
       },
