@@ -98,7 +98,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.flow': ({ lab, ...asked }) => runs.flow(lab, asked),
       'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
       'lab.drill': ({ lab, ...asked }) => runs.drill(lab, asked),
-      'drill.restore': ({ runId }) => runs.restore(runId),
+      'drill.repair': ({ runId }) => runs.repair(runId),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
       'snapshot.take': ({ lab, name }) => runs.takeSnapshot(lab, name),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),

@@ -1,6 +1,6 @@
 import type { Millis } from '../../shared/model/lab.ts';
-import type { Remote } from '../products/ovn/client/connection.ts';
-import type { CanaryProtocol, Connection } from './canary-protocol.ts';
+import type { Remote, TestClient } from '../recipes/test-client.ts';
+import { Link } from './link.ts';
 
 /** Time between two writes, in ms. */
 export const canaryPace = 200;
@@ -23,8 +23,7 @@ const reconnectInterval = 1000;
 const maxWaiting = 5;
 
 interface ConnectionOptions {
-  readonly remotes: readonly Remote[];
-  readonly protocol: CanaryProtocol;
+  readonly client: TestClient;
   readonly now: () => Millis;
   /** Whether the canary has sent its first write. */
   readonly hasWritten: () => boolean;
@@ -41,24 +40,24 @@ interface ConnectionOptions {
 /** Keeps the canary connected to every server, and chooses the servers to write to. */
 export class CanaryConnections {
   /** The newest connections to each address. More than one only until one of them responds. */
-  readonly #links = new Map<Remote, Connection[]>();
+  readonly #links = new Map<Remote, Link[]>();
   readonly #dialled = new Map<Remote, Millis>();
   /** The server without a cluster that accepted the last write. */
   #accepting: Remote | null = null;
-  #led = new Set<Connection>();
+  #led = new Set<Link>();
   #closed = false;
 
   constructor(private readonly options: ConnectionOptions) {}
 
-  all(): readonly Connection[] {
+  all(): readonly Link[] {
     return [...this.#links.values()].flat();
   }
 
   /** Connects to each address that has no working connection. Call it every {@link canaryPace} ms. */
   connect(): void {
-    const { remotes, now } = this.options;
+    const { client, now } = this.options;
     const writable = this.#candidates().some((link) => !this.#hangs(link));
-    for (const remote of remotes) {
+    for (const remote of client.remotes) {
       const links = (this.#links.get(remote) ?? []).filter(({ ended }) => !ended);
       this.#links.set(remote, links);
       // After an address has moved, it responds to new connections, but old ones hang.
@@ -83,10 +82,10 @@ export class CanaryConnections {
    * also goes to a connection that is still being opened, so that the next node with this address receives it
    * immediately.
    */
-  targets(): readonly Connection[] {
+  targets(): readonly Link[] {
     const candidates = this.#candidates();
     if (candidates.some((link) => !this.#hangs(link))) return candidates;
-    const made = this.options.remotes.flatMap((remote) => {
+    const made = this.options.client.remotes.flatMap((remote) => {
       const link = this.#links.get(remote)?.findLast(({ open, ended }) => !open && !ended);
       return remote.node !== null || link === undefined ? [] : [link];
     });
@@ -94,7 +93,7 @@ export class CanaryConnections {
   }
 
   /** Remembers that a server has accepted a write. */
-  accepted({ remote, isClustered }: Connection): void {
+  accepted({ remote, isClustered }: Link): void {
     this.#accepting = isClustered ? null : remote;
   }
 
@@ -103,34 +102,31 @@ export class CanaryConnections {
     for (const link of this.all()) link.close();
   }
 
-  #dial(remote: Remote): Connection {
-    const { now, protocol } = this.options;
+  #dial(remote: Remote): Link {
+    const { now, client } = this.options;
     let wasOpen = false;
-    const link: Connection = protocol.connect(remote, {
-      now,
-      onChange: () => {
-        if (link.open && !wasOpen) {
-          wasOpen = true;
-          for (const other of this.#links.get(remote) ?? []) if (other !== link && this.#isDead(other)) other.close();
-        }
-        if (link.ended && wasOpen && !this.#closed) this.options.onServer('closed', remote, link.endedAt ?? now());
-        this.#updateRole(link);
-        this.options.onChange();
-      },
+    const link: Link = new Link(client, remote, now, () => {
+      if (link.open && !wasOpen) {
+        wasOpen = true;
+        for (const other of this.#links.get(remote) ?? []) if (other !== link && this.#isDead(other)) other.close();
+      }
+      if (link.ended && wasOpen && !this.#closed) this.options.onServer('closed', remote, link.endedAt ?? now());
+      this.#updateRole(link);
+      this.options.onChange();
     });
     return link;
   }
 
   /** Reports each new leader once. */
-  #updateRole(link: Connection): void {
-    const leads = link.leadsSince !== null;
+  #updateRole(link: Link): void {
+    const leads = link.writableSince !== null;
     if (!leads) {
       this.#led.delete(link);
       return;
     }
     if (this.#led.has(link)) return;
     this.#led.add(link);
-    if (link.isClustered) this.options.onServer('leads', link.remote, link.leadsSince ?? 0);
+    if (link.role === 'leader') this.options.onServer('leads', link.remote, link.writableSince ?? 0);
     this.options.onLeader();
   }
 
@@ -138,12 +134,12 @@ export class CanaryConnections {
    * Whether a newer connection can replace this one. A node that is only slow, or waits for a leader, can still
    * respond, and closing its connection would fail the writes on it. An address that has moved cannot.
    */
-  #isDead(link: Connection): boolean {
+  #isDead(link: Link): boolean {
     return !link.open || (link.isClustered || link.remote.node !== null ? link.silent : this.#hangs(link));
   }
 
   /** Whether a request has had no response for longer than `after` ms. */
-  #hangs({ waitsSince, silent }: Connection, after: Millis = canaryPace): boolean {
+  #hangs({ waitsSince, silent }: Link, after: Millis = canaryPace): boolean {
     return silent || (waitsSince !== null && this.options.now() - waitsSince >= after);
   }
 
@@ -152,13 +148,15 @@ export class CanaryConnections {
    * do not respond. Among equals the one that accepted the last write comes first: otherwise a promoted
    * server that is slow for a moment would lose its writes to the old one, which is frozen.
    */
-  #candidates(): readonly Connection[] {
+  #candidates(): readonly Link[] {
     const now = this.options.now();
-    const rank = (link: Connection) =>
+    const rank = (link: Link) =>
       (link.refusedAt !== null && now - link.refusedAt < refusalTime ? 1 : 0) + (this.#hangs(link, slowAfter) ? 2 : 0);
-    const accepts = (link: Connection) => Number(link.remote === this.#accepting);
+    const accepts = (link: Link) => Number(link.remote === this.#accepting);
     return this.all()
-      .filter(({ leadsSince }) => leadsSince !== null)
-      .toSorted((a, b) => rank(a) - rank(b) || accepts(b) - accepts(a) || (b.leadsSince ?? 0) - (a.leadsSince ?? 0));
+      .filter(({ writableSince }) => writableSince !== null)
+      .toSorted(
+        (a, b) => rank(a) - rank(b) || accepts(b) - accepts(a) || (b.writableSince ?? 0) - (a.writableSince ?? 0),
+      );
   }
 }

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Canary } from './canary.ts';
-import { ovsdbProtocol } from './canary-protocol.ts';
 import { pass } from '../../test/fakes/drills/drill.ts';
 import { TestServers } from '../../test/fakes/drills/servers.ts';
 
@@ -9,13 +8,16 @@ let canary: Canary;
 const dialled: string[] = [];
 
 function openCanary(): Canary {
+  const { remotes, connect } = servers.client();
   const opened = new Canary({
     drill: 'd1',
-    remotes: servers.all.map(({ name }) => ({ address: name, node: name })),
-    protocol: ovsdbProtocol('OVN_Northbound', ({ address }) => {
-      dialled.push(address);
-      return servers.of(address).connect();
-    }),
+    client: {
+      remotes,
+      connect: (remote, events) => {
+        dialled.push(remote.address);
+        return connect(remote, events);
+      },
+    },
     now: Date.now,
     onChange: () => {},
     onServer: () => {},

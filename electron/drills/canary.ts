@@ -1,21 +1,16 @@
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { ReadState } from '../../shared/model/drill.ts';
 import type { Millis } from '../../shared/model/lab.ts';
-import type { Json } from '../../shared/ovsdb/session.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
+import type { Connection, Remote, TestClient } from '../recipes/test-client.ts';
 import { CanaryConnections, canaryPace } from './canary-connections.ts';
-import type { Answer, Remote } from '../products/ovn/client/connection.ts';
-import type { CanaryProtocol, Connection } from './canary-protocol.ts';
+import type { Answer, Link } from './link.ts';
 import type { Attempt } from './measure.ts';
-
-/** A write without a response fails after this time, in ms. */
-const writeTimeout = 2000;
 
 export interface CanaryOptions {
   /** Id of the drill. It is in each of its rows. */
   readonly drill: string;
-  readonly remotes: readonly Remote[];
-  readonly protocol: CanaryProtocol;
+  readonly client: TestClient;
   readonly now: () => Millis;
   /** Called after each response, failure, and change of a server. */
   readonly onChange: () => void;
@@ -30,8 +25,8 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
  * A client that writes every 200 ms to the same addresses as any other client of the lab, and reads its rows
- * back from every server. In a cluster it follows the leader like `ovn-nbctl --db=A,B,C`, but reconnects
- * without that program's delay.
+ * back from every server. In a cluster it follows the leader, and reconnects without the delay
+ * that other clients can have.
  */
 export class Canary {
   readonly #connections: CanaryConnections;
@@ -50,10 +45,6 @@ export class Canary {
     });
   }
 
-  get #protocol(): CanaryProtocol {
-    return this.options.protocol;
-  }
-
   get attempts(): readonly Attempt[] {
     return this.#attempts;
   }
@@ -62,8 +53,14 @@ export class Canary {
     return [...this.#reads].map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
+  /** Whether the servers tell the canary when they lead. It knows that earlier than the lab's observers. */
+  get hearsOfLeaders(): boolean {
+    return this.#connections.all().some(({ role }) => role === 'leader' || role === 'follower');
+  }
+
   /** Connects to all servers. {@link write} starts the writes. */
   open(): void {
+    this.options.client.cleanUpIfKilled?.(seriesOf(this.options.drill));
     this.#connections.connect();
     this.#timer = setInterval(() => this.#tick(), canaryPace);
   }
@@ -92,21 +89,21 @@ export class Canary {
   async rows(): Promise<ReadonlyMap<string, ReadonlySet<number>>> {
     const probe = probeOf(this.options.drill);
     // Reads together with a write, because a server that accepts writes has all rows. Others can be behind.
-    const [, found] = (await this.#transact([this.#protocol.insertMark(probe), this.#protocol.selectAll()])).results;
-    await this.#transact([this.#protocol.deleteRows(probe)]);
-    const rows = new Map(this.#protocol.readRows((found as { rows?: Json }).rows ?? []));
-    rows.delete(probe);
-    return rows;
+    const { value } = await this.#send(async (connection) => {
+      await connection.mark(probe);
+      return connection.list();
+    });
+    await this.#send((connection) => connection.cleanUp([probe]));
+    return new Map([...value].filter(([series]) => series !== probe));
   }
 
   /** Removes the rows of these drills. @throws LabError of the last server that was tried */
   async remove(drills: readonly string[]): Promise<void> {
-    const all = drills.flatMap((drill) => [drill, probeOf(drill)]);
-    if (all.length > 0) await this.#transact(all.map(this.#protocol.deleteRows));
+    if (drills.length > 0) await this.#send((connection) => connection.cleanUp(drills.flatMap(seriesOf)));
   }
 
   async mark(): Promise<void> {
-    await this.#transact([this.#protocol.insertMark(this.options.drill)]);
+    await this.#send((connection) => connection.mark(this.options.drill));
   }
 
   #tick(): void {
@@ -117,7 +114,7 @@ export class Canary {
   }
 
   async #attempt(): Promise<void> {
-    const { now, drill, onChange } = this.options;
+    const { now, onChange } = this.options;
     const attempt: Writable<Attempt> = {
       n: this.#attempts.length + 1,
       sentAt: now(),
@@ -131,7 +128,7 @@ export class Canary {
       onChange();
     };
     try {
-      const { at } = await this.#transact(this.#protocol.writeRow(drill, attempt.n), true);
+      const { at } = await this.#send((connection) => this.#write(connection, attempt.n), true);
       end(true, null, Math.max(at, attempt.sentAt));
     } catch (error) {
       end(false, toWireError(error).message, now());
@@ -139,17 +136,17 @@ export class Canary {
   }
 
   /**
-   * Tries one server after the other until one accepts the transaction.
+   * Tries one server after the other until one accepts the request.
    * @throws LabError
    * @param isWrite whether this is one of the measured writes. If a server does not respond to one, no other
    * server is tried, because the first one may have committed it
    */
-  async #transact(operations: readonly Json[], isWrite = false): Promise<Answer> {
+  async #send<T>(request: (connection: Connection) => Promise<T>, isWrite = false): Promise<Answer<T>> {
     let failure = new LabError('source/silent', this.#noServer());
     const refusing = new Set<Remote>();
     for (const link of this.#connections.targets()) {
       try {
-        const answer = await this.#markAndTransact(link, operations);
+        const answer = await link.ask(request);
         link.refusedAt = null;
         this.#connections.accepted(link);
         if (!link.isClustered) this.options.onServer('wrote', link.remote, answer.at);
@@ -168,7 +165,7 @@ export class Canary {
 
   /** That a standby refuses writes is normal. The cause is the server that did not respond. */
   #explained(failure: LabError, refusing: ReadonlySet<Remote>): LabError {
-    const silent = this.options.remotes.filter((remote) => !refusing.has(remote));
+    const silent = this.options.client.remotes.filter((remote) => !refusing.has(remote));
     if (refusing.size === 0 || silent.length === 0) return failure;
     const names = (remotes: Iterable<Remote>) =>
       listed([...remotes].map(({ node, address }) => node ?? address).toSorted());
@@ -176,26 +173,26 @@ export class Canary {
     return new LabError('source/silent', message, { cause: failure, detail: failure.message });
   }
 
-  /** Inserts the mark again if it is missing, e.g. on a copy that was promoted before it had all rows. */
-  async #markAndTransact(link: Connection, operations: readonly Json[]): Promise<Answer> {
-    try {
-      return await link.transact(operations, writeTimeout);
-    } catch (error) {
-      if (!this.#protocol.isMarkMissing(error) || !this.#writing) throw error;
-      return link.transact([this.#protocol.insertMark(this.options.drill), ...operations], writeTimeout);
+  /** Writes the mark again if it is missing, e.g. on a copy that was promoted before it had all rows. */
+  async #write(connection: Connection, n: number): Promise<void> {
+    const { drill } = this.options;
+    if (await connection.write(drill, n)) return;
+    if (this.#writing) {
+      await connection.mark(drill);
+      if (await connection.write(drill, n)) return;
     }
+    throw new LabError('source/unreadable', 'The mark of the drill is missing.');
   }
 
-  async #read(link: Connection): Promise<void> {
+  async #read(link: Link): Promise<void> {
     const { drill, onChange } = this.options;
     const last = this.#attempts.findLast(({ ok }) => ok === true);
     if (!link.open || link.reading || last === undefined) return;
     link.reading = true;
     const silent = setTimeout(() => this.#setRead(link, 'silent'), canaryPace * 3);
     try {
-      const [found] = (await link.transact([this.#protocol.seekRow(drill, last.n)], writeTimeout)).results;
-      const rows = (found as { rows?: readonly Json[] }).rows ?? [];
-      this.#setRead(link, rows.length > 0 ? 'current' : 'stale');
+      const { value: isThere } = await link.ask((connection) => connection.read(drill, last.n));
+      this.#setRead(link, isThere ? 'current' : 'stale');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#setRead(link, 'silent');
@@ -206,7 +203,7 @@ export class Canary {
     }
   }
 
-  #setRead(link: Connection, state: ReadState['state']): void {
+  #setRead(link: Link, state: ReadState['state']): void {
     if (link.open || state === 'silent') this.#reads.set(link.remote, state);
   }
 
@@ -220,3 +217,4 @@ export class Canary {
 
 /** The id of a row that a drill only writes to be sure that it reads from a server that accepts writes. */
 const probeOf = (drill: string) => `${drill}.look`;
+const seriesOf = (drill: string) => [drill, probeOf(drill)];

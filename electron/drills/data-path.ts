@@ -1,48 +1,7 @@
 import type { PathView, Tick } from '../../shared/model/drill.ts';
-import type { LabView, LogicalPortView, Millis } from '../../shared/model/lab.ts';
+import type { Millis } from '../../shared/model/lab.ts';
 import type { NodeSockets } from '../nodes/node-sockets.ts';
-import { gatewaysOn } from '../products/ovn/client/workloads.ts';
-
-/** Two logical ports on two surviving nodes. */
-export interface PingEndpoints {
-  readonly from: { readonly port: string; readonly node: string };
-  readonly to: { readonly port: string; readonly address: string };
-}
-
-/**
- * Chooses the ports to ping between: on both sides of a gateway of the broken node, otherwise on one switch. Both are on running nodes other than
- * the broken one.
- * @param first the node to ping from, if it has a port
- */
-export function choosePingEndpoints(view: LabView, target: string, first: string): PingEndpoints | null {
-  const { logical, nodes } = view;
-  const runs = (name: string | null) =>
-    name !== target && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
-  const ports = logical.ports
-    .filter((port) => port.type === '' && port.up === true && runs(port.node) && addressOf(port) !== undefined)
-    // `ping` needs an interface with the name of the port.
-    .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
-    .toSorted((a, b) => Number(b.node === first) - Number(a.node === first));
-  const routerOf = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
-  const links = logical.ports.filter(({ type }) => type === 'router');
-  const throughGateways = gatewaysOn(view, target).flatMap(({ port }) => {
-    const outside = links.find(({ peer }) => peer === port)?.parent;
-    const inside = links.filter(({ peer }) => peer !== port && routerOf(peer) === routerOf(port));
-    return inside.map(({ parent }) => [parent, outside]);
-  });
-  for (const [one, other] of [...throughGateways, ...ports.map(({ parent }) => [parent, parent])])
-    for (const from of ports.filter(({ parent }) => parent === one)) {
-      const to = ports.find(({ parent, node }) => parent === other && node !== from.node);
-      if (to !== undefined)
-        return {
-          from: { port: from.name, node: from.node ?? '' },
-          to: { port: to.name, address: addressOf(to) ?? '' },
-        };
-    }
-  return null;
-}
-
-const addressOf = ({ addresses }: LogicalPortView) => / (\d+\.\d+\.\d+\.\d+)(?: |$)/.exec(addresses[0] ?? '')?.[1];
+import type { PingEndpoints } from '../recipes/workloads.ts';
 
 /** Whether pings were answered before the fault, and the last few are not all answered. */
 export const isInterrupted = (path: PathView | null): boolean =>

@@ -24,7 +24,7 @@ test('fails if the writes stop before the fault, and removes its rows', async ()
 
 test('brings the node back once and removes the rows if it is cancelled', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, abort, restore, release } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, abort, repair, release } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
   await finish(drill.breakNode(task));
   const measuring = drill.measure(task);
@@ -42,18 +42,18 @@ test('brings the node back once and removes the rows if it is cancelled', async 
   await finish(rows);
   await finish(drill.undo('fault'));
   await finish(drill.undo('rows'));
-  expect(restore).toHaveBeenCalledTimes(1);
+  expect(repair).toHaveBeenCalledTimes(1);
   expect(release).toHaveBeenCalledTimes(1);
   expect(rowsOf(servers, 'node-3')).toEqual([]);
 });
 
 test('does not bring the node back if it is cancelled before the fault', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, restore } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, repair } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
   await finish(drill.undo('rows'));
   expect(drill.view().stoppedAt).toBeUndefined();
-  expect(restore).not.toHaveBeenCalled();
+  expect(repair).not.toHaveBeenCalled();
   expect(rowsOf(servers, 'node-1')).toEqual([]);
 });
 
@@ -106,7 +106,7 @@ test('removes the rows of an earlier drill, unless that drill still writes', asy
 
 test('checks the writes again after the node is back, and counts those lost by its return', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, restore } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, see, repair } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
   await finish(drill.breakNode(task));
   servers.lead('node-2');
@@ -115,11 +115,11 @@ test('checks the writes again after the node is back, and counts those lost by i
   await finish(drill.readBack(task));
   expect(drill.view().writes.lost).toEqual([]);
   // Like an old active server that comes back and overwrites the others.
-  restore.mockImplementation(async () => {
+  repair.mockImplementation(async () => {
     for (const server of servers.all) server.rows = server.rows.filter(({ n }) => n !== '2');
     see(clusterView('up', 'up', 'up'));
   });
-  await finish(drill.restore(task));
+  await finish(drill.repair(task));
   const view = drill.view();
   expect(view).toMatchObject({ restored: true, writes: { lost: [{ n: 2 }] } });
   expect(view.restoredAt).toBeGreaterThan(view.at ?? Infinity);
@@ -154,7 +154,7 @@ test('notices another drill that started at the same time before it breaks anyth
 
 test('waits for stable roles if the node is brought back after the drill, and updates its result', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, notes, restore, remedy } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, see, notes, repair, remedy } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
   await finish(drill.breakNode(task));
   servers.lead('node-2');
@@ -163,12 +163,12 @@ test('waits for stable roles if the node is brought back after the drill, and up
   await finish(drill.remove(task));
   drill.end();
   expect(drill.view()).toMatchObject({ restored: false, remedy });
-  const restoring = drill.restoreLater(task);
+  const repairing = drill.repairLater(task);
   await pass(500);
-  expect(restore).toHaveBeenCalledTimes(1);
+  expect(repair).toHaveBeenCalledTimes(1);
   expect(notes.at(-1)).toContain('node-1');
   see(clusterView('up', 'up', 'up'));
-  await finish(restoring);
+  await finish(repairing);
   expect(drill.view().restored).toBe(true);
 });
 

@@ -41,7 +41,7 @@ test("takes the time of an address move from the kernel, not from the cluster ma
 });
 
 test('records the leader that the servers of a cluster report, and ignores an election on the broken node', () => {
-  const laps = new Laps(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]));
+  const laps = new Laps(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]), { isToldOfLeaders: true });
   const asking = (n: number) =>
     database([1, 2, 3].map((one) => replica(one, { term: 4, ...(one === n ? { role: 'candidate' } : {}) })));
   laps.see(viewOf(1500, [asking(1)]));
@@ -53,6 +53,14 @@ test('records the leader that the servers of a cluster report, and ignores an el
     { id: 'candidate', title: 'node-3 asks for votes, term 4', ms: 900 },
     { id: 'leader', title: 'node-3 leads', ms: 1010 },
   ]);
+});
+
+test("takes a cluster's new leader from the observers if its servers do not tell the canary", () => {
+  const laps = new Laps(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]));
+  laps.see(viewOf(1200, [cluster(['up', 'up', 'up'], false)]));
+  laps.see(viewOf(1300, [cluster(['up', 'up', 'up'])]));
+  laps.see(viewOf(5000, [cluster(['silent', 'up', 'up'])]));
+  expect(laps.all).toEqual([{ id: 'leader', title: 'node-2 leads', ms: 4000 }]);
 });
 
 test('does not record the old leader as a new one, unless its server was killed', () => {

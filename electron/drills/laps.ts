@@ -1,8 +1,8 @@
 import { lapOf, type Lap } from '../../shared/model/drill.ts';
-import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
+import { type DatabaseView } from '../../shared/model/database.ts';
 import { holdersOf } from '../../shared/model/holders.ts';
 import type { LabView, Millis } from '../../shared/model/lab.ts';
-import { gatewaysOn } from '../products/ovn/client/workloads.ts';
+import type { Move } from '../recipes/workloads.ts';
 import { leaderOf } from './roles.ts';
 
 /**
@@ -17,8 +17,6 @@ export class Laps {
   /** Whether there was a time without a leader. */
   #wasLeaderless = false;
   readonly #addresses: ReadonlyMap<string, string>;
-  /** The gateway ports that have to leave the broken node. */
-  readonly gateways: readonly string[];
 
   constructor(
     private readonly faultAt: Millis,
@@ -26,11 +24,12 @@ export class Laps {
     /** The broken node, whose view of the roles does not count. Null if it can lead again. */
     private readonly ignored: string | null,
     before: LabView,
+    /** `moves`: what has to leave the broken node. `isToldOfLeaders`: the canary reports each new leader. */
+    private readonly more: { readonly moves?: readonly Move[]; readonly isToldOfLeaders?: boolean } = {},
   ) {
     const found = before.databases.find(({ id }) => id === database);
     this.#leader = found === undefined ? null : leaderOf(found);
     this.#addresses = addressesIn(before);
-    this.gateways = ignored === null ? [] : gatewaysOn(before, ignored).map(({ port }) => port);
   }
 
   get all(): readonly Lap[] {
@@ -66,7 +65,7 @@ export class Laps {
   }
 
   /**
-   * A server leads now. In a cluster, the canary has this from the server itself.
+   * A server leads now.
    * @param again whether it can be the old leader, whose server was killed
    */
   leads(node: string, at: Millis, again: boolean): void {
@@ -79,9 +78,10 @@ export class Laps {
     for (const [name, holders] of addressesIn(view))
       if (holders !== '' && holders !== this.#addresses.get(name))
         this.add('address', `${name} is on ${holders}`, view.at);
-    for (const { port, node } of view.logical.gateways ?? [])
-      if (this.gateways.includes(port) && node !== null && node !== this.ignored)
-        this.add('gateway', `The gateway ${port} is on ${node}`, view.at);
+    for (const { kind, name, nodeIn } of this.more.moves ?? []) {
+      const node = nodeIn(view) ?? null;
+      if (node !== null && node !== this.ignored) this.add(kind, `The ${kind} ${name} is on ${node}`, view.at);
+    }
   }
 
   #roles(database: DatabaseView, at: Millis): void {
@@ -92,11 +92,10 @@ export class Laps {
       const term = asking.term === null ? '' : `, term ${asking.term}`;
       this.add('candidate', `${asking.node} asks for votes${term}`, at);
     }
-    // In a cluster, the canary gets this earlier from the servers.
-    if (hasVotes(database)) return;
+    if (this.more.isToldOfLeaders === true) return;
     const leader = leaderOf(database, this.ignored);
     if (leader === null) this.#wasLeaderless = true;
-    else this.leads(leader, at, this.#wasLeaderless);
+    else if (leader !== this.ignored) this.leads(leader, at, this.#wasLeaderless);
   }
 }
 

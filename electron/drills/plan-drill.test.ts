@@ -8,7 +8,6 @@ import type { LabRequest } from '../../shared/model/request.ts';
 import type { FoundNode } from '../engines/engine.ts';
 import { recipes } from '../products/index.ts';
 import type { Canary, Recipe } from '../recipes/recipe.ts';
-import { choosePingEndpoints } from './data-path.ts';
 import { finish } from '../../test/fakes/drills/drill.ts';
 import { planDrill, type DrillPlanDeps } from './plan-drill.ts';
 
@@ -146,29 +145,6 @@ test('refuses a lab that is only partly deployed, and a node without a database 
   expect(() => plan({ fault: 'process', target: 'lb' }, withBalancer)).toThrow(
     'lb has no OVN Northbound server to kill.',
   );
-});
-
-test('pings between ports on two surviving nodes, if possible from the node that the canary writes from', () => {
-  const port = (name: string, node: string | null, facts = {}) => ({
-    name,
-    parent: 'ls0',
-    type: '',
-    addresses: [`02:00:00:00:00:01 10.0.0.${name.at(-1) ?? ''}`],
-    node,
-    up: true,
-    ...facts,
-  });
-  const view = (...ports: readonly object[]) => ({ ...whole, logical: { ports } }) as unknown as LabView;
-  const all = view(port('vm1', 'node-1'), port('vm2', 'node-2'), port('vm3', 'node-3'));
-  const to = { port: 'vm2', address: '10.0.0.2' };
-  expect(choosePingEndpoints(all, 'node-1', 'node-3')).toEqual({ from: { port: 'vm3', node: 'node-3' }, to });
-  expect(choosePingEndpoints(view(port('vm1', 'node-1'), port('vm2', 'node-2')), 'node-1', 'node-2')).toBeNull();
-  expect(
-    choosePingEndpoints(view(port('vm2', 'node-2'), port('vm3', 'node-3', { up: false })), 'node-1', 'node-2'),
-  ).toBeNull();
-  expect(
-    choosePingEndpoints(view(port('vm2', 'node-2'), port('vm3', 'node-3', { parent: 'ls1' })), 'node-1', 'node-2'),
-  ).toBeNull();
 });
 
 /**

@@ -10,9 +10,9 @@ import type { DrillRequest, Lab, Recipe } from '../recipes/recipe.ts';
 import { watchAddress } from './address-watch.ts';
 import { planFault, runIn } from './planned-fault.ts';
 import { Canary } from './canary.ts';
-import { choosePingEndpoints, DataPath } from './data-path.ts';
+import { DataPath } from './data-path.ts';
 import { Drill } from './drill.ts';
-import { followLab, foundNode, movingAddress, openSockets, peerRequest, protocolOf } from './reach.ts';
+import { followLab, foundNode, movingAddress, openSockets } from './reach.ts';
 import { leaderOf } from './roles.ts';
 import { chooseTarget, chooseWriter } from './targets.ts';
 
@@ -29,8 +29,11 @@ export interface DrillPlan {
   readonly steps: readonly Step[];
   readonly view: () => DrillView;
   /** The steps that bring the node back after the drill has ended. Null if there is nothing to bring back. */
-  readonly restore: () => readonly Step[] | null;
+  readonly repair: () => readonly Step[] | null;
 }
+
+/** The id of the step that repairs the fault, named after the option `--restore`. */
+const repairStep = 'restore';
 
 /** Time limit in ms for steps that have limits of their own. */
 const outerLimit = 900_000;
@@ -55,8 +58,8 @@ export function planDrill(
       field: 'lab',
       fix: `\`quorate finish ${request.name}\``,
     });
-  const leader = leaderOf(database);
-  const target = chooseTarget(asked, view, database, leader);
+  const { workloads } = canary;
+  const target = chooseTarget(asked, view, database, workloads?.targets);
   const from = chooseWriter(asked, view, database, target);
   const nodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
   const drillRequest: DrillRequest = { ...lab, view, nodes: nodes.toSorted(), target, fault: asked.fault };
@@ -73,11 +76,15 @@ export function planDrill(
   // because it can be the only active one of the others.
   const promoting: NodeCommand[] = [];
   const rejoining = (typed: readonly NodeCommand[]) => canary.rejoin?.(drillRequest, typed) ?? [];
-  const remotes = canary.remotes(drillRequest);
-  const dialled = remotes.map(({ address }) => peerRequest(address, canary, request, from));
-  const protocol = protocolOf(canary, request, from, sockets.of(from));
-  const endpoints = choosePingEndpoints(view, target, from);
-  const moving = movingAddress(view, remotes);
+  const client = canary.client({
+    request,
+    subnets: lab.subnets,
+    nodes: drillRequest.nodes,
+    node: from,
+    sockets: sockets.of(from),
+  });
+  const endpoints = workloads?.ping(view, target, from) ?? null;
+  const moving = movingAddress(view, client.remotes);
   const type = (command: NodeCommand) => runIn(deps.engine, foundNode(lab, command.node), command);
   const drill = new Drill(
     {
@@ -86,23 +93,17 @@ export function planDrill(
       ...(canary.way === undefined ? {} : { way: canary.way(request) }),
       database: { id: database.id, title: database.title },
       target,
-      led: target === leader,
+      led: target === leaderOf(database),
       from,
       fault,
       rejoining: () => linesOf(rejoining(promoting)),
+      moves: remedy === null ? [] : (workloads?.movesFrom(view, target) ?? []),
       asked,
     },
     {
       id,
       now: Date.now,
-      canary: (hooks) =>
-        new Canary({
-          ...hooks,
-          drill: id,
-          remotes,
-          protocol,
-          now: Date.now,
-        }),
+      canary: (hooks) => new Canary({ ...hooks, drill: id, client, now: Date.now }),
       watch: (onView, onGone) => followLab(deps, request.name, onView, onGone),
       arrivals:
         moving === null
@@ -115,7 +116,7 @@ export function planDrill(
         endpoints === null
           ? null
           : (onChange) => new DataPath(endpoints, sockets.of(endpoints.from.node), Date.now, onChange),
-      restore: async () => {
+      repair: async () => {
         const by = remedy?.by ?? null;
         if (typeof by === 'string') await actOnNode(deps, request.name, target, by);
         else if (by !== null) await type(by);
@@ -124,17 +125,6 @@ export function planDrill(
       release: () => sockets.close(),
     },
   );
-  const baseline = async (task: Task) => {
-    // If the backend is killed, the node itself removes the rows with this request.
-    const cleanUp = {
-      id: 'clean-up',
-      method: 'transact',
-      params: [canary.schema, protocol.deleteRows(id), protocol.deleteRows(`${id}.look`)],
-    };
-    // In PostgreSQL, the next drill removes them.
-    if (canary.login === undefined) sockets.of(from).leave(JSON.stringify(cleanUp), dialled);
-    await drill.baseline(task);
-  };
   // A history that cannot be written must not fail the drill.
   const keep = async (task: Task) =>
     deps.saveDrill?.(drill.view()).catch((error: unknown) => task.note(toWireError(error).message));
@@ -166,7 +156,7 @@ export function planDrill(
     ...more,
   });
   const steps = [
-    work('baseline', `Write to ${database.title} every 200 ms from ${from}`, baseline, {
+    work('baseline', `Write to ${database.title} every 200 ms from ${from}`, (task) => drill.baseline(task), {
       undo: () => drill.undo('rows'),
     }),
     work('strike', fault.title, (task) => drill.breakNode(task), {
@@ -184,7 +174,7 @@ export function planDrill(
     work('read-back', 'Check each acknowledged write', readBack),
     ...(asked.restore && remedy !== null
       ? [
-          work('restore', `Bring ${target} back`, (task) => drill.restore(task), {
+          work(repairStep, `Bring ${target} back`, (task) => drill.repair(task), {
             // This step only runs if the whole promotion succeeded.
             lines: [...remedy.lines, ...linesOf(rejoining(promotion))],
           }),
@@ -197,11 +187,11 @@ export function planDrill(
       await keep(task);
     }),
   ];
-  const restoring = () =>
+  const repairing = () =>
     remedy === null
       ? null
       : [
-          work('restore', `Bring ${target} back`, (task) => drill.restoreLater(task), {
+          work(repairStep, `Bring ${target} back`, (task) => drill.repairLater(task), {
             lines: drill.view().remedy,
           }),
         ];
@@ -209,7 +199,7 @@ export function planDrill(
     title: `Drill: ${fault.title.toLowerCase()}`,
     steps,
     view: () => drill.view(),
-    restore: restoring,
+    repair: repairing,
   };
 }
 

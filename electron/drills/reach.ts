@@ -1,14 +1,10 @@
-import { text } from 'node:stream/consumers';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { LabRequest } from '../../shared/model/request.ts';
 import type { FoundNode, NodeAccess } from '../engines/engine.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { NodeSockets } from '../nodes/node-sockets.ts';
-import type { Canary as CanaryPlan, LabNow } from '../recipes/recipe.ts';
-import type { Remote } from '../products/ovn/client/connection.ts';
-import { ovsdbProtocol, type CanaryProtocol } from './canary-protocol.ts';
-import { postgresProtocol } from '../products/postgres/test-client.ts';
+import type { LabNow } from '../recipes/recipe.ts';
+import type { Remote } from '../recipes/test-client.ts';
 
 /** Finds a node's container. @throws LabError 'engine/not-found' */
 export function foundNode(lab: LabNow, node: string): FoundNode {
@@ -16,33 +12,6 @@ export function foundNode(lab: LabNow, node: string): FoundNode {
   if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
   return found;
 }
-
-/** The request with which the relay in a node connects to an address (see `resources/node-programs/relay.pl`). */
-export function peerRequest(address: string, canary: CanaryPlan, request: LabRequest, from: string): string {
-  const tls = canary.tls(request, from);
-  return `peer:${address}${tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`}`;
-}
-
-/** How the canary talks to the servers of a recipe, from this node. */
-export function protocolOf(
-  canary: CanaryPlan,
-  request: LabRequest,
-  from: string,
-  sockets: NodeSockets,
-): CanaryProtocol {
-  const { schema, login } = canary;
-  const path = ({ address }: Remote) => peerRequest(address, canary, request, from);
-  if (login === undefined) return ovsdbProtocol(schema, (remote) => sockets.open(path(remote)));
-  const { user, passwordFile } = login;
-  let password: Promise<string> | null = null;
-  const readPassword = () => (password ??= text(sockets.stream(`file:${passwordFile}`)).then(lastField));
-  return postgresProtocol({ user, database: schema, password: readPassword }, (remote, onArrival) =>
-    sockets.stream(path(remote), onArrival),
-  );
-}
-
-/** The password in a line of `.pgpass`: `HOST:PORT:DATABASE:USER:PASSWORD`. */
-const lastField = (line: string): string => line.trim().split(':').at(-1) ?? '';
 
 /** Passes on the views of a lab until the lab is gone. Returns a function that stops it. */
 export function followLab(

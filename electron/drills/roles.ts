@@ -33,7 +33,7 @@ export function instability(view: LabView, database: string, ignored: string | n
 }
 
 /** What is still missing after a node was brought back. Null once it works again. */
-export function missingAfterRestore(view: LabView | null, database: string, node: string): string | null {
+export function missingAfterRepair(view: LabView | null, database: string, node: string): string | null {
   // A load balancer has no copy of the database. It is back once it responds.
   const aside = view?.nodes.find(({ name, aside }) => name === node && aside !== undefined);
   if (aside?.answers.answers === true) return null;

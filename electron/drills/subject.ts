@@ -1,5 +1,6 @@
 import type { DrillAsked } from '../../shared/model/drill.ts';
 import type { LabView, Millis } from '../../shared/model/lab.ts';
+import type { Move } from '../recipes/workloads.ts';
 import type { PlannedFault } from './planned-fault.ts';
 import type { Canary, CanaryOptions } from './canary.ts';
 import type { DataPath } from './data-path.ts';
@@ -24,6 +25,8 @@ export interface DrillSubject {
    * Empty if none was.
    */
   readonly rejoining: () => PlannedFault['lines'];
+  /** What has to leave the broken node until traffic flows again. */
+  readonly moves: readonly Move[];
   readonly asked: DrillAsked;
 }
 
@@ -38,10 +41,10 @@ export interface DrillDeps {
    * function that stops it.
    */
   readonly arrivals: ((onArrival: (name: string, node: string, at: Millis | null) => void) => () => void) | null;
-  /** Starts pings between two logical ports. Null if the lab has no suitable ports. */
+  /** Starts pings between two workloads. Null if the lab has no suitable ones. */
   readonly path: ((onChange: () => void) => DataPath) | null;
   /** Brings the broken node back. */
-  readonly restore: () => Promise<void>;
+  readonly repair: () => Promise<void>;
   /** Closes the commands that the canary uses in the nodes. */
   readonly release: () => void;
 }

@@ -2,9 +2,17 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import { targetWords, type DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
+import type { Workloads } from '../recipes/workloads.ts';
+import { leaderOf } from './roles.ts';
 
-/** Chooses the node to break. @throws LabError 'input/unknown' | 'input/invalid' */
-export function chooseTarget(asked: DrillAsked, view: LabView, database: DatabaseView, leader: string | null): string {
+/** Chooses the node to break. @param more the recipe's own words for targets @throws LabError 'input/unknown' | 'input/invalid' */
+export function chooseTarget(
+  asked: DrillAsked,
+  view: LabView,
+  database: DatabaseView,
+  more: Workloads['targets'] = {},
+): string {
+  const leader = leaderOf(database);
   const { target, fault } = asked;
   const word = Object.hasOwn(targetWords, target) ? targetWords[target] : undefined;
   const runs = (name: string) => view.nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
@@ -19,12 +27,13 @@ export function chooseTarget(asked: DrillAsked, view: LabView, database: Databas
     if (follower !== undefined) return follower.node;
     throw new LabError('input/invalid', `${database.title} has no follower at the moment.`, { field: 'target' });
   }
-  if (target === 'gateway') return gatewayNode(view, fault);
+  const find = Object.hasOwn(more, target) ? more[target] : undefined;
+  if (find !== undefined) return find(view, fault);
   if (!view.nodes.some(({ name }) => name === target)) {
     const known = view.nodes.map(({ name }) => name).join(', ');
     throw new LabError('input/unknown', `${view.name} has no node "${target}".`, {
       field: 'target',
-      fix: `Use ${Object.keys(targetWords).join(', ')}, gateway, or one of these nodes: ${known}.`,
+      fix: `Use ${Object.keys({ ...targetWords, ...more }).join(', ')}, or one of these nodes: ${known}.`,
     });
   }
   if (!runs(target))
@@ -35,18 +44,6 @@ export function chooseTarget(asked: DrillAsked, view: LabView, database: Databas
   if (fault === 'process' && !holds)
     throw new LabError('input/invalid', `${target} has no ${database.title} server to kill.`, { field: 'target' });
   return target;
-}
-
-function gatewayNode({ name, logical }: LabView, fault: DrillAsked['fault']): string {
-  const refuse = (message: string, field: string) => new LabError('input/invalid', message, { field });
-  if (fault === 'process') throw refuse('A gateway does not move when only a database server is killed.', 'fault');
-  const active = logical.gateways?.filter(({ node }) => node !== null) ?? [];
-  const node = active.find(({ standby }) => standby.length > 0)?.node ?? null;
-  if (node !== null) return node;
-  throw refuse(
-    active.length === 0 ? `${name} has no active gateway.` : 'No other chassis could take over the gateway.',
-    'target',
-  );
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Millis } from '../../shared/model/lab.ts';
 import type { Task } from '../steps/step.ts';
 import type { Canary } from './canary.ts';
 import type { Changes } from './changes.ts';
-import { removeLeftovers } from './leftovers.ts';
+import { refuseOthers, removeLeftovers } from './leftovers.ts';
 import { lostWrites, writesOf } from './measure.ts';
 
 /** Time limit for finding the rows, and for removing them, in ms. */
@@ -47,6 +47,11 @@ export class WrittenRows {
     await removeLeftovers(this.canary, this.names.lab);
     await this.canary.mark();
     this.#marked = true;
+  }
+
+  /** @throws LabError 'lab/busy' if another drill has started at the same time */
+  refuseOthers(): Promise<void> {
+    return refuseOthers(this.canary, this.names.drill, this.names.lab);
   }
 
   /**

@@ -3,11 +3,12 @@ import type { LabView } from '../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
-import type { Remote } from '../products/ovn/client/connection.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import type { LogFile } from './log-file.ts';
+import type { ClientNode, TestClient } from './test-client.ts';
+import type { Workloads } from './workloads.ts';
 import type { Observer, ObserveContext } from '../observe/observer.ts';
 import type { SqlClient } from './sql-client.ts';
 
@@ -157,19 +158,11 @@ export interface ActionRequest extends Lab {
 export interface Canary {
   /** Id in `info.databases` of the database that is written to. Its leader is the drill's target `leader`. */
   readonly database: string;
-  /** Its name in OVSDB: `OVN_Northbound`, with the tables of ovn-nb(5). In PostgreSQL, any database. */
-  readonly schema: string;
-  /** Set for PostgreSQL: the role of clients, and the file on every node with its password, in the format of `.pgpass`. */
-  readonly login?: { readonly user: string; readonly passwordFile: string };
-  /**
-   * Where clients write, in the syntax of OVN's programs, e.g. `tcp:172.28.31.11:6641`: all servers of a cluster (the canary follows the
-   * leader), all servers that could be active (it tries the next one if one refuses), or the one address that moves (`node` is null).
-   */
-  remotes(drill: DrillRequest): readonly Remote[];
+  /** The test client on a node. */
+  client(from: ClientNode): TestClient;
+  readonly workloads?: Workloads;
   /** How clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only drills with the same value are compared. */
   way?(request: LabRequest): string;
-  /** The client's TLS files in the node it writes from, with absolute paths; null for plain TCP. */
-  tls(request: LabRequest, node: string): Tls | null;
   /** Kills only the node's server of this database, with SIGKILL. */
   killServer(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
@@ -191,11 +184,4 @@ export interface DrillRequest extends Lab {
   /** The node to break. */
   readonly target: string;
   readonly fault: Fault;
-}
-
-/** Absolute paths in a node. */
-export interface Tls {
-  readonly certificate: string;
-  readonly key: string;
-  readonly authority: string;
 }

@@ -197,8 +197,8 @@ export class Plans {
     let planned = await plan();
     const replan = async () => (planned = await plan()).steps;
     const after = (): RunPlan | null => {
-      const steps = planned.restore();
-      return steps && { ...common, title: planned.title, steps, replan: () => Promise.resolve(planned.restore()) };
+      const steps = planned.repair();
+      return steps && { ...common, title: planned.title, steps, replan: () => Promise.resolve(planned.repair()) };
     };
     // Terminals stay open, because the nodes come back.
     const common = { kind: 'drill', lab, closeTerminals: () => 0, drill: () => planned.view(), after } as const;

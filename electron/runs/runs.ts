@@ -114,7 +114,7 @@ export class Runs {
   }
 
   /** Repairs the node that a drill left broken. The new run shows the same drill. @throws LabError 'input/invalid' if no node is broken */
-  async restore(runId: string): Promise<{ readonly runId: string }> {
+  async repair(runId: string): Promise<{ readonly runId: string }> {
     const run = this.#run(runId);
     this.#refuseBusy(run.lab);
     const { after } = run;

@@ -115,7 +115,7 @@ export const callSchemas = {
   /** Breaks a node while a canary writes. The run's `drill` has the result. */
   'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
   /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
-  'drill.restore': runId,
+  'drill.repair': runId,
   /** The snapshots of one lab or of all, newest first, including those of destroyed labs. */
   'snapshot.list': v.strictObject({ lab: v.optional(v.string()) }),
   /** Saves all nodes of a lab at the same moment. The default name is the next free one, e.g. `snapshot-2`. */
@@ -228,7 +228,7 @@ interface Outputs {
   /** Ids, as in `RecipeInfo.flows`. */
   'lab.possibleActions': readonly string[];
   'lab.drill': { readonly runId: string };
-  'drill.restore': { readonly runId: string };
+  'drill.repair': { readonly runId: string };
   'snapshot.list': readonly Snapshot[];
   'snapshot.take': { readonly runId: string; readonly name: string };
   'snapshot.restore': { readonly runId: string };

@@ -99,10 +99,10 @@ test('a drill is started from the Break menu, and shown beside the lab until it 
   await expect(panel(page).getByRole('row', { name: /microovn-1, kill/ })).toContainText(/1\.31 s\s*1\.36 s/);
 
   await expect(panel(page).getByRole('listitem').last()).toHaveText(/engine\s*docker start microovn-1-node-1/);
-  door.answers['drill.restore'] = () => ({ runId: 'run-10' });
+  door.answers['drill.repair'] = () => ({ runId: 'run-10' });
   door.run(restoring(false));
   await panel(page).getByRole('button', { name: 'Start node-1' }).click();
-  expect(door.calls.findLast(({ name }) => name === 'drill.restore')?.input).toEqual({ runId: 'run-9' });
+  expect(door.calls.findLast(({ name }) => name === 'drill.repair')?.input).toEqual({ runId: 'run-9' });
   await expect(panel(page).getByRole('status')).toContainText('Bring node-1 back');
   await expect(panel(page).getByRole('status')).toContainText('node-1 does not answer yet.');
   await expect(panel(page).getByRole('button', { name: 'Start node-1' })).toHaveCount(0);

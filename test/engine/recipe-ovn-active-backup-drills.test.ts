@@ -32,7 +32,7 @@ it('loses none if the active node is paused, and restored by the drill later', a
   const asked = { fault: 'pause', restore: false } as const;
   const ended = await runDrillWithWitness(lab.open, 'node-2', await northboundServers(lab.open), asked);
   expect(ended.drill.remedy.map(({ on: where }) => where)).toEqual(expect.arrayContaining(['engine', 'node-2']));
-  const restored = await lab.open.done(lab.open.runs.restore(ended.id));
+  const restored = await lab.open.done(lab.open.runs.repair(ended.id));
   expect(restored).toMatchObject({ kind: 'drill', drill: { restored: true, fault: 'pause' } });
   await lab.healthy();
   expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });

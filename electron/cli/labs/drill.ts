@@ -71,7 +71,7 @@ export async function offerRemedy(cli: Cli, drill: DrillView, runId: string): Pr
         ].join('\n');
   note(cli, how);
   if (cli.json || !cli.stdin.isTTY || !cli.stderr.isTTY || !(await confirm(cli, 'Bring it back now?'))) return;
-  const started = await cli.client.call('drill.restore', { runId });
+  const started = await cli.client.call('drill.repair', { runId });
   await followRun(cli, started.runId, { keep: false, lines: false });
 }
 

@@ -2,6 +2,7 @@ import { observeWith } from '../../observe/observed-lab.ts';
 import { watchLxd } from './observe/observe-lxd.ts';
 import { incusSources, lxdSources } from './observe/sources.ts';
 import { defineRecipe, type Recipe } from '../../recipes/recipe.ts';
+import { on } from '../../recipes/commands.ts';
 import { deploySteps } from './deploy.ts';
 import type { Dialect } from './dialect.ts';
 import { documentsOf } from './documents.ts';
@@ -10,6 +11,7 @@ import { infoOf } from './info.ts';
 import { lxdNetworks } from './nodes.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { checkSettings, settingsFrom } from './settings.ts';
+import { apiClient } from './test-client.ts';
 import { logsOf } from './logs.ts';
 
 /** The recipe for LXD or Incus. They have the same plans with different names. */
@@ -27,6 +29,12 @@ export function recipeOf(dialect: Dialect): Recipe {
     addMember: (lab) => addSteps(dialect, lab),
     removeMember: (lab) => removeSteps(dialect, lab),
     actions: lxdActions(dialect),
+    canary: {
+      database: 'dqlite',
+      client: (from) => apiClient(from, dialect.socket),
+      // Its supervisor starts it again.
+      killServer: (node) => on(node, 'sv', 'kill', dialect.service),
+    },
     documents: (lab) => documentsOf(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
     respondsUnformed: true,

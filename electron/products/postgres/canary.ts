@@ -3,11 +3,11 @@ import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../steps/step.ts';
 import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import { sqlClient } from './test-client.ts';
 import {
   anyStandby,
   asPostgres,
   awaitServer,
-  clientPasswordFile,
   follow,
   pidFile,
   promoteServer,
@@ -19,7 +19,7 @@ import { setSynchronous } from './actions/synchronous.ts';
 import { databaseOf, hostOf } from './server-state.ts';
 
 /**
- * Clients know all servers, and standbys refuse their writes. A drill promotes a standby with the commands of an operator.
+ * A drill promotes a standby with the commands of an operator.
  * @param client name of the clients' role and database
  * @param moved the commands that tell other programs on these nodes where the new primary is
  */
@@ -28,10 +28,7 @@ export const canaryOf = (
   moved: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
 ): Canary => ({
   database: 'postgres',
-  schema: client,
-  login: { user: client, passwordFile: clientPasswordFile },
-  remotes: (drill) => drill.nodes.map((node) => ({ address: `tcp:${hostOf(drill, node)}:5432`, node })),
-  tls: () => null,
+  client: (from) => sqlClient(from, client),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
   promote: (drill) => {

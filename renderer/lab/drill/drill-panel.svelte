@@ -92,7 +92,7 @@
         <Button small kind="primary" icon={RotateCw} onclick={() => void drills.retry()}>{words.retry}</Button>
       {/if}
       {#if drills.remedy !== null}
-        <Button small icon={tasks.icon(drills.remedy.action)} onclick={() => void drills.restore()}>
+        <Button small icon={tasks.icon(drills.remedy.action)} onclick={() => void drills.repair()}>
           {drills.remedy.title}
         </Button>
       {/if}

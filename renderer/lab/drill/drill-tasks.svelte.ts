@@ -127,10 +127,10 @@ export class DrillTasks {
   }
 
   /** Repairs the broken node. */
-  async restore(): Promise<void> {
+  async repair(): Promise<void> {
     const id = this.#run?.id;
     if (id === undefined) return;
-    const started = await this.shell.attempt(this.lab.client.call('drill.restore', { runId: id }));
+    const started = await this.shell.attempt(this.lab.client.call('drill.repair', { runId: id }));
     if (started !== undefined) this.shell.follow(this.lab.name, started.runId, 'drill');
   }
 

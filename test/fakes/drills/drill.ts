@@ -4,8 +4,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../shared/replicas.ts';
 import type { Task } from '../../../electron/steps/step.ts';
 import { Canary } from '../../../electron/drills/canary.ts';
-import { ovsdbProtocol } from '../../../electron/drills/canary-protocol.ts';
 import { Drill } from '../../../electron/drills/drill.ts';
+import { workloads } from '../../../electron/products/ovn/client/workloads.ts';
 import type { TestServers } from './servers.ts';
 
 /**
@@ -56,7 +56,7 @@ export function openDrill(
   let arrive: (name: string, node: string, at: number | null) => void = () => {};
   const breakNode = vi.fn(() => Promise.resolve(servers.of(target).die()));
   const remedy = [{ on: 'engine', line: `docker start a-${target}` }];
-  const restore = vi.fn(() => Promise.resolve());
+  const repair = vi.fn(() => Promise.resolve());
   const release = vi.fn();
   const drill = new Drill(
     {
@@ -74,22 +74,13 @@ export function openDrill(
         remedy: { by: 'start', lines: remedy },
       },
       rejoining: () => [],
+      moves: workloads.movesFrom(before, target),
       asked: { fault, target: 'leader', restore: false, limit },
     },
     {
       id: 'd1',
       now: Date.now,
-      canary: (hooks) =>
-        new Canary({
-          ...hooks,
-          drill: 'd1',
-          remotes:
-            holder === undefined
-              ? servers.all.map(({ name }) => ({ address: name, node: name }))
-              : [{ address: 'tcp:10.0.0.100:6641', node: null }],
-          protocol: ovsdbProtocol('OVN_Northbound', ({ address }) => servers.of(holder?.() ?? address).connect()),
-          now: Date.now,
-        }),
+      canary: (hooks) => new Canary({ ...hooks, drill: 'd1', client: servers.client(holder), now: Date.now }),
       watch: (onView, onGone) => {
         end = onGone;
         sendView = (view) => {
@@ -104,7 +95,7 @@ export function openDrill(
         return () => (arrive = () => {});
       },
       path: null,
-      restore,
+      repair,
       release,
     },
   );
@@ -117,7 +108,7 @@ export function openDrill(
     notes,
     remedy,
     breakNode,
-    restore,
+    repair,
     release,
     abort,
     see: (view: LabView) => sendView(view),

@@ -1,4 +1,6 @@
 import type { Json, TextStream } from '../../../shared/ovsdb/session.ts';
+import { connectOvsdb } from '../../../electron/products/ovn/client/connection.ts';
+import type { TestClient } from '../../../electron/recipes/test-client.ts';
 
 export interface StoredRow {
   readonly [id: string]: string;
@@ -27,6 +29,17 @@ export class TestServers {
     const server = this.#servers.get(name);
     if (server === undefined) throw new Error(`no server ${name}`);
     return server;
+  }
+
+  /** A client that knows all servers. @param holder returns the server with a moving address, which is then the only one it knows */
+  client(holder?: () => string): TestClient {
+    return {
+      remotes:
+        holder === undefined
+          ? this.all.map(({ name }) => ({ address: name, node: name }))
+          : [{ address: 'tcp:10.0.0.100:6641', node: null }],
+      connect: ({ address }, events) => connectOvsdb(address, this.of(holder?.() ?? address).connect(), events),
+    };
   }
 
   /** Changes the leader. Null: there is none. */

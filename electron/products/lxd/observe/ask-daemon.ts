@@ -7,6 +7,7 @@ export interface Question {
   readonly path: string;
   /** Sent as JSON with POST. Without a body the request is a GET. */
   readonly body?: unknown;
+  readonly method?: 'DELETE';
   /** Milliseconds until the complete response must have arrived. */
   readonly timeout: number;
 }
@@ -24,7 +25,7 @@ export async function askDaemon(sockets: NodeSockets, socket: string, question: 
     const sent = request(
       {
         path,
-        method: body === undefined ? 'GET' : 'POST',
+        method: question.method ?? (body === undefined ? 'GET' : 'POST'),
         headers: { host: 'unix', connection: 'close', 'content-type': 'application/json' },
         createConnection: () => sockets.stream(socket),
       },
@@ -46,7 +47,7 @@ export async function askDaemon(sockets: NodeSockets, socket: string, question: 
   return readAnswer(answer);
 }
 
-/** `metadata` of a response. @throws LabError 'source/unreadable' */
+/** `metadata` of a response. @throws LabError 'source/unreadable'; if the daemon refused, with the HTTP status as detail */
 export function readAnswer(answer: string): unknown {
   let value: unknown = null;
   try {
@@ -56,6 +57,11 @@ export function readAnswer(answer: string): unknown {
   }
   if (typeof value !== 'object' || value === null || !('type' in value))
     throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.', { detail: answer });
-  if (value.type === 'error') throw new LabError('source/unreadable', 'error' in value ? String(value.error) : '');
+  if (value.type === 'error')
+    throw new LabError(
+      'source/unreadable',
+      'error' in value ? String(value.error) : '',
+      'error_code' in value ? { detail: String(value.error_code) } : {},
+    );
   return 'metadata' in value ? value.metadata : null;
 }

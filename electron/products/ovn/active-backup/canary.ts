@@ -1,9 +1,10 @@
 import { followers } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand } from '../../../steps/step.ts';
-import { placeOf } from '../../../recipes/lab-objects.ts';
 import type { Canary, DrillRequest } from '../../../recipes/recipe.ts';
 import { on } from '../../../recipes/commands.ts';
+import { northboundClient } from '../client/test-client.ts';
+import { workloads } from '../client/workloads.ts';
 import {
   control,
   databases,
@@ -21,10 +22,8 @@ import { activeNodes, reaches } from './server-state.ts';
 /** Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an operator. */
 export const canary: Canary = {
   database: 'nb',
-  schema: 'OVN_Northbound',
-  remotes: ({ subnets, nodes }) =>
-    nodes.map((node) => ({ address: `tcp:${placeOf(node, subnets).address['mgmt']}:6641`, node })),
-  tls: () => null,
+  client: (from) => northboundClient(from, null),
+  workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
   startServer: startWithSavedOptions,
   promote: (drill) => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
-import { CanaryLink } from './connection.ts';
+import { connectOvsdb } from './connection.ts';
 
 test('accepts the news of a new leader at any moment while the connection is set up', async () => {
   let send: (message: Json) => void = () => {};
@@ -17,12 +17,10 @@ test('accepts the news of a new leader at any moment while the connection is set
     queueMicrotask(() => sendUpdates(times - 1));
   };
   const row = { name: 'OVN_Northbound', model: 'clustered', leader: false, connected: true };
-  const link = new CanaryLink({
-    remote: { address: 'tcp:10.0.0.1:6641', node: 'node-1' },
-    schema: 'OVN_Northbound',
-    now: Date.now,
-    onChange: () => {},
-    stream: {
+  const roles: unknown[] = [];
+  const link = connectOvsdb(
+    'tcp:10.0.0.1:6641',
+    {
       write: (text) => {
         const { id, method } = JSON.parse(text) as { id: number; method: string };
         queueMicrotask(() => {
@@ -34,8 +32,9 @@ test('accepts the news of a new leader at any moment while the connection is set
       onClose: () => {},
       close: () => {},
     },
-  });
-  await expect.poll(() => link.leadsSince).not.toBeNull();
+    { serves: (role) => roles.push(role), arrived: () => {}, ended: () => {} },
+  );
+  await expect.poll(() => roles).toContain('leader');
   expect(thrown).toEqual([]);
   link.close();
 });

@@ -4,23 +4,17 @@ import type { Json } from '../../../../shared/ovsdb/session.ts';
 
 /**
  * The canary's rows are in table `DNS` of OVN_Northbound (ovn-nb(5)), and are found by their `external_ids`.
- * - Why this table: it is a root table, so its rows stay even if nothing refers to them. northd only passes on
- * rows that a logical
- * switch refers to, so nothing reaches the Southbound database or a chassis. Rows of `Address_Set` would. Also,
- * none of the
- * product's lists shows this table.
- * - Why one row per write and not a counter: so that we can say which writes were lost.
- * - A write is only accepted if another row, the mark, exists. The drill removes the mark at its end, so that a
- * paused server which resumes
- * later refuses the writes that are still in its input.
+ * It is a root table, so its rows stay even if nothing refers to them. northd only passes on rows that a logical
+ * switch refers to, so nothing reaches the Southbound database or a chassis. Also, none of the product's lists shows
+ * this table.
  */
 const table = 'DNS';
 const key = 'quorate-canary';
 
-const ids = (drill: string, n: string): Json => [
+const ids = (series: string, n: string): Json => [
   'map',
   [
-    [key, drill],
+    [key, series],
     ['n', n],
   ],
 ];
@@ -29,48 +23,46 @@ const having = (...entries: readonly (readonly [string, string])[]): Json => [
   ['external_ids', 'includes', ['map', entries]],
 ];
 
-export const insertMark = (drill: string): Json => ({ op: 'insert', table, row: { external_ids: ids(drill, mark) } });
+export const insertMark = (series: string): Json => ({ op: 'insert', table, row: { external_ids: ids(series, mark) } });
 
 /** One write. Refused with `timed out` if the mark does not exist. */
-export const writeRow = (drill: string, n: number): readonly Json[] => [
+export const writeRow = (series: string, n: number): readonly Json[] => [
   {
     op: 'wait',
     table,
     timeout: 0,
-    where: having([key, drill], ['n', mark]),
+    where: having([key, series], ['n', mark]),
     columns: ['external_ids'],
     until: '!=',
     rows: [],
   },
-  { op: 'insert', table, row: { external_ids: ids(drill, String(n)) } },
+  { op: 'insert', table, row: { external_ids: ids(series, String(n)) } },
 ];
 
 /** Finds the row of a write. */
-export const seekRow = (drill: string, n: number): Json => ({
+export const seekRow = (series: string, n: number): Json => ({
   op: 'select',
   table,
-  where: having([key, drill], ['n', String(n)]),
+  where: having([key, series], ['n', String(n)]),
   columns: ['_uuid'],
 });
 
 export const selectAll = (): Json => ({ op: 'select', table, where: [], columns: ['external_ids'] });
 
-export const deleteRows = (drill: string): Json => ({ op: 'delete', table, where: having([key, drill]) });
+export const deleteRows = (series: string): Json => ({ op: 'delete', table, where: having([key, series]) });
 
-/** The numbers of the writes found, by drill. @param rows of {@link selectAll} */
-export function readRows(rows: Json): ReadonlyMap<string, ReadonlySet<number>> {
-  const found = new Map<string, Set<number>>();
-  for (const row of Array.isArray(rows) ? (rows as readonly Json[]) : []) {
-    const entries = stringMap((row as { external_ids?: Json }).external_ids);
-    const drill = entries.get(key);
-    if (drill === undefined) continue;
-    const numbers = found.get(drill) ?? new Set();
-    found.set(drill, numbers);
-    const n = Number(entries.get('n'));
-    if (Number.isInteger(n)) numbers.add(n);
-  }
-  return found;
+/** The rows of a `select`. */
+export function rowsIn(result: Json | undefined): readonly { readonly external_ids?: Json }[] {
+  return (result as { rows?: readonly { external_ids?: Json }[] } | undefined)?.rows ?? [];
 }
+
+/** The series and number of each of the canary's rows. @param result of {@link selectAll} */
+export const recordsIn = (result: Json | undefined) =>
+  rowsIn(result).flatMap((row) => {
+    const entries = stringMap(row.external_ids);
+    const series = entries.get(key);
+    return series === undefined ? [] : [[series, entries.get('n')] as const];
+  });
 
 /**
  * The results of a transaction (RFC 7047 section 4.1.3).

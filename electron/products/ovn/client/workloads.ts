@@ -1,11 +1,67 @@
-import type { GatewayView, LabView } from '../../../../shared/model/lab.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { Fault } from '../../../../shared/model/drill.ts';
+import type { GatewayView, LabView, LogicalPortView } from '../../../../shared/model/lab.ts';
+import type { PingEndpoints, Workloads } from '../../../recipes/workloads.ts';
+
+/** Drills ping between logical ports, and wait until the Southbound names another chassis for each gateway. */
+export const workloads: Workloads = {
+  targets: { gateway: gatewayNode },
+  ping: choosePingEndpoints,
+  movesFrom: (view, broken) =>
+    gatewaysOn(view, broken).map(({ port }) => ({
+      kind: 'gateway',
+      name: port,
+      nodeIn: ({ logical }) => logical.gateways?.find((one) => one.port === port)?.node,
+    })),
+};
 
 /** The gateways on a node that another chassis can take over. */
-export const gatewaysOn = ({ logical }: LabView, node: string): readonly GatewayView[] =>
+const gatewaysOn = ({ logical }: LabView, node: string): readonly GatewayView[] =>
   logical.gateways?.filter((one) => one.node === node && one.standby.length > 0) ?? [];
 
-/** Null once the Southbound names another node than the broken one for each of these gateway ports. */
-export function gatewayLeft({ logical }: LabView, ports: readonly string[], broken: string): string | null {
-  const stays = logical.gateways?.find(({ port, node }) => ports.includes(port) && (node === null || node === broken));
-  return stays === undefined ? null : `The gateway ${stays.port} has not moved yet.`;
+function gatewayNode({ name, logical }: LabView, fault: Fault): string {
+  const refuse = (message: string, field: string) => new LabError('input/invalid', message, { field });
+  if (fault === 'process') throw refuse('A gateway does not move when only a database server is killed.', 'fault');
+  const active = logical.gateways?.filter(({ node }) => node !== null) ?? [];
+  const node = active.find(({ standby }) => standby.length > 0)?.node ?? null;
+  if (node !== null) return node;
+  throw refuse(
+    active.length === 0 ? `${name} has no active gateway.` : 'No other chassis could take over the gateway.',
+    'target',
+  );
 }
+
+/**
+ * Chooses the ports to ping between: on both sides of a gateway of the broken node, otherwise on one switch. Both are on running nodes other than
+ * the broken one.
+ * @param first the node to ping from, if it has a port
+ */
+function choosePingEndpoints(view: LabView, target: string, first: string): PingEndpoints | null {
+  const { logical, nodes } = view;
+  const runs = (name: string | null) =>
+    name !== target && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
+  const ports = logical.ports
+    .filter((port) => port.type === '' && port.up === true && runs(port.node) && addressOf(port) !== undefined)
+    // `ping` needs an interface with the name of the port.
+    .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
+    .toSorted((a, b) => Number(b.node === first) - Number(a.node === first));
+  const routerOf = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
+  const links = logical.ports.filter(({ type }) => type === 'router');
+  const throughGateways = gatewaysOn(view, target).flatMap(({ port }) => {
+    const outside = links.find(({ peer }) => peer === port)?.parent;
+    const inside = links.filter(({ peer }) => peer !== port && routerOf(peer) === routerOf(port));
+    return inside.map(({ parent }) => [parent, outside]);
+  });
+  for (const [one, other] of [...throughGateways, ...ports.map(({ parent }) => [parent, parent])])
+    for (const from of ports.filter(({ parent }) => parent === one)) {
+      const to = ports.find(({ parent, node }) => parent === other && node !== from.node);
+      if (to !== undefined)
+        return {
+          from: { port: from.name, node: from.node ?? '' },
+          to: { port: to.name, address: addressOf(to) ?? '' },
+        };
+    }
+  return null;
+}
+
+const addressOf = ({ addresses }: LogicalPortView) => / (\d+\.\d+\.\d+\.\d+)(?: |$)/.exec(addresses[0] ?? '')?.[1];

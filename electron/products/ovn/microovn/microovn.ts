@@ -5,7 +5,6 @@ import { MembersWatch } from './observe/members-watch.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { demoParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../info.ts';
 import { untilEnded } from '../../../recipes/commands.ts';
-import { placeOf } from '../../../recipes/lab-objects.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
@@ -16,6 +15,8 @@ import { addSteps, removeSteps } from './resize.ts';
 import { logs } from './logs.ts';
 import { ovsdbRaft } from '../traits.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
+import { northboundClient } from '../client/test-client.ts';
+import { workloads } from '../client/workloads.ts';
 
 const cluster = {
   id: 'cluster',
@@ -96,14 +97,13 @@ const sources: OvnSources = {
 /** A client has the addresses of all servers, and writes to the leader, with the certificate of its own node. */
 const canary: Canary = {
   database: northbound.id,
-  schema: 'OVN_Northbound',
-  remotes: ({ subnets, nodes }) =>
-    nodes.map((node) => ({ address: `ssl:${placeOf(node, subnets).address['mgmt']}:6641`, node })),
-  tls: () => ({
-    certificate: `${common}/data/pki/client-cert.pem`,
-    key: `${common}/data/pki/client-privkey.pem`,
-    authority: `${common}/data/pki/cacert.pem`,
-  }),
+  client: (from) =>
+    northboundClient(from, {
+      certificate: `${common}/data/pki/client-cert.pem`,
+      key: `${common}/data/pki/client-privkey.pem`,
+      authority: `${common}/data/pki/cacert.pem`,
+    }),
+  workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${common}/run/ovn/ovnnb_db.pid`] }),
 };
 

@@ -8,6 +8,7 @@ import { label } from '../../../engines/labels.ts';
 import { ledger } from '../../../steps/ledger.ts';
 import type { Step } from '../../../steps/step.ts';
 import type { Lab } from '../../../recipes/recipe.ts';
+import { dialledBy } from '../../../../test/fakes/drills/dialled.ts';
 import { missingPromotion } from './health.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 
@@ -231,17 +232,9 @@ describe('a lab behind a balancer', () => {
   it('has drills that write through the balancer', () => {
     const { canary } = ovnPacemaker;
     const request = requestFor();
-    const drill = {
-      request,
-      subnets,
-      image: 'tag',
-      ...present(),
-      view: viewOf(members),
-      nodes: members,
-      target: 'node-1',
-      fault: 'kill' as const,
-    };
-    expect(canary?.remotes(drill)).toEqual([{ address: 'tcp:172.28.0.100:6641', node: null }]);
+    expect(dialledBy(ovnPacemaker, { request, subnets, nodes: members, node: 'node-2' })).toEqual([
+      'peer:tcp:172.28.0.100:6641',
+    ]);
     expect(canary?.way?.(request)).toBe('haproxy');
     expect(canary?.way?.(requestFor({ address: 'vip' }))).toBe('vip');
   });

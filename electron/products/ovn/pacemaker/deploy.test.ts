@@ -15,6 +15,7 @@ import {
   starts,
   viewOf,
 } from '../../../../test/fakes/products/pacemaker-plans.ts';
+import { dialledBy } from '../../../../test/fakes/drills/dialled.ts';
 
 describe('the deploy of a new lab', () => {
   it('uses the commands from the documentation of pcs and OVN, in the syntax of pcs 0.11', () => {
@@ -115,8 +116,10 @@ describe('the deploy of a new lab', () => {
     expect(waits?.kind === 'wait' && waits.script?.[1]?.words.join(' ')).toBe(
       'ovsdb-client --private-key=/etc/ovn/node-1-privkey.pem --certificate=/etc/ovn/node-1-cert.pem --ca-cert=/etc/ovn/cacert.pem --timeout=60 wait ssl:172.28.0.100:6641 OVN_Northbound connected',
     );
-    expect(ovnPacemaker.canary?.tls(asked, 'node-2')).toMatchObject({ key: '/etc/ovn/node-2-privkey.pem' });
-    expect(ovnPacemaker.canary?.tls(requestFor({ sb_master_protocol: 'ssl' }), 'node-2')).toBeNull();
+    const from = { subnets: { mgmt: '172.28.0' }, nodes: [], node: 'node-2' };
+    expect(dialledBy(ovnPacemaker, { ...from, request: asked }).join()).toContain(' /etc/ovn/node-2-privkey.pem ');
+    const plain = requestFor({ sb_master_protocol: 'ssl' });
+    expect(dialledBy(ovnPacemaker, { ...from, request: plain })).toEqual(['peer:tcp:172.28.0.100:6641']);
   });
 
   it.each([

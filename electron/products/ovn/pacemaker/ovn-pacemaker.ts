@@ -20,6 +20,8 @@ import { logs } from './logs.ts';
 import { ovsdbSync } from '../traits.ts';
 import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
 import { pacemakerWarnings } from './warning-codes.ts';
+import { northboundClient } from '../client/test-client.ts';
+import { workloads } from '../client/workloads.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
@@ -68,13 +70,14 @@ const info: Omit<RecipeInfo, 'flows'> = {
 /** Clients only know one address, which moves. */
 const canary: Canary = {
   database: northbound.id,
-  schema: 'OVN_Northbound',
-  remotes: ({ request, subnets }) => {
-    const settings = settingsOf(request);
-    return [{ address: remotes(masterIp({ mgmt: '', underlay: '', ...subnets }, settings), settings).nb, node: null }];
+  client: (from) => {
+    const settings = settingsOf(from.request);
+    const address = remotes(masterIp({ mgmt: '', underlay: '', ...from.subnets }, settings), settings).nb;
+    const tls = from.request.settings['nb_master_protocol'] === 'ssl' ? certificateOf(from.node) : null;
+    return northboundClient(from, tls, address);
   },
+  workloads,
   way: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),
-  tls: ({ settings }, node) => (settings['nb_master_protocol'] === 'ssl' ? certificateOf(node) : null),
   killServer: (node) => on(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 

@@ -2,8 +2,8 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Step } from '../../../steps/step.ts';
 import type { OvnPlace } from '../info.ts';
 import { authority, certificateSteps } from '../raft/tls.ts';
-import type { Tls } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
+import type { Tls } from '../client/test-client.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /** Links to each node's own certificate. They have the same names on all nodes, because the resource has one set of parameters. */

@@ -11,7 +11,6 @@ import {
   southbound,
   switchPrivileges,
 } from '../info.ts';
-import { placeOf } from '../../../recipes/lab-objects.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
@@ -21,6 +20,8 @@ import { addSteps, removeSteps } from './resize.ts';
 import { hasServers } from './servers.ts';
 import { ovnLogs } from '../logs.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
+import { northboundClient } from '../client/test-client.ts';
+import { workloads } from '../client/workloads.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-raft',
@@ -73,20 +74,12 @@ const info: Omit<RecipeInfo, 'flows'> = {
 /** A client of OVN has the addresses of all servers, and writes to the leader. */
 const canary: Canary = {
   database: northbound.id,
-  schema: 'OVN_Northbound',
-  remotes: ({ request, subnets, nodes }) =>
-    nodes.map((node) => ({
-      address: `${readSettings(request).transport}:${placeOf(node, subnets).address['mgmt']}:6641`,
-      node,
-    })),
-  tls: (request, node) =>
-    readSettings(request).transport === 'tcp'
-      ? null
-      : {
-          certificate: `/etc/ovn/${node}-cert.pem`,
-          key: `/etc/ovn/${node}-privkey.pem`,
-          authority: '/etc/ovn/cacert.pem',
-        },
+  client: (from) => {
+    const files = `/etc/ovn/${from.node}`;
+    const tls = { certificate: `${files}-cert.pem`, key: `${files}-privkey.pem`, authority: '/etc/ovn/cacert.pem' };
+    return northboundClient(from, readSettings(from.request).transport === 'tcp' ? null : tls);
+  },
+  workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
 

@@ -1,0 +1,35 @@
+import { placeOf } from '../../../recipes/lab-objects.ts';
+import type { ClientNode, Remote, TestClient } from '../../../recipes/test-client.ts';
+import { connectOvsdb, schema } from './connection.ts';
+import { deleteRows } from './rows.ts';
+
+/** Absolute paths in a node. */
+export interface Tls {
+  readonly certificate: string;
+  readonly key: string;
+  readonly authority: string;
+}
+
+/**
+ * A client of the Northbound database.
+ * @param tls the client's files in its node; null for plain TCP
+ * @param address the one address that clients know. Without it they know all servers
+ */
+export function northboundClient(from: ClientNode, tls: Tls | null, address?: string): TestClient {
+  const { sockets, subnets, nodes } = from;
+  const transport = tls === null ? 'tcp' : 'ssl';
+  const remotes =
+    address === undefined
+      ? nodes.map((node) => ({ address: `${transport}:${placeOf(node, subnets).address['mgmt']}:6641`, node }))
+      : [{ address, node: null }];
+  const files = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
+  const pathOf = (remote: Remote) => `peer:${remote.address}${files}`;
+  return {
+    remotes,
+    connect: (remote, events) => connectOvsdb(remote.address, sockets.open(pathOf(remote)), events),
+    cleanUpIfKilled: (series) => {
+      const request = { id: 'clean-up', method: 'transact', params: [schema, ...series.map(deleteRows)] };
+      sockets.leave(JSON.stringify(request), remotes.map(pathOf));
+    },
+  };
+}
