@@ -89,6 +89,7 @@ async function hint(facts: Partial<DrillView>): Promise<string> {
 test('prints how to repair the node: with one quorate command if there is one, else with all commands', async () => {
   const remedy = [{ on: 'engine', line: 'docker start a-node-1' }];
   expect(await hint({ restored: true, remedy })).toBe('');
+  expect(await hint({ fault: 'cut', remedy })).toContain('`quorate reconnect ');
   expect(await hint({ remedy: [] })).toBe('');
   expect(await hint({ remedy })).toBe('node-1 is still broken: `quorate start a node-1` brings it back.\n');
   const demote = { on: 'node-1', line: 'demote' };

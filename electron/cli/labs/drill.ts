@@ -1,6 +1,5 @@
 import { drillLimit, faults, returnsActive, type DrillView, type Fault } from '../../../shared/model/drill.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeAction } from '../../../shared/rpc/rpc.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { confirm, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
@@ -13,10 +12,11 @@ export interface DrillOptions {
   readonly limit: string;
 }
 
-const remedies: Readonly<Record<Fault, NodeAction | null>> = {
+/** The command that undoes each fault. */
+const remedies: Readonly<Record<Fault, string | null>> = {
   kill: 'start',
   pause: 'resume',
-  cut: 'restore',
+  cut: 'reconnect',
   process: null,
 };
 

@@ -23,6 +23,6 @@ function changes(before: NodeView, after: NodeView): readonly string[] {
     else if (after.state === 'paused') verbs.push('pause');
     else if (after.state === 'running') verbs.push(before.state === 'paused' ? 'resume' : 'start');
   }
-  if (before.cut !== after.cut) verbs.push(after.cut ? 'cut' : 'restore');
+  if (before.cut !== after.cut) verbs.push(after.cut ? 'cut' : 'reconnect');
   return verbs;
 }
