@@ -47,6 +47,8 @@ it('writes out control characters in results, in JSON and in errors', async () =
 
 it.each([
   ['status', 'Did you mean `quorate list` or `quorate inspect`?'],
+  ['ps', 'Did you mean `quorate list` or `quorate inspect`?'],
+  ['ssh', 'Did you mean `quorate shell`?'],
   ['rm', 'Did you mean `quorate destroy`?'],
   ['version', 'Did you mean `quorate --version`?'],
   ['snapshot create', 'Did you mean `quorate snapshot take`?'],

@@ -17,17 +17,6 @@ const actionHelp: Readonly<Record<NodeAction, string>> = {
   restore: 'reconnect nodes to their networks, with the same addresses',
 };
 
-const drillHelp = `
-A test client, the canary, writes to the database every 200 ms. Once its writes succeed, the node is broken. The result has the last good write
-before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault.
-The drill ends when writes work again and the roles are stable, or at the limit. Then it removes the canary's rows.
-
-Faults: kill, pause, cut (disconnect from the networks), process (kill only the database server).
-
-Examples:
-  quorate drill ovn-raft-1 --fault kill --target leader --restore
-  quorate drill microovn-1 --fault pause --target node-2 --json`;
-
 /** Adds the commands that break and repair nodes and links. */
 export function addFaultVerbs(program: Command, runner: Runner): void {
   for (const action of Object.keys(actionHelp) as NodeAction[])
@@ -71,7 +60,6 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .option('--restore', 'bring the node back at the end, and check the writes again')
     .option('--limit <seconds>', 'end the drill after this time, even if writes still fail', String(drillLimit.usual))
     .addOption(json())
-    .addHelpText('after', drillHelp)
     .action((lab: string, options: Options<DrillOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.drill(cli, lab, options)),
     );

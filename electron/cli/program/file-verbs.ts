@@ -3,20 +3,6 @@ import type { FilesOptions } from '../labs/files.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
-const validateHelp = `
-Creates nothing and needs no container engine. Exit codes: 0 no mistakes, 2 the file has some.`;
-
-const filesHelp = `
-A single file, or the file of one node, is printed unchanged. Several files are printed as one YAML stream. Secrets are not stored, so the files
-contain $TOKEN, $PASSWORD or $CERTIFICATE instead.
-
-Examples:
-  quorate preseed lxd-1                                all preseeds of an LXD lab
-  quorate preseed lxd-1 --node node-2                  the preseed of node-2
-  quorate preseed lxd-1 bootstrap.yaml > boot.yaml     save both preseeds, and deploy the same lab again:
-  quorate preseed lxd-1 join.yaml > join.yaml
-  quorate deploy lxd --set-file bootstrapPreseed=boot.yaml --set-file joinPreseed=join.yaml`;
-
 /** Adds the commands that check, play and print files. */
 export function addFileVerbs(program: Command, runner: Runner): void {
   addWalkthroughVerbs(program, runner);
@@ -25,7 +11,6 @@ export function addFileVerbs(program: Command, runner: Runner): void {
     .description('check a lab file, a preseed or a walkthrough, and print every mistake with its line')
     .argument('<file>')
     .addOption(json())
-    .addHelpText('after', validateHelp)
     .action((file: string, options: Options<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.validate(cli, file)),
     );
@@ -45,7 +30,6 @@ export function addFileVerbs(program: Command, runner: Runner): void {
     .argument('[file]', 'the name of one file')
     .option('--node <node>', 'only the files of this node')
     .addOption(json())
-    .addHelpText('after', filesHelp)
     .action((lab: string, file: string | undefined, options: Options<FilesOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.files(cli, lab, file, options)),
     );

@@ -2,14 +2,6 @@ import { Option, type Command } from 'commander';
 import type { TraceOptions } from '../labs/network.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 
-const traceHelp = `
-Without --tcp or --udp the packet is a ping. The exit code is 0 if it is delivered, and 1 if not. With --send, the real packet must arrive, too.
-
-Examples:
-  quorate trace demo vm1 vm2
-  quorate trace demo web-1 db-1 --tcp 5432 --send
-  quorate trace demo web-1 203.0.113.1`;
-
 /** Adds `quorate trace` and `quorate graph`. */
 export function addNetworkVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   program
@@ -23,7 +15,6 @@ export function addNetworkVerbs(program: Command, runner: Pick<Runner, 'withWork
     .option('--send', 'also send a real packet, and compare')
     .option('-v, --verbose', 'also print the command and output of ovn-trace')
     .addOption(json())
-    .addHelpText('after', traceHelp)
     .action((lab: string, from: string, to: string, options: Options<TraceOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.trace(cli, { lab, from, to }, options)),
     );
@@ -31,9 +22,8 @@ export function addNetworkVerbs(program: Command, runner: Pick<Runner, 'withWork
     .command('graph')
     .description('print the switches, routers and ports of OVN as a graph')
     .argument('<lab>')
-    .addOption(new Option('--format <format>').choices(['dot', 'mermaid', 'json']).default('dot'))
+    .addOption(new Option('--format <format>', 'the format').choices(['dot', 'mermaid', 'json']).default('dot'))
     .addOption(json())
-    .addHelpText('after', '\nExample:\n  quorate graph demo | dot -Tsvg > network.svg')
     .action((lab: string, options: Options<{ format: string }>) =>
       runner.withWorkbench(wantsJson(options) || options.format === 'json', (cli, verbs) =>
         verbs.graph(cli, lab, options.format),

@@ -1,21 +1,13 @@
 import { Command } from 'commander';
 import { addFaultVerbs } from './fault-verbs.ts';
 import { addFileVerbs } from './file-verbs.ts';
+import { exampleLines, guides, type Guide } from './guides.ts';
 import { addLabVerbs } from './lab-verbs.ts';
 import { addMachineVerbs } from './machine-verbs.ts';
 import { addNetworkVerbs } from './network-verbs.ts';
 import { explainMistakes } from './usage.ts';
 import type { Runner } from './verb-parts.ts';
 import { addWorkVerbs } from './work-verbs.ts';
-
-const examples = `
-Examples:
-  quorate deploy ovn-raft --name demo     a cluster of three nodes
-  quorate kill demo node-1                break it
-  quorate inspect demo                    see who leads now
-  quorate destroy demo                    remove it
-
-\`quorate COMMAND --help\` describes a command.`;
 
 /** Defines all commands of the command line, in the groups of its help. */
 export function createProgram(runner: Runner, version: string): Command {
@@ -30,7 +22,24 @@ export function createProgram(runner: Runner, version: string): Command {
   addFaultVerbs(program.commandsGroup('Break and repair:'), runner);
   addFileVerbs(program.commandsGroup('Files and walkthroughs:'), runner);
   addMachineVerbs(program.commandsGroup('This machine:'), runner);
-  program.helpCommand('help [command]', 'describe a command').addHelpText('after', examples);
-  explainMistakes(program);
+  program.helpCommand('help [command]', 'describe a command');
+  for (const { command, words } of commandsOf(program)) {
+    command.addHelpText('after', () => guideText(command, guides[words] ?? {}));
+    explainMistakes(command, `quorate ${words}`.trim());
+  }
   return program;
+}
+
+/** A command and all those below it, in the order of the help. `words` is what is typed after `quorate`, e.g. `member add`. */
+export function commandsOf(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
+  return [{ command, words }, ...command.commands.flatMap((one) => commandsOf(one, `${words} ${one.name()}`.trim()))];
+}
+
+function guideText(command: Command, guide: Guide): string {
+  const width = command.configureOutput().getOutHelpWidth?.() ?? 80;
+  const examples = exampleLines(guide).map((line) => `\n  ${line}`);
+  return [
+    ...(guide.notes ?? []).map((text) => `\n${command.createHelp().boxWrap(text, width)}`),
+    ...(examples.length === 0 ? [] : [`\nExamples:${examples.join('')}`]),
+  ].join('\n');
 }

@@ -1,23 +1,12 @@
 import type { Command } from 'commander';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
-const remoteHelp = `
-An administrator of the cluster creates a project with networks for labs, and a token for it (docs/hosts.md). The key for the cluster is generated on this
-computer, in a file that only you can read.
-
-Examples:
-  quorate remote add lab eyJjbGllbnRfbmFtZSI6…
-  quorate deploy ovn-raft --on incus:lab`;
-
 /** Not among the other verbs, because it loads TLS. */
 const remoteVerbs = () => import('../machine/remote.ts');
 
 /** Adds `quorate remote` with its subcommands. */
 export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
-  const remote = program
-    .command('remote')
-    .description('run labs on the machines of an Incus cluster')
-    .addHelpText('after', remoteHelp);
+  const remote = program.command('remote').description('run labs on the machines of an Incus cluster');
   remote
     .command('add')
     .description('get access to a cluster')

@@ -1,22 +1,9 @@
 import type { Command } from 'commander';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
-const snapshotHelp = `
-All nodes are paused for about a second and saved with their disks and data volumes. Virtual machines are saved with their memory, and
-resume where they left off. The memory of containers is not saved: a restored lab starts as after a power failure, with
-everything that was written to disk.
-
-Examples:
-  quorate snapshot take demo before-upgrade
-  quorate snapshot restore demo before-upgrade
-  quorate destroy demo --keep-snapshots          restore the lab later`;
-
 /** Adds `quorate snapshot` with its subcommands. */
 export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
-  const snapshot = program
-    .command('snapshot')
-    .description('save a whole lab, and restore it')
-    .addHelpText('after', snapshotHelp);
+  const snapshot = program.command('snapshot').description('save a whole lab, and restore it');
   snapshot
     .command('take')
     .description('save all nodes at the same moment')

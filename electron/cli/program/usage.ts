@@ -11,17 +11,19 @@ const synonyms: readonly (readonly [words: string, meant: string])[] = [
   ['log tail', 'logs'],
   ['check lint', 'validate'],
   ['disconnect partition isolate', 'cut'],
-  ['connect heal', 'reconnect'],
+  ['connect heal uncut', 'reconnect'],
+  ['run', 'deploy exec'],
+  ['backup checkpoint rollback revert', 'snapshot'],
+  ['scale grow join', 'member add'],
   ['ping traceroute path', 'trace'],
   ['topology network', 'graph'],
   ['unpause', 'resume'],
   ['promote failover action', 'do'],
 ];
 
-/** Gives mistakes in a command line the form of all other errors, in this command and those below it. */
-export function explainMistakes(command: Command, path = command.name()): void {
+/** Gives mistakes in a command line the form of all other errors. @param path e.g. `quorate member` */
+export function explainMistakes(command: Command, path: string): void {
   command.configureOutput({ outputError: (text, write) => write(errorText(text, command, path)) });
-  for (const one of command.commands) explainMistakes(one, `${path} ${one.name()}`);
 }
 
 function errorText(text: string, command: Command, path: string): string {

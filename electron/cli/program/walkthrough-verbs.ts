@@ -3,17 +3,11 @@ import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 import type { ImportOptions } from '../walkthroughs/import.ts';
 import type { RunOptions } from '../walkthroughs/run.ts';
 
-const help = `
-A walkthrough is one Markdown file. \`validate\` and \`run\` accept a file, or the name of a walkthrough that is part of Quorate.
-
-Exit codes of run: 0 everything worked, 1 a command or check did not, 2 the file has mistakes.`;
-
 /** Adds `quorate walkthrough` with its verbs. */
 export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const walkthrough = program
     .command('walkthrough')
-    .description('learn on a real lab, step by step, or write your own walkthroughs')
-    .addHelpText('after', help);
+    .description('learn on a real lab, step by step, or write your own walkthroughs');
   walkthrough
     .command('list')
     .description('list the built-in walkthroughs, with your progress')

@@ -5,24 +5,6 @@ import { exec } from '../nodes/exec.ts';
 import type { LogsOptions } from '../nodes/logs.ts';
 import { collect, json, keep, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
-const doHelp = `
-The output of the commands goes to stdout, progress to stderr. With --json, stdout is one JSON document with all steps. Actions that
-lose data ask first, unless you pass --yes. Lab files can run the same actions after a deploy:
-\`then: [{ do: ACTION, on: NODE, with: { key: value } }]\`. They also accept \`add-member\` and \`remove-member\`, which are
-\`quorate member add\` and \`quorate member remove\` on the command line.
-
-Examples:
-  quorate do lxd-1                                list the actions for this lab
-  quorate do lxd-1 max-voters --set value=5       change a setting
-  quorate do lxd-1 evacuate node-2                run an action on a node`;
-
-const logsHelp = `
-Times are in UTC. With --json, each line is one JSON object. Without --follow, the exit code is 1 if a log could not be read.
-
-Examples:
-  quorate logs demo --since 2m --level warning         what went wrong lately, on any node
-  quorate logs demo node-1 --file ovn-northd --follow  one log, as it is written`;
-
 /** Adds the commands for the work in a running lab. */
 export function addWorkVerbs(program: Command, runner: Runner): void {
   program
@@ -51,7 +33,6 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .option('--file <name>', 'only this log, e.g. ovn-northd')
     .addOption(new Option('--level <level>', 'only this level and more severe ones').choices([...logLevels]))
     .addOption(json())
-    .addHelpText('after', logsHelp)
     .action((lab: string, node: string | undefined, options: Options<LogsOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.logs(cli, lab, node, options)),
     );
@@ -73,7 +54,6 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .addOption(new Option('--keep', 'if the action fails, do not undo its steps'))
     .addOption(yes())
     .addOption(json())
-    .addHelpText('after', doHelp)
     .action((lab: string, action: string | undefined, node: string | undefined, options: Options<DoOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doAction(cli, lab, action, node, options)),
     );

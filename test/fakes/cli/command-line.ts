@@ -3,6 +3,12 @@ import type { Cli, EngineCli } from '../../../electron/cli/cli.ts';
 import { createProgram } from '../../../electron/cli/program/program.ts';
 import * as verbs from '../../../electron/cli/verbs.ts';
 
+/** The definitions of all commands. They parse their arguments, and then do nothing. */
+export function idleProgram() {
+  const nothing = () => Promise.resolve();
+  return createProgram({ withWorkbench: nothing, withEngine: nothing, print: () => {}, serve: nothing }, '0.0.0');
+}
+
 /**
  * Runs a command line on a backend of a test, in a terminal whose user answers every question with no.
  * @returns the exit code that the verb returned, or the error that it threw, and both outputs

@@ -1,0 +1,154 @@
+/** What `--help` and the reference say about a command, after its options. */
+export interface Guide {
+  /** Paragraphs. */
+  readonly notes?: readonly string[];
+  /** Command lines without `quorate`, each with what it does. */
+  readonly examples?: Readonly<Record<string, string>>;
+}
+
+/** By the words of the command after `quorate`. */
+export const guides: Readonly<Record<string, Guide>> = {
+  '': {
+    examples: {
+      'deploy ovn-raft --name demo': 'a cluster of three nodes',
+      'kill demo node-1': 'break it',
+      'inspect demo': 'see who leads now',
+      'destroy demo': 'remove it',
+    },
+    notes: ['`quorate COMMAND --help` describes a command.'],
+  },
+  recipes: { examples: { recipes: 'everything that you can deploy', 'recipes postgres': 'its settings and actions' } },
+  deploy: {
+    notes: [
+      'Progress goes to stderr, and the name of the lab to stdout. With `--json`, each line is one event of the deploy. Options override the lab file.',
+    ],
+    examples: {
+      'deploy microovn': 'with the defaults',
+      'deploy ovn-raft --name demo --nodes 5': 'with a name and five nodes',
+      'deploy lxd --set form=false': 'nodes that you join by hand',
+      'deploy demo.quorate.yaml --replace': 'from a lab file, once more',
+    },
+  },
+  list: {
+    notes: ['The state is `complete` if every node has joined. `quorate inspect` shows whether a lab is healthy.'],
+  },
+  inspect: {
+    notes: ['Waits until every node has responded or timed out. The exit code is 0 even if the lab is broken.'],
+    examples: { 'inspect demo': 'as tables', 'inspect demo --json | jq .headline': 'in a script' },
+  },
+  destroy: {
+    notes: ['Asks first if it runs in a terminal. Node images are kept.'],
+    examples: { 'destroy demo': 'one lab, with its snapshots', 'destroy --mine --yes': 'all your labs' },
+  },
+  finish: { examples: { 'finish demo': 'create only what is missing' } },
+  snapshot: {
+    notes: [
+      'All nodes are paused briefly and saved with their disks and data volumes. Virtual machines are saved with their memory, and resume where they left off. The memory of containers is not saved: a restored lab starts as after a power failure, with everything that was written to disk.',
+    ],
+    examples: {
+      'snapshot take demo before-upgrade': 'save the lab',
+      'snapshot restore demo before-upgrade': 'discard all changes since',
+      'destroy demo --keep-snapshots': 'restore the lab later',
+    },
+  },
+  shell: { examples: { 'shell demo node-1': 'Ctrl-D ends it' } },
+  exec: {
+    notes: ['Everything after the node belongs to the command. It gets no shell and no terminal.'],
+    examples: {
+      'exec demo node-1 ovn-nbctl show': 'one program',
+      "exec demo node-1 -- sh -c 'ps -e | wc -l'": 'a pipe on the node',
+    },
+  },
+  logs: {
+    notes: [
+      'Times are in UTC. With `--json`, each line is one JSON object. Without `--follow`, the exit code is 1 if a log could not be read.',
+    ],
+    examples: {
+      'logs demo --since 2m --level warning': 'what went wrong lately',
+      'logs demo node-1 --file ovn-northd -f': 'one log, as it is written',
+    },
+  },
+  events: {
+    notes: ['With `--json`, each line is one JSON object, with the keys that containerlab uses for its events.'],
+    examples: { 'events demo --json > events.jsonl': 'record a failover' },
+  },
+  do: {
+    notes: [
+      'The output of the commands goes to stdout, progress to stderr. With `--json`, stdout is one JSON document with all steps. Actions that lose data ask first, unless you pass `--yes`.',
+      'Lab files can run the same actions after a deploy: `then: [{ do: ACTION, on: NODE, with: { key: value } }]`. They also accept `add-member` and `remove-member`, which are `quorate member add` and `quorate member remove` on the command line.',
+    ],
+    examples: {
+      'do lxd-1': 'list the actions for this lab',
+      'do lxd-1 max-voters --set value=5': 'change a setting',
+      'do lxd-1 evacuate node-2': 'run an action on a node',
+    },
+  },
+  member: {
+    examples: { 'member add demo': 'one more node', 'member remove demo node-2 --force': 'a node that is dead' },
+  },
+  trace: {
+    notes: [
+      'Without `--tcp` or `--udp` the packet is a ping. The exit code is 0 if it is delivered, and 1 if not. With `--send`, the real packet must arrive, too.',
+    ],
+    examples: {
+      'trace demo vm1 vm2': 'a ping between two ports',
+      'trace demo web-1 db-1 --tcp 5432 --send': 'simulated, and for real',
+      'trace demo web-1 203.0.113.1': 'to an address outside',
+    },
+  },
+  graph: { examples: { 'graph demo | dot -Tsvg > network.svg': 'a picture, with Graphviz' } },
+  kill: { examples: { 'kill demo node-1': 'a power failure of one node', 'start demo node-1': 'bring it back' } },
+  cut: { examples: { 'cut demo node-1': 'it runs, but reaches no other node', 'reconnect demo node-1': 'undo it' } },
+  link: {
+    examples: {
+      'link demo node-1 node-2 --delay 200': 'a slow link',
+      'link demo node-1 node-2 --cut --one-way': 'node-2 receives nothing',
+      'link demo node-1 node-2': 'repair it',
+    },
+  },
+  drill: {
+    notes: [
+      "A test client, the canary, writes to the database every 200 ms. Once its writes succeed, the node is broken. The result has the last good write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault. The drill ends when writes work again and the roles are stable, or at the limit. Then it removes the canary's rows.",
+      'Faults: `kill`, `pause`, `cut` (disconnect from the networks), `process` (kill only the database server).',
+    ],
+    examples: {
+      'drill demo --restore': 'kill the leader, and bring it back',
+      'drill demo --fault pause --target node-2': 'freeze one node',
+    },
+  },
+  walkthrough: {
+    notes: [
+      'A walkthrough is one Markdown file. `validate` and `run` accept a file, or the name of a walkthrough that is part of Quorate.',
+      'Exit codes of `run`: 0 everything worked, 1 a command or check did not, 2 the file has mistakes.',
+    ],
+    examples: { 'walkthrough start first-lab': 'follow it in the app', 'walkthrough run mine.md': 'test your own' },
+  },
+  validate: {
+    notes: ['Creates nothing and needs no container engine. Exit codes: 0 no mistakes, 2 the file has some.'],
+    examples: { 'validate demo.quorate.yaml': 'before you deploy it' },
+  },
+  script: { examples: { 'script microovn > deploy.sh': 'what a deploy would run' } },
+  files: {
+    notes: [
+      'A single file, or the file of one node, is printed unchanged. Several files are printed as one YAML stream. Secrets are not stored, so the files contain `$TOKEN`, `$PASSWORD` or `$CERTIFICATE` instead.',
+    ],
+    examples: {
+      'files lxd-1 --node node-2': 'the preseed of node-2',
+      'files lxd-1 join.yaml > join.yaml': 'save a preseed',
+      'deploy lxd --set-file joinPreseed=join.yaml': 'use it for another lab',
+    },
+  },
+  remote: {
+    notes: [
+      'An administrator of the cluster creates a project with networks for labs, and a token for it (`docs/hosts.md`). The key for the cluster is generated on this computer, in a file that only you can read.',
+    ],
+    examples: { 'remote add lab TOKEN': 'once', 'deploy ovn-raft --on incus:lab': 'a lab on that cluster' },
+  },
+  completion: { examples: { 'completion bash >> ~/.bashrc': 'complete commands, labs and nodes with Tab' } },
+};
+
+/** The examples of a guide as lines for a shell, with aligned comments. */
+export function exampleLines({ examples = {} }: Guide): string[] {
+  const width = Math.max(...Object.keys(examples).map((line) => line.length));
+  return Object.entries(examples).map(([line, does]) => `quorate ${line.padEnd(width)}  # ${does}`);
+}
