@@ -13,19 +13,19 @@ export type ErrorCode =
   | 'engine/not-found' // the engine has no such object
   | 'engine/conflict' // the engine already has an object with this name
   | 'engine/subnet-taken' // the subnet overlaps with an existing network
-  | 'image/unavailable'
-  | 'image/build-failed'
-  | 'node/not-running'
+  | 'image/unavailable' // a node image is missing, and cannot be downloaded or built
+  | 'image/build-failed' // building a node image failed; `detail` has the end of the log
+  | 'node/not-running' // the node is stopped or paused
   | 'command/failed' // a command in a node ended with a non-zero exit code
-  | 'command/timeout'
+  | 'command/timeout' // a command in a node did not end in time
   | 'step/timeout' // a wait timed out; the message contains the last observation
   | 'lab/busy' // another run is changing this lab
   | 'source/unreadable' // the output of a program could not be parsed
   | 'source/silent' // a source did not respond in time
-  | 'auth/refused'
+  | 'auth/refused' // the access token is missing or wrong
   | 'door/closed' // the connection between page and backend was closed
-  | 'cancelled'
-  | 'internal';
+  | 'cancelled' // the user cancelled it, or answered a question with no
+  | 'internal'; // an unexpected error, usually a bug in Quorate
 
 /** A place in a text. Both numbers count from 1. */
 export interface TextPosition {

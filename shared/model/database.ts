@@ -1,7 +1,7 @@
 import type { Observed } from './lab.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
-/** How the copies of a database agree, and what its users call things. Code outside of `products/` knows a database only by this. */
+/** How the copies of a database agree, and what its users call things. */
 export interface Traits {
   /** `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager promotes another. */
   readonly decides: 'majority' | 'promotion';
@@ -9,7 +9,7 @@ export interface Traits {
   readonly label: string;
   readonly words: RoleWords;
   /**
-   * Every server reports the list of voters (`Replica.servers`), so the quorum is unknown without one, and a listed server that no node runs any
+   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that no node runs any
    * more is reported. Otherwise the replicas that vote are counted while there is no list.
    */
   readonly listsVoters?: true;
@@ -19,7 +19,7 @@ export interface Traits {
   readonly assignsVotes?: true;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
   readonly manager?: string;
-  /** Where `Sync.behind` or `Sync.lag` comes from, e.g. `compared row by row`. */
+  /** Where `sync.behind` or `sync.lag` of a replica comes from, e.g. `compared row by row`. */
   readonly lagSource?: string;
 }
 
@@ -35,7 +35,7 @@ export interface RoleWords {
   readonly term: string;
   /** The same with its preposition: `in term`, `on timeline`. */
   readonly inTerm: string;
-  /** The heading for `Replica.serverId`, e.g. `Server ID`. */
+  /** The heading for `serverId`, e.g. `Server ID`. */
   readonly id: string;
 }
 
@@ -51,7 +51,7 @@ export const raftWords: RoleWords = {
 
 /** A way to replicate. Each product defines its own in its `traits.ts`. */
 export interface Replication {
-  /** Its name for scripts, e.g. `dqlite`. Only the product itself compares it. */
+  /** How it replicates, for scripts, e.g. `dqlite`. Quorate itself decides by `traits`. */
   readonly protocol: string;
   readonly traits: Traits;
 }
@@ -60,6 +60,7 @@ export interface Replication {
 export interface DatabaseInfo extends Replication {
   /** E.g. `cluster`, `nb`, `sb`. Databases have the same order everywhere. */
   readonly id: string;
+  /** E.g. `OVN Northbound`. */
   readonly title: string;
   /** Short name on cards, e.g. `OVN NB`. */
   readonly short: string;
@@ -93,6 +94,7 @@ export type ReplicaKind =
  * `damaged`: its server cannot start.
  */
 export interface Impairment extends Advice {
+  /** The kind of the problem. */
   readonly cause: 'unreachable' | 'behind' | 'cannot-write' | 'offline' | 'blocked' | 'damaged';
   /** One sentence without a full stop, e.g. `node-2 cannot write: disk full`. */
   readonly message: string;
@@ -102,7 +104,7 @@ export interface Impairment extends Advice {
 
 /** Why clients cannot write to a database though one copy is active. */
 export interface Outage {
-  /** Without its full stop, e.g. `VirtualIP is on no node`. */
+  /** The reason, without a full stop, e.g. `VirtualIP is on no node`. */
   readonly why: string;
   /** Only some writes fail. */
   readonly partly?: true;
@@ -112,6 +114,7 @@ export interface Outage {
 
 /** The copy of one database on one node, as reported by that node. Unknown values are null. */
 export interface Replica extends Observed {
+  /** Short name of its node. */
   readonly node: string;
   readonly kind: ReplicaKind;
   /** The word of the software, e.g. `leader`, `follower`, `candidate`, `voter`, `stand-by`. Null while unknown. */
@@ -123,8 +126,11 @@ export interface Replica extends Observed {
   readonly status: string | null;
   /** Whether the server reports that it is connected to a majority (`_Server.Database.connected`). */
   readonly connected: boolean | null;
+  /** Whether it is the leader, or the copy that takes the writes. */
   readonly leads: boolean | null;
+  /** Whether it has a vote in elections. */
   readonly votes: boolean | null;
+  /** The Raft term, or what else counts the leaders (`traits.words.term`). */
   readonly term: number | null;
   /** Index of the last applied log entry. */
   readonly index: number | null;
@@ -134,6 +140,7 @@ export interface Replica extends Observed {
   readonly vote: string | null;
   /** Server id, short as printed, e.g. `a8c0`. */
   readonly serverId: string | null;
+  /** Id of the cluster that it belongs to, as printed. */
   readonly clusterId: string | null;
   /**
    * The engine has disconnected the node from the network of this address, so no peer can reach it, even if
@@ -149,6 +156,7 @@ export interface Replica extends Observed {
   readonly address: string | null;
   /** First and last entry of the log, as printed `[2, 1403]`. */
   readonly log: string | null;
+  /** Number of entries in its log that are not committed yet. */
   readonly notCommitted: number | null;
   /** Connections as printed, e.g. `->03a5`, `(->03a5)`. */
   readonly connections: readonly string[];
@@ -211,6 +219,7 @@ export interface Sync {
 
 /** How much of the write-ahead log a standby has not applied yet, according to the primary (`pg_stat_replication`). */
 export interface Lag {
+  /** Size of what it has not applied. */
   readonly bytes: number;
   /** Age of the newest change that it has applied. Null if it has nothing to apply. */
   readonly seconds: number | null;
@@ -232,6 +241,7 @@ export interface LagStage {
 export interface KnownServer {
   /** Short id, as printed. */
   readonly id: string;
+  /** As printed. */
   readonly address: string;
   /** The node with this address. Null if no node of the lab has it. */
   readonly node: string | null;
@@ -251,7 +261,7 @@ export interface DatabaseView extends DatabaseInfo {
   readonly withoutQuorum?: 'continues' | 'freezes';
   /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
   readonly promotedBy?: string;
-  /** Missing if clients can write, and if that is unknown. */
+  /** Why clients cannot write. Missing if they can, and if that is unknown. */
   readonly outage?: Outage;
   /**
    * Standbys without which commits would wait forever, because synchronous replication needs them. Missing if
@@ -259,7 +269,12 @@ export interface DatabaseView extends DatabaseInfo {
    */
   readonly commitsNeed?: readonly string[];
   /** The commands that show a replication link at each of its ends. Missing in databases with votes. */
-  readonly linkCommands?: { readonly source?: string; readonly standby: string };
+  readonly linkCommands?: {
+    /** For the node that sends. */
+    readonly source?: string;
+    /** For the node that receives. */
+    readonly standby: string;
+  };
   /** When the last leader disappeared. Missing while there is a leader, and if none was ever seen. */
   readonly leaderlessSince?: number;
   readonly replicas: readonly Replica[];

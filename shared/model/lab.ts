@@ -3,18 +3,19 @@ import type { Advice } from '../verdict/remedy.ts';
 import type { LabRequest } from './request.ts';
 import type { WarningCode } from './warning-codes.ts';
 
-/** A time in milliseconds since 1970, by the clock of the backend. */
+/** In milliseconds since 1970. */
 export type Millis = number;
 
 /**
  * The source and the age of a value. While the source does not respond, `answers` is false, and the value is
- * the last known one. It must not be shown as the current value.
+ * the last known one. It must not be taken for the current one.
  */
 export interface Observed {
   /** The program or file that the value is from, e.g. `ovn-appctl cluster/status`. */
   readonly source: string;
   /** Time of the last response. Null if there was none. */
   readonly observedAt: Millis | null;
+  /** Whether the source responds now. If not, the other values are the last known ones. */
   readonly answers: boolean;
   /** Set while waiting for the first response, until a request fails. */
   readonly asking?: true;
@@ -38,7 +39,9 @@ export interface NodeAddress {
 export interface NodeUsage {
   /** Percent of one core. */
   readonly cpuPercent: number;
+  /** Memory in use. */
   readonly memoryMiB: number;
+  /** When it was measured. */
   readonly observedAt: Millis;
 }
 
@@ -66,20 +69,26 @@ export interface NodeView {
   readonly ended: string | null;
   /** Whether the node is disconnected from a network. */
   readonly cut: boolean;
+  /** One for each of its networks. */
   readonly addresses: readonly NodeAddress[];
   /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. Empty while unknown. */
   readonly services: readonly string[];
+  /** Null while it is not measured. */
   readonly usage: NodeUsage | null;
+  /** Its memory limit, according to the engine. */
   readonly memoryLimitMiB: number;
   /** Whether the node responds to its observers. */
   readonly answers: Observed;
 }
 
 export interface NetworkView {
+  /** Name in the engine, e.g. `microovn-1-mgmt`. */
   readonly name: string;
+  /** Engine id of the network. */
   readonly id: string;
   /** E.g. `mgmt` for databases and daemons, `underlay` for tunnels. */
   readonly role: string;
+  /** Its name in the app. */
   readonly title: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
@@ -89,9 +98,11 @@ export interface NetworkView {
 
 /** What happens to everything that one node sends to another in a network. */
 export interface LinkState {
-  /** Short names of the nodes. */
+  /** Short name of the sender. */
   readonly from: string;
+  /** The receiver. */
   readonly to: string;
+  /** Added to each frame. */
   readonly delayMs: number;
   /** Percentage of the frames that are lost. 100 cuts the link. */
   readonly loss: number;
@@ -99,9 +110,11 @@ export interface LinkState {
 
 /** A tunnel between two nodes. */
 export interface TunnelView {
+  /** The node at one end. */
   readonly from: string;
+  /** The node at the other end. */
   readonly to: string;
-  /** `geneve` */
+  /** E.g. `geneve`. */
   readonly type: string;
   /**
    * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected. `half`: only one end has
@@ -112,12 +125,14 @@ export interface TunnelView {
 
 /** A member of the cluster, as the product reports it. */
 export interface MemberView extends Observed {
+  /** Its name in the cluster. */
   readonly name: string;
   /**
    * Short name of its node, if that is different from `name`. Users can choose any member names when they form
    * a cluster by hand.
    */
   readonly node?: string;
+  /** As printed, usually with a port. */
   readonly address: string;
   /** As printed, e.g. `voter`, `stand-by`, `spare`. `PENDING` while it has none, and so does not count as a member. */
   readonly role: string;
@@ -136,7 +151,9 @@ export interface MemberView extends Observed {
 }
 
 export interface Fact {
+  /** E.g. `Failure domain`. */
   readonly label: string;
+  /** E.g. `rack-1`. */
   readonly value: string;
   /** It says why an object is where it is, or what went wrong. `quorate inspect` prints such facts. */
   readonly explains?: true;
@@ -144,7 +161,9 @@ export interface Fact {
 
 /** A node that has an entity. */
 export interface EntityPlace {
+  /** Short name of the node. */
   readonly node: string;
+  /** As printed. Null if the product reports none per node. */
   readonly state: string | null;
   /** The product names this node, but the node does not have the entity, e.g. an address that no interface has. */
   readonly absent?: true;
@@ -154,6 +173,7 @@ export interface EntityPlace {
 export interface EntityView {
   /** The product's name for this kind, e.g. `instance`, `storage pool`. */
   readonly kind: string;
+  /** Its name in the product. */
   readonly name: string;
   /** As printed, e.g. `Running`, `Created`, `Pending`. Null if it has no state. */
   readonly state: string | null;
@@ -161,6 +181,7 @@ export interface EntityView {
   readonly pending: boolean;
   /** The nodes that have it. Each has a state if the product reports one per node. */
   readonly on: readonly EntityPlace[];
+  /** Further details. */
   readonly facts: readonly Fact[];
   /** The command that shows it on a node, e.g. `lxc storage show local`. */
   readonly command?: string;
@@ -174,11 +195,13 @@ export interface EntitiesView extends Observed {
 }
 
 export interface LogicalPortView {
+  /** Name of the port in OVN. */
   readonly name: string;
   /** Logical switch or router it belongs to. */
   readonly parent: string;
   /** Type in OVN, e.g. `router`, `localnet`. */
   readonly type: string;
+  /** As in the Northbound, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
   readonly addresses: readonly string[];
   /** The addresses that OVN has chosen for `dynamic`, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
   readonly dynamic?: string;
@@ -189,13 +212,18 @@ export interface LogicalPortView {
   readonly peer?: string;
   /** The node that the port is bound to, or null. */
   readonly node: string | null;
+  /** Whether OVN reports it as up. Null if it reports nothing. */
   readonly up: boolean | null;
 }
 
 export interface ChassisView {
+  /** Its system id. */
   readonly name: string;
+  /** Host name of its node. */
   readonly hostname: string;
+  /** E.g. `geneve`. */
   readonly encapType: string;
+  /** The address at which its tunnels end. */
   readonly encapIp: string;
   /** Its ovn-controller says that it is connected to the Southbound, and its bridge responds. */
   readonly connected?: true;
@@ -210,23 +238,38 @@ export interface GatewayView {
   readonly standby: readonly string[];
 }
 
+/** A logical switch or router. */
+export interface LogicalDevice {
+  /** Its name in OVN. */
+  readonly name: string;
+  /** Number of its ports. */
+  readonly ports: number;
+}
+
 export interface LogicalView {
-  readonly switches: readonly { readonly name: string; readonly ports: number }[];
-  readonly routers: readonly { readonly name: string; readonly ports: number }[];
+  readonly switches: readonly LogicalDevice[];
+  readonly routers: readonly LogicalDevice[];
+  /** The ports of the switches and routers. */
   readonly ports: readonly LogicalPortView[];
+  /** The chassis in the Southbound. */
   readonly chassis: readonly ChassisView[];
   /** The distributed gateway ports. Missing if there are none. */
   readonly gateways?: readonly GatewayView[];
+  /** Whether the Northbound responds. */
   readonly nb: Observed;
+  /** Whether the Southbound responds. */
   readonly sb: Observed;
 }
 
-/** A warning for the user. `node` and `database` say where to show it. */
+/** A warning for the user. */
 export interface Warning extends Advice {
-  /** E.g. `database/no-quorum`. */
+  /** Names the cause, for scripts, e.g. `database/no-quorum`. */
   readonly code: WarningCode;
+  /** What was observed. */
   readonly message: string;
+  /** The node that it is about. */
   readonly node?: string;
+  /** Id of the database that it is about. */
   readonly database?: string;
   /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
   readonly unfinished?: true;
@@ -241,30 +284,38 @@ export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
 
 /** The state of a lab at one moment. `inspect --json` prints it, and the lab screen shows it. */
 export interface LabView {
+  /** Name of the lab. */
   readonly name: string;
   readonly request: LabRequest;
+  /** E.g. `OVN on Raft`. */
   readonly recipeTitle: string;
+  /** When its oldest node was created. Null if it has none. */
   readonly createdAt: Millis | null;
   readonly state: LabState;
   /** The run of this backend that is changing the lab, or null. */
   readonly runId: string | null;
   /** Whether observers are running. A lab is only observed while something watches it. */
   readonly observed: boolean;
+  /** The containers or virtual machines, according to the engine. */
   readonly nodes: readonly NodeView[];
+  /** The networks between the nodes. */
   readonly networks: readonly NetworkView[];
   readonly tunnels: readonly TunnelView[];
   readonly members: readonly MemberView[];
+  /** Each replicated database, with its copies. */
   readonly databases: readonly DatabaseView[];
+  /** OVN's logical network. Its lists are empty for other products. */
   readonly logical: LogicalView;
-  /** Null for products without entities. These have a logical network instead. */
+  /** The product's objects, e.g. instances or resources. Null if it has none. */
   readonly entities: EntitiesView | null;
   /** Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has none, or they are unknown. */
   readonly config?: Readonly<Record<string, string>>;
   readonly warnings: readonly Warning[];
+  /** When this view was made. */
   readonly at: Millis;
   /** Where it runs, e.g. `podman`. Only set while several engines are in use. */
   readonly place?: string;
-  /** The command of that engine, e.g. `docker --context far`; null while it does not respond. */
+  /** The command of the engine in `place`, e.g. `docker --context far`; null while it does not respond. */
   readonly cli?: string | null;
 }
 

@@ -63,16 +63,21 @@ export type Setting = string | number | boolean;
 
 /** The complete input of a deploy, with all defaults. Also stored in the label `io.quorate.spec`. */
 export interface LabRequest {
+  /** Name of the lab. */
   readonly name: string;
+  /** E.g. `ovn-raft`. */
   readonly recipe: string;
+  /** Number of nodes at the deploy. */
   readonly nodes: number;
+  /** Memory limit of each node. */
   readonly memoryMiB: number;
+  /** The settings of the recipe. */
   readonly settings: Readonly<Record<string, Setting>>;
   /** Where it runs, e.g. `podman`. Missing if nothing was chosen. */
   readonly on?: string;
   /** On an Incus cluster: its nodes are virtual machines instead of containers. */
   readonly vm?: true;
-  /** Actions to run once the lab is healthy. The nodes store which of them have run (`lab.followUps`). */
+  /** Actions to run once the lab is healthy. The nodes store which of them have run. */
   readonly then?: readonly NextAction[];
 }
 
@@ -82,14 +87,17 @@ export const offersBothKinds = (on: string | undefined): boolean => on?.startsWi
 /** Whether each node has a kernel of its own. */
 export const hasMachines = ({ on, vm }: Pick<LabRequest, 'on' | 'vm'>): boolean => on === 'vm' || vm === true;
 
-/** An action (`ActionInfo.id`) with its node and all its settings. */
+/** An action with its node and all its settings. */
 export interface NextAction {
+  /** The action, e.g. `max-voters`. */
   readonly do: string;
+  /** Its node. Missing if it is for the whole lab. */
   readonly on?: string;
+  /** Its settings. */
   readonly with: Readonly<Record<string, Setting>>;
 }
 
-/** `begun`: interrupted. `left`: skipped by the user. `unknown`: the lab is complete, but its nodes do not know. */
+/** See `FollowUp.state`. */
 export const followUpStates = ['todo', 'begun', 'done', 'left', 'unknown'] as const;
 export type FollowUpState = (typeof followUpStates)[number];
 
@@ -97,6 +105,7 @@ export type FollowUpState = (typeof followUpStates)[number];
 export interface FollowUp extends NextAction {
   /** The action's title, e.g. `Set cluster.max_voters`. */
   readonly title: string;
+  /** `begun`: interrupted. `left`: skipped by the user. `unknown`: the lab is complete, but its nodes do not know. */
   readonly state: FollowUpState;
 }
 

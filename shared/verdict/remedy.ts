@@ -6,25 +6,45 @@ const nodeRemedies = ['start', 'resume', 'restore', 'restart', 'kill'] as const;
 /** Something that helps a lab. The app shows it as a button, and the command line as a command. */
 export type Remedy =
   | {
+      /** What to do. `restore` is `quorate reconnect`, `flow` an action of the recipe, and `type` a command of the product. */
       readonly do: (typeof nodeRemedies)[number];
+      /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
       /** What the user has to know before, in whole sentences. The app then asks first. */
       readonly caution?: string;
     }
   | {
       readonly do: 'flow';
+      /** The action of the recipe. */
       readonly flow: string;
+      /** The node that it is for. */
       readonly node?: string;
+      /** The settings of the action. */
       readonly settings?: Readonly<Record<string, Setting>>;
     }
-  /** A command of the product. Without a node, any member can run it. */
-  | { readonly do: 'type'; readonly command: string; readonly node?: string }
-  /** `from`: the action after the deploy to continue with, counted from 1. */
-  | { readonly do: 'finish'; readonly from?: number }
+  | {
+      readonly do: 'type';
+      /** A command of the product. Without a node, any member can run it. */
+      readonly command: string;
+      readonly node?: string;
+    }
+  | {
+      readonly do: 'finish';
+      /** The action after the deploy to continue with, counted from 1. */
+      readonly from?: number;
+    }
   | { readonly do: 'add-member' }
-  | { readonly do: 'remove-member'; readonly node: string; readonly force?: true }
-  /** Lists the snapshots, or removes one. */
-  | { readonly do: 'snapshots'; readonly remove?: string };
+  | {
+      readonly do: 'remove-member';
+      readonly node: string;
+      /** Removes the member even if it does not respond. */
+      readonly force?: true;
+    }
+  | {
+      readonly do: 'snapshots';
+      /** The snapshot to remove. Without it, they are listed. */
+      readonly remove?: string;
+    };
 
 /** An action of the recipe with its default settings. */
 export const actionRemedy = (flow: string, node?: string): Remedy => ({
@@ -109,9 +129,9 @@ function remedyOf(verb: string, words: readonly string[]): Remedy | null {
 
 /** How to solve a problem. Part of warnings and impairments. */
 export interface Advice {
-  /** Sentences. Commands are in backticks. */
+  /** How to solve it, in sentences. Commands are in backticks. */
   readonly fix?: string;
-  /** What of it can be done right now, the one that loses least first. Later steps are only in `fix`. */
+  /** What of `fix` can be done right now, the one that loses least first. Later steps are only in `fix`. */
   readonly remedies?: readonly Remedy[];
 }
 

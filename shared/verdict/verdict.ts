@@ -8,11 +8,12 @@ import { quorumOf, type Quorum } from './quorum.ts';
 import { listed, plural } from '../text/sentences.ts';
 import { cellOf, hasNoCopies, isWhole, stopsWrites, waitsFor, type Ground, type StripCell } from './strip-cell.ts';
 
-/** Shape of the mark: check, triangle, octagon, arc, dot, square. */
+/** The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot. `stopped`: a square. */
 export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 
 /** The headline of a lab: how many nodes can it lose now? */
 export interface Verdict {
+  /** E.g. `Can lose any 1 node`. */
   readonly text: string;
   /** The second line. Can be empty. */
   readonly detail: string;

@@ -6,9 +6,14 @@ import { recipes } from '../../products/index.ts';
 
 /** What the strip of the app shows. `inspect --json` prints these keys. */
 export interface Headline {
+  /** How many nodes the lab can lose now. */
   readonly headline: Pick<Verdict, 'text' | 'detail' | 'mark'>;
-  /** The one that loses least first. */
-  readonly repairs: readonly { readonly command: string; readonly remedy: Remedy }[];
+  /** Alternatives that repair the lab. The one that loses least is first. */
+  readonly repairs: readonly {
+    /** The command line that does it. */
+    readonly command: string;
+    readonly remedy: Remedy;
+  }[];
 }
 
 /** Says how many nodes a lab can lose now, and what repairs it. */

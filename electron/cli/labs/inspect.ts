@@ -13,24 +13,24 @@ import { linkWords } from '../../../shared/text/link-words.ts';
 import { databaseWords } from '../../../shared/verdict/strip-cell.ts';
 import { needEngine, print, table, type Cli } from '../cli.ts';
 import { followUpLines } from './follow-ups.ts';
-import { headlineLines, headlineOf, type Headline } from './headline.ts';
+import { headlineLines } from './headline.ts';
+import { inspectionOf, type Inspection } from './inspection.ts';
 
 /** Prints the state of a lab, once every source has responded or timed out. */
 export async function inspect(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
-  const headline = headlineOf(view);
-  const value = { ...view, ...headline, ...(followUps.length === 0 ? {} : { followUps }) };
-  print(cli, value, () => [...viewLines(view, headline), ...followUpLines(lab, followUps)]);
+  const inspection = inspectionOf(view, followUps);
+  print(cli, inspection, () => [...viewLines(inspection), ...followUpLines(lab, followUps)]);
 }
 
-function viewLines(view: LabView, headline: Headline): string[] {
+function viewLines(view: Inspection): string[] {
   const outside = new Set(view.nodes.filter((node) => isOutside(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
   return [
     `${view.name} (${view.recipeTitle}), ${view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
-    ...headlineLines(headline),
+    ...headlineLines(view),
     '',
     ...table([
       ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES'],

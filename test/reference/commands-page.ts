@@ -1,0 +1,68 @@
+import type { Argument, Command, Option } from 'commander';
+import { exampleLines, guides } from '../../electron/cli/program/guides.ts';
+import { commandsOf } from '../../electron/cli/program/program.ts';
+import { code, linkTo, page, sentence, table } from './markdown.ts';
+
+/** All commands with their arguments, options and examples, in the groups of `--help`. */
+export function commandsPage(program: Command): string {
+  const top = program.commands.filter((command) => !command.name().startsWith('__'));
+  const groups = [...new Set(top.map((command) => command.helpGroup()))].map((group) => ({
+    title: group.replace(/:$/, ''),
+    commands: top.filter((command) => command.helpGroup() === group),
+  }));
+  const link = (command: Command) => linkTo(`quorate ${command.name()}`, code(command.name()));
+  return page('Commands', [
+    'In a clone of the repository, type `npm run -s quorate --` instead of `quorate`. `<lab>` is required, and `[node]` is optional.',
+    'Results go to stdout, with `--json` as JSON. Progress, questions and errors go to stderr. Without a terminal, commands do not ask for confirmation. See also [Exit codes and errors](exit-codes.md) and [Recipes](recipes.md).',
+    table(
+      ['group', 'commands'],
+      groups.map(({ title, commands }) => [linkTo(title), commands.map(link).join(', ')]),
+    ),
+    ...groups.flatMap(({ title, commands }) => [
+      `## ${title}`,
+      ...commands.flatMap((command) => commandsOf(command, command.name())).flatMap(section),
+    ]),
+  ]);
+}
+
+function section({ command, words }: { readonly command: Command; readonly words: string }): string[] {
+  const guide = guides[words] ?? {};
+  const aliases = command.aliases().map((alias) => ` ${code(`quorate ${alias}`)} does the same.`);
+  const options = command.options.filter(({ long }) => long !== '--json');
+  const usage = [
+    words,
+    ...command.registeredArguments.map(argumentName),
+    ...(options.length > 0 ? ['[options]'] : []),
+    ...(options.length < command.options.length ? ['[--json]'] : []),
+  ];
+  return [
+    `${words.includes(' ') ? '####' : '###'} quorate ${words}`,
+    `${sentence(command.description())}${aliases.join('')}`,
+    command.commands.length > 0 ? '' : fenced([`quorate ${usage.join(' ')}`]),
+    table(
+      ['argument or option', 'meaning'],
+      [
+        ...command.registeredArguments
+          .filter(({ description }) => description !== '')
+          .map((argument) => [code(argumentName(argument)), argument.description]),
+        ...options.map((option) => [code(option.flags), optionMeaning(option)]),
+      ],
+    ),
+    ...(guide.notes ?? []),
+    fenced(exampleLines(guide), 'sh'),
+  ];
+}
+
+/** E.g. `<lab>`, `[node]`, `<command...>`. */
+function argumentName(argument: Argument): string {
+  const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
+  return argument.required ? `<${name}>` : `[${name}]`;
+}
+
+function optionMeaning({ description, argChoices, defaultValue }: Option): string {
+  const choices = argChoices === undefined ? '' : `: ${argChoices.map(code).join(', ')}`;
+  return `${description}${choices}${typeof defaultValue === 'string' ? `; default: ${code(defaultValue)}` : ''}`;
+}
+
+const fenced = (lines: readonly string[], language = '') =>
+  lines.length === 0 ? '' : ['```' + language, ...lines, '```'].join('\n');

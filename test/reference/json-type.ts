@@ -1,0 +1,124 @@
+import { dirname, join } from 'node:path';
+import ts from 'typescript';
+
+/** What a JSON value can be. The members of a union are merged. */
+export interface JsonType {
+  /** `string`, `number`, `boolean`, `null`, and literals as JSON. */
+  readonly plain: readonly string[];
+  /** The type of its items, if it can be a list. */
+  readonly items: JsonType | undefined;
+  /** The type of its values, if it can be an object with any keys. */
+  readonly values: JsonType | undefined;
+  /** If it can be an object with known keys. The same list for each use of a type. */
+  readonly keys: readonly JsonKey[] | undefined;
+  /** The comment of the type, or `''`. */
+  readonly comment: string;
+}
+
+export interface JsonKey {
+  readonly name: string;
+  readonly isOptional: boolean;
+  readonly type: JsonType;
+  /** The comments of the key and of the alias that names its type, or `''`. */
+  readonly comment: string;
+}
+
+const root = join(import.meta.dirname, '..', '..');
+
+/**
+ * Reads exported types with the compiler. It only follows imports within the folders of these files and `shared/`, since the whole backend takes seconds.
+ * @param wanted the file of each type, relative to the project
+ * @throws if one has a part that is not JSON, or comes from another folder
+ */
+export function readJsonTypes<Name extends string>(wanted: Readonly<Record<Name, string>>): Record<Name, JsonType> {
+  const files = Object.values<string>(wanted).map((file) => join(root, file));
+  const options: ts.CompilerOptions = {
+    strict: true,
+    module: ts.ModuleKind.NodeNext,
+    allowImportingTsExtensions: true,
+    lib: ['lib.es5.d.ts'],
+    types: [],
+  };
+  const host = ts.createCompilerHost(options);
+  const folders = [join(root, 'shared'), ...files.map(dirname)];
+  host.fileExists = (file) => folders.some((folder) => join(file).startsWith(folder)) && ts.sys.fileExists(file);
+  const program = ts.createProgram(files, options, host);
+  const checker = program.getTypeChecker();
+  const read = typeReader(checker);
+  const entries = Object.entries<string>(wanted).map(([name, file]) => {
+    const source = program.getSourceFile(join(root, file));
+    const module = source && checker.getSymbolAtLocation(source);
+    const symbol = module && checker.tryGetMemberInModuleExports(name, module);
+    if (symbol === undefined) throw new Error(`${file} does not export ${name}.`);
+    return [name, read([checker.getDeclaredTypeOfSymbol(symbol)], name)];
+  });
+  return Object.fromEntries(entries) as Record<Name, JsonType>;
+}
+
+function typeReader(checker: ts.TypeChecker) {
+  const known = new Map<ts.Type, readonly JsonKey[]>();
+  const commentOf = (symbol?: ts.Symbol) =>
+    ts.displayPartsToString(symbol?.getDocumentationComment(checker)).replaceAll(/\s+/g, ' ');
+
+  /** The compiler forgets an alias of a plain type, and one in a union with null, so it is taken from the declaration. */
+  function aliasesOf(node: ts.TypeNode | undefined): ts.Symbol[] {
+    if (node !== undefined && ts.isUnionTypeNode(node)) return node.types.flatMap(aliasesOf);
+    const named = node && ts.isTypeReferenceNode(node) ? checker.getSymbolAtLocation(node.typeName) : undefined;
+    const symbol = named && named.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(named) : named;
+    const isOurs = symbol?.declarations?.[0]?.getSourceFile().isDeclarationFile === false;
+    return isOurs && symbol.flags & ts.SymbolFlags.TypeAlias ? [symbol] : [];
+  }
+
+  function keysOf(objects: readonly ts.Type[], path: string): JsonKey[] {
+    const names = new Set(objects.flatMap((object) => object.getProperties().map(({ name }) => name)));
+    return [...names].map((name) => {
+      const found = objects.flatMap((object) => object.getProperty(name) ?? []);
+      const aliases = found.flatMap(({ declarations }) => aliasesOf(declarations?.find(ts.isPropertySignature)?.type));
+      const comments = new Set([...found, ...aliases].map(commentOf));
+      const types = found.map((symbol) => checker.getTypeOfSymbol(symbol));
+      return {
+        name,
+        isOptional: found.length < objects.length || found.some(({ flags }) => flags & ts.SymbolFlags.Optional),
+        type: read(types, `${path}.${name}`),
+        comment: [...comments].join(' ').trim(),
+      };
+    });
+  }
+
+  function plainOf(type: ts.Type, path: string): string {
+    const text = checker.typeToString(type);
+    if (/^(string|number|null|true|false|".*"|\d+)$/.test(text)) return text;
+    if (type.flags & ts.TypeFlags.StringLike) return 'string';
+    throw new Error(`${path} is ${text}, which is not JSON.`);
+  }
+
+  function read(types: readonly ts.Type[], path: string): JsonType {
+    const members = [...new Set(types.flatMap((type) => (type.isUnion() ? type.types : [type])))];
+    const isObject = (type: ts.Type) => (type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
+    const lists = members.filter((type) => checker.isArrayType(type));
+    const others = members.filter((type) => isObject(type) && !lists.includes(type));
+    const objects = others.filter((type) => type.getStringIndexType() === undefined);
+    const items = lists.flatMap((list) => list.getNumberIndexType() ?? []);
+    const values = others.flatMap((type) => type.getStringIndexType() ?? []);
+    const plain = members
+      .filter((type) => !isObject(type) && !(type.flags & ts.TypeFlags.Undefined))
+      .map((type) => plainOf(type, path))
+      .toSorted();
+    const isBoolean = plain.includes('true') && plain.includes('false');
+    const [object] = objects;
+    if (object !== undefined && !known.has(object)) {
+      // Known before it is filled, since a type can contain itself.
+      const keys: JsonKey[] = [];
+      known.set(object, keys);
+      keys.push(...keysOf(objects, path));
+    }
+    return {
+      plain: isBoolean ? ['boolean', ...plain.filter((one) => one !== 'true' && one !== 'false')] : plain,
+      items: items.length === 0 ? undefined : read(items, `${path}[]`),
+      values: values.length === 0 ? undefined : read(values, `${path}.*`),
+      keys: object && known.get(object),
+      comment: objects.length === 1 ? commentOf(object?.getSymbol()) : '',
+    };
+  }
+  return read;
+}

@@ -1,0 +1,77 @@
+import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
+import { memoryLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
+import { code, linkTo, page, prose, table } from './markdown.ts';
+
+/** Each recipe with its settings and actions. */
+export function recipesPage(recipes: readonly RecipeInfo[]): string {
+  return page('Recipes', [
+    'A recipe is a kind of lab. Its settings are chosen at the deploy, with `quorate deploy RECIPE --set KEY=VALUE` or under `settings:` in a [lab file](../lab-files.md). Its actions change a running lab: `quorate do LAB ACTION [NODE] --set KEY=VALUE`. `quorate recipes NAME` prints the same in a terminal.',
+    table(
+      ['recipe', 'title', 'nodes', 'by default', 'memory of a node', 'nodes can be added and removed'],
+      recipes.map((recipe) => [
+        linkTo(recipe.kind, code(recipe.kind)),
+        recipe.title,
+        `${nodeLimitsOf(recipe).min} to ${nodeLimitsOf(recipe).max}`,
+        String(recipe.defaultNodes),
+        `${recipe.memoryMiB ?? memoryLimits.default} MiB`,
+        recipe.canResize ? 'yes' : 'no',
+      ]),
+    ),
+    ...recipes.flatMap(section),
+  ]);
+}
+
+function section({ kind, purpose, summary, recreated, databases, parameters, flows }: RecipeInfo): string[] {
+  const groups = [...new Set(flows.map(({ group }) => group))];
+  return [
+    `## ${kind}`,
+    prose([purpose, summary, recreated].filter((text) => text !== undefined).join(' ')),
+    `Ids of its databases: ${databases.map(({ id, title }) => `${code(id)} (${title})`).join(', ')}.`,
+    parameters.length === 0 ? '' : `### Settings of ${kind}`,
+    table(
+      ['setting', 'values', 'default', 'meaning'],
+      parameters.map((one) => [code(one.key), valuesOf(one), defaultOf(one), meaningOf(one)]),
+    ),
+    flows.length === 0 ? '' : `### Actions of ${kind}`,
+    ...groups.flatMap((group) => [
+      groups.length === 1 ? '' : `**${group}**`,
+      flows
+        .filter((action) => action.group === group)
+        .flatMap(actionLines)
+        .join('\n'),
+    ]),
+  ];
+}
+
+function actionLines({ id, on, title, help, whichNode, loses, where, parameters }: ActionInfo): string[] {
+  return [
+    `- ${code(on === 'node' ? `${id} NODE` : id)}: ${prose(`${title}. ${help}`)}`,
+    ...(where === undefined ? [] : [`  - Needs a lab with ${code(`${where.setting}=${where.is}`)}.`]),
+    ...(loses === undefined ? [] : [`  - Loses: ${prose(loses)}`]),
+    ...(whichNode === undefined ? [] : [`  - \`NODE\`: ${prose(whichNode)}`]),
+    ...parameters.map(
+      (one) =>
+        `  - ${code(one.key)} (${valuesOf(one)}; ${needsValue(one) ? 'required' : `default: ${defaultOf(one)}`}): ${meaningOf(one)}`,
+    ),
+  ];
+}
+
+const meaningOf = ({ key, title, help }: Parameter) =>
+  prose(title.toLowerCase() === key.toLowerCase() ? help : `${title}. ${help}`).trim();
+
+const needsValue = (parameter: Parameter) => 'required' in parameter && parameter.default === '';
+
+const defaultOf = (parameter: Parameter) => (parameter.default === '' ? 'empty' : code(parameter.default));
+
+function valuesOf(parameter: Parameter): string {
+  switch (parameter.type) {
+    case 'integer':
+      return `${parameter.min} to ${parameter.max} ${parameter.unit}`.trim();
+    case 'choice':
+      return parameter.choices.map(({ value }) => (value === '' ? 'empty' : code(value))).join(', ');
+    case 'boolean':
+      return '`true`, `false`';
+    case 'text':
+      return parameter.lines === true ? 'lines of text' : 'text';
+  }
+}
