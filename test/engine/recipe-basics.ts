@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { expectLogs } from './expect-logs.ts';
+import { expectReleasedKeys } from './expect-released-keys.ts';
 import { expectPrivileges } from './privileges.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 
@@ -10,6 +11,8 @@ export function basics(lab: RecipeLab): void {
   const { suite, name } = lab;
   const { rows } = suite;
   const quorumIn = (view: LabView) => view.databases.filter(({ id }) => id === suite.database).map(quorumOf)[0];
+
+  it('has all keys that the releases printed', () => expectReleasedKeys(lab.open));
 
   it('has no more privileges than it needs', () => expectPrivileges(lab.exec, 'node-1', suite.capabilities));
 

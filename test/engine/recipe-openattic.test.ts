@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openattic } from '../../electron/products/openattic/openattic.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { expectLogs } from './expect-logs.ts';
+import { expectReleasedKeys } from './expect-released-keys.ts';
 
 const first = 'openattic01.yourdomain.com';
 const second = 'openattic02.yourdomain.com';
@@ -17,6 +18,8 @@ describe('two hosts with one database', () => {
     console.info(`${kind}: ${(run.endedAt ?? 0) - run.startedAt} ms`);
   }, 600_000);
   afterAll(() => lab.open.close());
+
+  it('have all keys that the releases printed', () => expectReleasedKeys(lab.open));
 
   it('show the same objects, and each command is carried out by the owner', async () => {
     const created = await lab.on('node-1', 'oaconfig', 'pools', 'create', 'pool2', '500', second);

@@ -5,6 +5,7 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 import { expectLogs } from './expect-logs.ts';
+import { expectReleasedKeys } from './expect-released-keys.ts';
 
 /** One lab from deploy to destroy: its active server is lost, promoted, split and switched over. */
 const name = `rec-act-${process.pid}`;
@@ -32,6 +33,8 @@ it('deploys in one run, without privileges', async () => {
   const status = await lab.on('node-1', 'grep', '-E', 'CapEff|NoNewPrivs', '/proc/1/status');
   expect(status.replaceAll(/\s+/g, ' ')).toBe('CapEff: 0000000000000000 NoNewPrivs: 1');
 });
+
+it('has all keys that the releases printed', () => expectReleasedKeys(lab.open));
 
 it('has lines in its logs', () => expectLogs(lab.open));
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 import { expectLogs } from './expect-logs.ts';
+import { expectReleasedKeys } from './expect-released-keys.ts';
 
 /** A primary and its standbys: the deploy, a promotion, and the end. */
 const name = `rec-postgres-${process.pid}`;
@@ -25,6 +26,8 @@ it('is deployed with one click, and its commands show no password', async () => 
   expect(password).toMatch(/^[0-9a-f]{32}$/);
   expect(JSON.stringify(run)).not.toContain(password);
 });
+
+it('has all keys that the releases printed', () => expectReleasedKeys(lab.open));
 
 it('has lines in its logs', () => expectLogs(lab.open));
 

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { recipes } from '../electron/products/index.ts';
-import { checkFile } from '../electron/check-file.ts';
-import { readWalkthrough } from '../electron/walkthroughs/parsing/read-walkthrough.ts';
+import { recipes } from '../../electron/products/index.ts';
+import { checkFile } from '../../electron/check-file.ts';
+import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
 
 /** Each JSON file is what the commit 57292c8 made of the file with its name. Never write them again with a later version. */
-const fixture = (name: string) => readFileSync(new URL(`fixtures/released/${name}`, import.meta.url), 'utf8');
+const fixture = (name: string) => readFileSync(new URL(`../fixtures/released/${name}`, import.meta.url), 'utf8');
 
 it('reads a walkthrough as the release did, with the ids that stored progress has', () => {
   expect(readWalkthrough(fixture('walkthrough.md'), recipes)).toMatchObject({

@@ -1,0 +1,39 @@
+import type { Command } from 'commander';
+import { expect, it } from 'vitest';
+import { idleProgram } from '../fakes/cli/command-line.ts';
+import { ofAllReleases } from './recordings.ts';
+
+interface Verb {
+  readonly verb: string;
+  /** E.g. `<lab>`, `[node]`. */
+  readonly arguments: readonly string[];
+  readonly options: readonly { readonly flags: string; readonly choices?: string[]; readonly default?: unknown }[];
+}
+
+/** Parses a command line, and returns the command that took it. @throws CommanderError */
+async function parse(words: readonly string[]): Promise<Command | undefined> {
+  let taken: Command | undefined;
+  const program = idleProgram().hook('preAction', (_, command) => void (taken = command));
+  await program.parseAsync(words, { from: 'user' });
+  return taken;
+}
+
+it.each(ofAllReleases<Verb>('verbs'))('accepts $verb of $release, with all options', async (released) => {
+  const verb = released.verb.split(' ');
+  // `completion` is the only command that looks at its argument here.
+  const given = (names: readonly string[]) => names.map(() => 'bash');
+  const required = given(released.arguments.filter((name) => name.startsWith('<')));
+  const full = await parse([...verb, ...given(released.arguments)]);
+  expect(full?.args).toHaveLength(released.arguments.length);
+  const plain = await parse([...verb, ...required]);
+  for (const { flags, choices = ['1'], default: usual } of released.options) {
+    const names = flags.match(/(?<=^| )-[\w-]+/g) ?? [];
+    const key = plain?.options.find(({ long }) => long === names.at(-1))?.attributeName() ?? flags;
+    if (usual !== undefined) expect(plain?.opts()[key], flags).toEqual(usual);
+    for (const name of names)
+      for (const value of flags.includes('<') ? choices : [true]) {
+        const command = await parse([...verb, ...required, name, ...(typeof value === 'string' ? [value] : [])]);
+        expect([command?.opts()[key]].flat(), name).toEqual([value]);
+      }
+  }
+});

@@ -1,0 +1,18 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { DrillHistory } from '../../electron/drills/drill-history.ts';
+import { KeptLabs } from '../../electron/engines/routing/kept-labs.ts';
+import { recorded, recordingPath, releases } from './recordings.ts';
+
+it.each(releases)('reads the drills of %s', async (release) => {
+  // The releases wrote a result a second time when its node was back.
+  const [drill] = recorded<object>(release, 'drills');
+  expect(await new DrillHistory(recordingPath(release, 'drills.jsonl')).list()).toMatchObject([drill]);
+});
+
+it('reads which labs an engine had for 57292c8', async () => {
+  const text = readFileSync(recordingPath('57292c8', 'engines/docker.json'), 'utf8');
+  const { nodes, networks } = JSON.parse(text) as Record<string, unknown>;
+  const labs = await new KeptLabs(recordingPath('57292c8', 'engines')).read();
+  expect(labs.get('docker')).toMatchObject({ nodes, networks });
+});
