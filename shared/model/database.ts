@@ -169,7 +169,8 @@ export interface Replica extends Observed {
 
 /** A replica of which only the given facts are known. */
 export function replicaWith(known: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
-  return { ...unknownFacts, ...known };
+  const { node, kind, ...facts } = known;
+  return { node, kind, ...unknownFacts, ...facts };
 }
 
 const unknownFacts = {

@@ -1,4 +1,4 @@
-import type { Replica, ReplicaKind } from '../../../../shared/model/database.ts';
+import { replicaWith, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
 import type { Millis, NodeState } from '../../../../shared/model/lab.ts';
 import { hostOf } from '../../../nodes/addresses.ts';
 import type { DqliteStatus } from './dqlite-source.ts';
@@ -48,31 +48,25 @@ export function replicaOf(facts: ReplicaFacts): Replica {
   const votes = self === null ? (raft === null ? null : false) : self.role === 'voter' && former !== 'removed';
   const servers = (raft ?? []).map((server) => ({ ...server, node: facts.nodeAt(server.address) }));
   const isCut = self !== null && detached.includes(hostOf(self.address));
-  return {
+  return replicaWith({
     node,
     kind: kindOf(facts, leads === true),
     role: former ?? (leads === true ? 'leader' : (self?.role ?? null)),
     status: former === undefined ? null : statuses[former],
-    connected: null,
     leads,
     votes,
     term: self === null ? null : (metadata?.term ?? null),
-    index: null,
     leader: dqlite === null || dqlite.leader === null ? null : facts.nodeAt(dqlite.leader),
     vote: servers.find(({ id }) => id === metadata?.vote)?.node ?? null,
     serverId: self?.id ?? null,
-    clusterId: null,
     address: self?.address ?? null,
-    log: null,
-    notCommitted: null,
-    connections: [],
     servers,
     source: 'dqlite, and raft_nodes of the local database',
     observedAt: facts.lastAnswerAt,
     answers,
     ...(isCut ? { cut: true as const } : {}),
     ...(facts.asking ? { asking: true as const } : {}),
-  };
+  });
 }
 
 function kindOf({ state, answers, raft, self, pending, former }: ReplicaFacts, leads: boolean): ReplicaKind {

@@ -1,4 +1,11 @@
-import type { DatabaseView, Impairment, Outage, Replica, ReplicaKind } from '../../../../shared/model/database.ts';
+import {
+  replicaWith,
+  type DatabaseView,
+  type Impairment,
+  type Outage,
+  type Replica,
+  type ReplicaKind,
+} from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { WatchedNode } from '../../../observe/node-sources.ts';
 import { commitsWaitFor, type ServerReport } from './report.ts';
@@ -43,26 +50,19 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Addre
   const source = report?.primary ?? null;
   const sourceNode = source === null ? null : place.nodeAt(source);
   const address = place.addressOf(node.name);
-  return {
+  return replicaWith({
     node: node.name,
     kind,
     role: isPrimary === null ? null : isPrimary ? 'primary' : 'standby',
     status: statusOf(facts),
-    connected: null,
     leads: isPrimary,
     votes: report === null ? null : false,
     term: report?.timeline ?? null,
-    index: null,
     leader: isPrimary === true ? node.name : sourceNode,
-    vote: null,
-    serverId: null,
     clusterId: report?.system ?? null,
     ...(node.detached.length > 0 ? { cut: true as const } : {}),
     address: address === null ? null : `${address}:5432`,
     log: report?.position ?? null,
-    notCommitted: null,
-    connections: [],
-    servers: [],
     ...(isPrimary !== false || report === null
       ? {}
       : {
@@ -82,7 +82,7 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Addre
     observedAt: facts.lastAnswerAt,
     answers: node.state === 'running' && (facts.answers || kind === 'none'),
     ...(asking ? { asking: true as const } : {}),
-  };
+  });
 }
 
 /** Why a standby that responds cannot take over. */

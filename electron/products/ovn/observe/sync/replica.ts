@@ -1,4 +1,4 @@
-import type { Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
+import { replicaWith, type Replica, type ReplicaKind } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { WatchedNode } from '../../../../observe/node-sources.ts';
 import type { SyncStatus } from './status.ts';
@@ -31,26 +31,15 @@ export function syncReplica(facts: {
   const isActive = status === null ? null : status.state === 'active';
   const from = status?.from ?? null;
   const sourceNode = from === null ? null : nodeAt(from);
-  return {
+  return replicaWith({
     node: node.name,
     kind,
     role: status?.state ?? null,
     status: status?.line ?? null,
-    connected: null,
     leads: isActive,
     votes: status === null ? null : false,
-    term: null,
-    index: null,
     leader: isActive === true ? node.name : sourceNode,
-    vote: null,
-    serverId: null,
-    clusterId: null,
     ...(node.detached.length > 0 ? { cut: true as const } : {}),
-    address: null,
-    log: null,
-    notCommitted: null,
-    connections: [],
-    servers: [],
     ...(from === null || isActive === true || status === null
       ? {}
       : {
@@ -67,7 +56,7 @@ export function syncReplica(facts: {
     observedAt: source?.lastAnswerAt ?? null,
     answers: node.state === 'running' && (source?.answers === true || kind === 'none'),
     ...(asking ? { asking: true as const } : {}),
-  };
+  });
 }
 
 function kindOf({ state }: WatchedNode, source: SyncFacts | null): ReplicaKind {

@@ -1,4 +1,10 @@
-import type { DatabaseView, KnownServer, Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
+import {
+  replicaWith,
+  type DatabaseView,
+  type KnownServer,
+  type Replica,
+  type ReplicaKind,
+} from '../../../../../shared/model/database.ts';
 import type { Millis, NodeState } from '../../../../../shared/model/lab.ts';
 import type { Opinion } from './opinion.ts';
 import { corosync } from '../../traits.ts';
@@ -97,7 +103,7 @@ function replicaOf(facts: MembershipFacts, servers: readonly KnownServer[]): Rep
   const dc = opinion?.pacemaker?.dc ?? null;
   const own = corosync === null ? undefined : servers.find(({ id }) => id === corosync.nodeId);
   const leads = corosync === null ? null : dc === node;
-  return {
+  return replicaWith({
     node,
     kind: kindOf(facts, leads === true, belongs),
     role: corosync === null ? null : leads === true ? 'DC' : 'member',
@@ -110,15 +116,9 @@ function replicaOf(facts: MembershipFacts, servers: readonly KnownServer[]): Rep
     connected: corosync?.quorate ?? null,
     leads,
     votes: corosync === null ? (opinion === null ? null : false) : true,
-    term: null,
-    index: null,
     leader: dc !== null && servers.some((server) => server.node === dc) ? dc : null,
-    vote: null,
     serverId: corosync?.nodeId ?? null,
-    clusterId: null,
     address: opinion?.links?.links[0]?.address ?? null,
-    log: null,
-    notCommitted: null,
     connections: (opinion?.links?.links ?? []).flatMap((link) =>
       link.nodes
         .filter(({ id }) => id !== own?.id)
@@ -132,7 +132,7 @@ function replicaOf(facts: MembershipFacts, servers: readonly KnownServer[]): Rep
     answers: answers && (corosync !== null || !belongs),
     ...(cut ? { cut: true as const } : {}),
     ...(asking ? { asking: true as const } : {}),
-  };
+  });
 }
 
 function kindOf({ state, answers, opinion }: MembershipFacts, leads: boolean, belongs: boolean): ReplicaKind {
