@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 import { expect, test, useApp } from '../e2e/app.ts';
 import { root } from '../e2e/backend.ts';
 import { inNode, sweep } from '../e2e/docker.ts';
-import { currentStep, deployNamed, stepsOf } from '../e2e/home-page.ts';
+import { deployNamed, stepsOf } from '../e2e/home-page.ts';
 import { LabPage } from '../e2e/lab-page.ts';
 import { drawn } from '../e2e/lab/network.ts';
 import { leaderOf } from '../e2e/runs.ts';
@@ -32,11 +32,18 @@ test('deploy, lab', async ({ page }) => {
   await app.open(page);
   await deployNamed(page, 'MicroOVN', name);
   app.made(name);
-  await currentStep(page, 'microovn cluster join').waitFor({ timeout: 120_000 });
+  // A join can take less than a second, so this looks in every frame.
+  await page.waitForFunction(
+    () => document.querySelector('[aria-current="step"]')?.textContent.includes('cluster join'),
+    null,
+    { timeout: 120_000 },
+  );
   const deploy = await capture(page);
   expect(await stepsOf(page).isVisible(), 'The deploy ended before its picture was taken.').toBe(true);
   await save('deploy', deploy);
 
+  const done = page.getByText(`Deploy ${name}: done in`);
+  await done.waitFor({ timeout: 120_000 });
   const lab = new LabPage(page);
   await lab.ready();
   const shell = await lab.openShell('node-2');
@@ -45,7 +52,7 @@ test('deploy, lab', async ({ page }) => {
   await lab.select('node-2');
   await expect(lab.side).toContainText('2 of 2 tunnels up');
   await expect(lab.node('node-3')).toContainText('MiB');
-  await expect(page.getByText(`Deploy ${name}: done in`)).toBeHidden();
+  await expect(done).toBeHidden();
   await save('lab', await capture(page));
   await sweep(name);
 });
@@ -66,6 +73,7 @@ test('network, drill, walkthrough', async ({ page }) => {
   await save('network', await capture(page));
 
   await button(page, 'Cluster').click();
+  await lab.dock.getByRole('tab', { name: 'Command history' }).click();
   const leader = await leaderOf(app.client, name, 'nb');
   await lab.select(leader);
   await lab.side.getByRole('button', { name: `Break ${leader}` }).click();
@@ -74,7 +82,7 @@ test('network, drill, walkthrough', async ({ page }) => {
   await button(page, `Kill ${leader} and measure`).click();
   const drill = page.getByRole('complementary', { name: `Drill: kill ${leader}` });
   await expect(drill).toContainText(/none of \d+ acknowledged/);
-  await lab.dock.getByRole('tab', { name: 'Command history' }).click();
+  await expect(lab.dock).toContainText(`${name}-${leader}`);
   await expect(lab.verdict).toHaveText('Cannot lose another node');
   await save('drill', await capture(page));
   await drill.getByRole('button', { name: `Start ${leader}` }).click();
