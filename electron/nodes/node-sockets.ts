@@ -15,6 +15,15 @@ export interface NodeSocket extends TextStream {
   onText(listener: (text: string, at?: Millis | null) => void): void;
 }
 
+/** A request that a node sends by itself. None of its texts may contain a newline. */
+export interface LastRequest {
+  readonly text: string;
+  /** `peer:` paths. The request is sent to one after the other, until an answer contains `done` and not `refused`. */
+  readonly paths: readonly string[];
+  readonly done: string;
+  readonly refused: string;
+}
+
 const newline = 10;
 
 /**
@@ -88,12 +97,10 @@ export class NodeSockets {
     );
   }
 
-  /**
-   * Sets a request that the node itself sends if this process ends without {@link close}.
-   * @param text one line of JSON-RPC @param paths `peer:` paths; it is sent to one after the other until one answers with a count. Empty: no request
-   */
-  leave(text: string, paths: readonly string[]): void {
-    this.#lastRequest = paths.length === 0 ? '' : [text, ...paths].join('\n');
+  /** Sets the request that the node itself sends if this process ends without {@link close}. Null: none. */
+  leave(request: LastRequest | null): void {
+    this.#lastRequest =
+      request === null ? '' : [request.text, request.done, request.refused, ...request.paths].join('\n');
     this.#send('W', 0, new TextEncoder().encode(this.#lastRequest));
   }
 
@@ -106,7 +113,7 @@ export class NodeSockets {
   /** Ends the program in the node by ending its input. If the node is paused, it ends later. */
   close(): void {
     this.#closed = true;
-    if (this.#lastRequest !== '') this.leave('', []);
+    if (this.#lastRequest !== '') this.leave(null);
     this.#attached?.endInput();
     for (const open of [...this.#open.values()]) open.close('closed');
   }

@@ -62,7 +62,7 @@ test('lists the TCP sockets of the process in a pid file, and of no other', asyn
   server.close();
 });
 
-test('if Quorate is killed, the last request is sent until a server answers with a count', async () => {
+test('if Quorate is killed, the last request is sent until a server has done it', async () => {
   const requests: string[] = [];
   const listen = async (answer: string) => {
     const server = createServer((socket: Socket) =>
@@ -74,7 +74,7 @@ test('if Quorate is killed, the last request is sent until a server answers with
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return { server, path: `peer:tcp:127.0.0.1:${(server.address() as AddressInfo).port}` };
   };
-  const servers = [await listen('{"details":"not leader"}'), await listen('{"count":2}'), await listen('never asked')];
+  const servers = [await listen('1 deleted, then failed'), await listen('2 deleted'), await listen('never asked')];
   // A node has socat, this machine may not.
   const socat = `#!/usr/bin/perl
 use IO::Socket::INET; my ($to) = $ARGV[-1] =~ /^TCP4:([0-9.:]+),/; my $s = IO::Socket::INET->new($to) or exit 1;
@@ -85,10 +85,10 @@ if (my $pid = fork) { while (sysread $s, my $b, 4096) { syswrite STDOUT, $b } ki
 
   const [program = '', ...args] = nodeProgram('relay');
   const relay = spawn(program, args, { stdio: ['pipe', 'ignore', 'inherit'] });
-  const request = ['delete rows', ...servers.map((server) => server.path)].join('\n');
+  const request = ['delete rows', 'deleted', 'failed', ...servers.map((server) => server.path)].join('\n');
   relay.stdin.end(`H 0 0\nW 0 ${request.length}\n${request}`);
   await new Promise((resolve) => relay.once('close', resolve));
-  expect(requests).toEqual(['{"details":"not leader"}: delete rows', '{"count":2}: delete rows']);
+  expect(requests).toEqual(['1 deleted, then failed: delete rows', '2 deleted: delete rows']);
 
   vi.unstubAllEnvs();
   for (const { server } of servers) server.close();

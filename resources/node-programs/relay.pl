@@ -16,7 +16,7 @@
 #
 # Frames from Quorate:
 #   O  open one of the above     D  data     C  close
-#   W  last request: a line of text, then a line for each "peer:" that may get it, see send_last_request. Empty: none.
+#   W  last request: a line each for its text, for "done", for "refused", and for each "peer:", see send_last_request. Empty: none.
 #   H  the answer to the first frame
 #
 # Frames to Quorate:
@@ -267,9 +267,9 @@ sub close_by_request {
 }
 
 # If Quorate is killed, the node itself removes what Quorate has left in a database. It sends the request to one server after the
-# other, for up to 30 s, until one answers with a count (RFC 7047, 5.2) and without an error.
+# other, for up to 30 s, until an answer contains the text "done" and not the text "refused".
 sub send_last_request {
-  my ($request, @paths) = split /\n/, $last_request;
+  my ($request, $done, $refused, @paths) = split /\n/, $last_request;
   $last_request = '';
   my $end = time + 30;
   while (@paths && time < $end) {
@@ -283,8 +283,8 @@ sub send_last_request {
         vec($readable, fileno $socket, 1) = 1;
         last unless select($readable, undef, undef, $left) > 0;
         last unless sysread $socket, $answer, 4096, length $answer;
-        last if $answer =~ /"details"/;
-        return stop_process('last') if $answer =~ /"count":\d+/;
+        last if index($answer, $refused) >= 0;
+        return stop_process('last') if index($answer, $done) >= 0;
       }
       stop_process('last');
     }

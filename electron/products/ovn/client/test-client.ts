@@ -29,7 +29,13 @@ export function northboundClient(from: ClientNode, tls: Tls | null, address?: st
     connect: (remote, events) => connectOvsdb(remote.address, sockets.open(pathOf(remote)), events),
     cleanUpIfKilled: (series) => {
       const request = { id: 'clean-up', method: 'transact', params: [schema, ...series.map(deleteRows)] };
-      sockets.leave(JSON.stringify(request), remotes.map(pathOf));
+      // A deletion is answered with a count, and an error has details (RFC 7047, 5.2.5 and 3.1).
+      sockets.leave({
+        text: JSON.stringify(request),
+        paths: remotes.map(pathOf),
+        done: '"count":',
+        refused: '"details"',
+      });
     },
   };
 }
