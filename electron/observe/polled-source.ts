@@ -1,6 +1,9 @@
 import type { Millis } from '../../shared/model/lab.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
 
+/** Milliseconds without a response that a busy machine or a starting server can take. */
+const slowest = 10_000;
+
 /**
  * A source in a node that is polled, because it does not push everything it knows. There is one question at a time, and none while the node is paused
  * or after `close`.
@@ -14,8 +17,11 @@ export abstract class PolledSource {
   #lastAnswerAt: Millis | null = null;
   #stopTimer: () => void = () => {};
   #reported: string | null = null;
+  readonly #openedAt: Millis;
 
-  constructor(private readonly now: () => Millis) {}
+  constructor(private readonly now: () => Millis) {
+    this.#openedAt = now();
+  }
 
   get answers(): boolean {
     return this.#answers;
@@ -71,6 +77,11 @@ export abstract class PolledSource {
   /** Neither paused nor closed. */
   protected get open(): boolean {
     return !this.#frozen && !this.#closed;
+  }
+
+  /** It does not respond, but has not been silent for long. */
+  protected get mayBeSlow(): boolean {
+    return this.open && !this.#answers && this.now() - (this.#lastAnswerAt ?? this.#openedAt) < slowest;
   }
 
   /** A question has not ended. */

@@ -3,6 +3,7 @@ import { openattic } from '../../electron/products/openattic/openattic.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectReleasedKeys } from './expect-released-keys.ts';
+import { relaysAre } from './relays.ts';
 
 const first = 'openattic01.yourdomain.com';
 const second = 'openattic02.yourdomain.com';
@@ -39,6 +40,12 @@ describe('two hosts with one database', () => {
 
   // The agent only prints errors, and node-2 has no server.
   it('have lines in their logs', () => expectLogs(lab.open, ['openattic', 'node-2']));
+
+  it('run one relay each for the agent and the database together', async () => {
+    const { nodes } = await lab.inspect();
+    expect(nodes).toHaveLength(2);
+    await relaysAre(lab.open.engine, nodes, 1);
+  });
 
   it('refuse requests without a valid token', async () => {
     const url = 'localhost:8080/openattic/api/volumes';

@@ -1,9 +1,8 @@
-import { buffer } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { NodeAccess } from '../../../engines/engine.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
+import { readFile } from '../../../nodes/read-file.ts';
 import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
 import { askDaemon } from './ask-daemon.ts';
@@ -204,17 +203,9 @@ export class DaemonSource extends PolledSource {
 
   async #readMetadata(): Promise<void> {
     const { sockets, sources } = this.options;
-    const read = async (name: string) => {
-      const stream = sockets.stream(`file:${sources.globalDatabase}/${name}`);
-      const stop = nodeTimers.after(pace.file, () => stream.destroy());
-      try {
-        return await buffer(stream);
-      } catch {
-        return null;
-      } finally {
-        stop();
-      }
-    };
+    // Without the files, the last known values stay.
+    const read = (name: string) =>
+      readFile(sockets, `file:${sources.globalDatabase}/${name}`, pace.file).catch(() => null);
     const metadata = readRaftMetadata(await Promise.all(['metadata1', 'metadata2'].map(read)));
     if (metadata !== null) this.#metadata = metadata;
   }

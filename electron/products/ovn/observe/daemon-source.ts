@@ -1,7 +1,6 @@
 import { basename } from 'node:path/posix';
-import { text } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
+import { readFile } from '../../../nodes/read-file.ts';
 import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
 
@@ -69,17 +68,11 @@ export class DaemonSource extends PolledSource {
 
   /** Empty if the file does not exist; null if the node did not respond in time. */
   async #read(path: string): Promise<string | null> {
-    const stream = this.options.sockets.stream(`file:${path}`);
-    const late = () =>
-      stream.destroy(new LabError('source/silent', `${path} was not read within ${pace.answer / 1000} s`));
-    const stop = nodeTimers.after(pace.answer, late);
     try {
-      return await text(stream);
+      return (await readFile(this.options.sockets, `file:${path}`, pace.answer))?.toString() ?? '';
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      return /No such (?:file|process)/.test(error.message) ? '' : null;
-    } finally {
-      stop();
+      return null;
     }
   }
 }

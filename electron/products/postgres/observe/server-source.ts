@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import { readFile } from '../../../nodes/read-file.ts';
 import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
 import { PostgresClient } from './postgres-client.ts';
@@ -7,12 +7,9 @@ import { readReport, reportQuery, type ServerReport } from './report.ts';
 
 /** Milliseconds between two questions, the same while the server does not respond, and the time limit of a response. */
 const intervals = { usual: 500, silent: 250, timeout: 3000 };
-/** Milliseconds without a response after which a server that was never heard counts as not responding. */
-const lateAfter = 10_000;
 
-/** Reasons of `byteStream` and of the relay. */
+/** A reason of `byteStream`. */
 const nobodyListens = /nobody listens/;
-const missingFile = /No such file/;
 
 /** Debian's paths of the server's own socket and of its data. */
 const socket = '/var/run/postgresql/.s.PGSQL.5432';
@@ -29,11 +26,9 @@ export class ServerSource extends PolledSource {
   #startsAsPrimary: boolean | null = null;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
-  readonly #openedAt: Millis;
 
   constructor(private readonly options: SourceOptions) {
     super(options.now);
-    this.#openedAt = options.now();
     void this.poll();
   }
 
@@ -57,13 +52,7 @@ export class ServerSource extends PolledSource {
   }
 
   override get settled(): boolean {
-    return !this.asking && !this.#isLate;
-  }
-
-  /** It does not respond, but may only be slow or starting. */
-  get #isLate(): boolean {
-    const since = this.lastAnswerAt ?? this.#openedAt;
-    return this.open && !this.answers && this.#absence === 'unknown' && this.options.now() - since < lateAfter;
+    return !this.asking && !(this.#absence === 'unknown' && this.mayBeSlow);
   }
 
   override close(): void {
@@ -122,12 +111,19 @@ export class ServerSource extends PolledSource {
   }
 
   /** Whether the data folder has this file. Null if it cannot be read. */
-  #has(file: string): Promise<boolean | null> {
-    const stream = this.options.sockets.stream(`file-as:postgres:${dataFolder}/${file}`);
-    return new Promise((resolve) => {
-      stream.once('end', () => resolve(true));
-      stream.once('error', ({ message }) => resolve(missingFile.test(message) ? false : null));
-      stream.resume();
-    });
+  async #has(file: string): Promise<boolean | null> {
+    const { sockets } = this.options;
+    try {
+      return (
+        (await readFile(
+          sockets,
+          `file-as:postgres:${dataFolder}/${file}`,
+          intervals.timeout * sockets.timeoutFactor,
+        )) !== null
+      );
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      return null;
+    }
   }
 }

@@ -5,6 +5,7 @@ import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
+import { impairments } from '../../../observe/quorum-remedies.ts';
 import { failoverAdvice, standbyAdvice } from './advice.ts';
 import type { ServerFacts } from './database-view.ts';
 
@@ -25,7 +26,7 @@ export function postgresWarnings(facts: WarningFacts, lasts: Lasts): readonly Wa
   if (quorum.state === 'split') return split(facts, quorum, lasts);
   if (quorum.state !== 'no-leader') return database.replicas.flatMap((one) => notReplicating(one, facts, lasts));
   const blocked = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
-  return [...noPrimary(facts, quorum, lasts), ...blocked.flatMap((one) => warningsOf(one, database))];
+  return [...noPrimary(facts, quorum, lasts), ...impairments({ ...database, replicas: blocked })];
 }
 
 function split({ lab, database }: WarningFacts, { leaders }: Quorum, lasts: Lasts): readonly Warning[] {
@@ -73,7 +74,8 @@ function noPrimary(
 function notReplicating(replica: Replica, { lab, database, servers }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const following = followingOf(replica, database);
   const { node, impaired } = replica;
-  if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync') return warningsOf(replica, database);
+  if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync')
+    return impairments({ ...database, replicas: [replica] });
   if (!lasts(node, delays.connection)) return [];
   const error = servers.find((one) => one.node.name === node)?.report?.error ?? null;
   const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
@@ -86,11 +88,4 @@ function notReplicating(replica: Replica, { lab, database, servers }: WarningFac
       database: database.id,
     },
   ];
-}
-
-/** The warning about a standby that cannot take over, if it is one. */
-function warningsOf({ node, impaired }: Replica, { id }: DatabaseView): readonly Warning[] {
-  if (impaired === undefined) return [];
-  const { cause, message, ...remedy } = impaired;
-  return [{ code: `replica/${cause}`, message: `${message}.`, ...remedy, node, database: id }];
 }

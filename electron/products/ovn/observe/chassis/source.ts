@@ -1,9 +1,8 @@
-import { text } from 'node:stream/consumers';
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
 import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { readFile } from '../../../../nodes/read-file.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
+import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../../observe/polled-source.ts';
 import { BridgeLink } from './bridge-link.ts';
 
@@ -11,14 +10,10 @@ import { BridgeLink } from './bridge-link.ts';
 export type ChassisFault =
   'bridge-absent' | 'bridge-silent' | 'controller-absent' | 'controller-silent' | 'controller-disconnected';
 
-export interface ChassisOptions {
-  readonly sockets: NodeSockets;
-  readonly node: string;
+export interface ChassisOptions extends SourceOptions {
   /** The folders with the sockets of Open vSwitch and of OVN. */
   readonly ovsRun: string;
   readonly ovnRun: string;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
 }
 
 /** Milliseconds between two checks: without a fault, with one, and while a node is starting. `answer`: the time limit of ovn-controller. */
@@ -117,16 +112,14 @@ export class ChassisSource extends PolledSource {
       return typeof status === 'string' && status.startsWith('not') ? 'controller-disconnected' : null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      return isAbsent || /No such file/.test(error.message) ? 'controller-absent' : 'controller-silent';
+      return isAbsent ? 'controller-absent' : 'controller-silent';
     }
   }
 
-  /** @throws LabError 'source/silent' if the file does not exist, or is not read in time */
+  /** Null without a pid file. @throws LabError 'source/silent' if it is not read in time */
   async #readPid(): Promise<string | null> {
     const { sockets, ovnRun } = this.options;
-    const stream = sockets.stream(`file:${ovnRun}/ovn-controller.pid`);
-    const late = () => stream.destroy(new LabError('source/silent', 'The pid of ovn-controller was not read in time'));
-    const stop = nodeTimers.after(pace.answer * sockets.timeoutFactor, late);
-    return /^\d+$/m.exec(await text(stream).finally(stop))?.[0] ?? null;
+    const file = await readFile(sockets, `file:${ovnRun}/ovn-controller.pid`, pace.answer * sockets.timeoutFactor);
+    return /^\d+$/m.exec(file?.toString() ?? '')?.[0] ?? null;
   }
 }

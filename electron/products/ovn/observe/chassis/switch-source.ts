@@ -3,17 +3,13 @@ import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { Monitors } from '../ovsdb/monitors.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 import { hasRemote, readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
 
-export interface SwitchOptions {
-  readonly sockets: NodeSockets;
-  readonly node: string;
+export interface SwitchOptions extends SourceOptions {
   /** Path of the socket of the node's own Open_vSwitch database. */
   readonly socket: string;
-  readonly now: () => Millis;
-  readonly onChange: () => void;
 }
 
 /** Slower than for a database with votes, because no quorum depends on it. */

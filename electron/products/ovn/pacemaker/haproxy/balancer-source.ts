@@ -7,8 +7,6 @@ import { readShowStat, type BackendStat, type ServerStat } from './show-stat.ts'
 
 /** Milliseconds between two requests, the same while a backend has no server, and the time limit of a response. */
 const intervals = { usual: 1000, withoutServer: 250, timeout: 2000 };
-/** Milliseconds without a response after which HAProxy counts as not responding. A busy machine can take nearly as long. */
-const lateAfter = 10_000;
 
 /** Where HAProxy's configuration has its `stats socket`. */
 const statsSocket = '/var/lib/haproxy/stats.sock';
@@ -32,11 +30,9 @@ export interface WatchedBackend extends BackendStat {
 export class BalancerSource extends PolledSource {
   #backends: readonly WatchedBackend[] = [];
   #absent = false;
-  readonly #openedAt: Millis;
 
   constructor(private readonly options: SourceOptions) {
     super(options.now);
-    this.#openedAt = options.now();
     void this.poll();
   }
 
@@ -52,8 +48,7 @@ export class BalancerSource extends PolledSource {
 
   /** HAProxy has not responded for a while, but may only be slow. */
   get late(): boolean {
-    const since = this.lastAnswerAt ?? this.#openedAt;
-    return this.open && !this.answers && !this.#absent && this.options.now() - since < lateAfter;
+    return !this.#absent && this.mayBeSlow;
   }
 
   override get settled(): boolean {

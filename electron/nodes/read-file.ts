@@ -1,0 +1,25 @@
+import { buffer } from 'node:stream/consumers';
+import { LabError } from '../../shared/errors.ts';
+import { nodeTimers } from '../lib/node-timers.ts';
+import type { NodeSockets } from './node-sockets.ts';
+
+/**
+ * Reads a small file in a node.
+ * @param path `file:PATH` or `file-as:USER:PATH` @param timeout milliseconds
+ * @returns null if it does not exist
+ * @throws LabError 'source/silent' if it cannot be read, or not in time
+ */
+export async function readFile(sockets: NodeSockets, path: string, timeout: number): Promise<Buffer | null> {
+  const stream = sockets.stream(path);
+  const late = () => stream.destroy(new LabError('source/silent', `${path} was not read within ${timeout / 1000} s`));
+  const stop = nodeTimers.after(timeout, late);
+  try {
+    return await buffer(stream);
+  } catch (error) {
+    // A file in /proc fails with the second reason if its process ends meanwhile.
+    if (error instanceof LabError && /No such (?:file|process)/.test(error.message)) return null;
+    throw error;
+  } finally {
+    stop();
+  }
+}
