@@ -72,9 +72,9 @@ export function createHandlers(parts: HandlerParts): Handlers {
         ),
       'lab.deploy': async (input) => {
         const started = await runs.deploy(validated(input));
-        // The deploy is running by now, so a file of progress that cannot be written must not hide it. A walkthrough reports that itself.
-        await walkthroughs.deployed(started.lab).catch(() => undefined);
-        return started;
+        // The deploy is running by now, so a file of progress that cannot be written must not hide it.
+        const warning = await walkthroughs.deployed(started.lab);
+        return warning === null ? started : { ...started, warning };
       },
       'file.check': async ({ content, fileName }) =>
         checkFile(readText(Buffer.from(content, 'base64'), fileName), fileName, recipes),

@@ -1,6 +1,6 @@
 import type { NodeAddress } from './model/lab.ts';
 import { macOf } from './network/mac-address.ts';
-import type { NodeAction } from './rpc/rpc.ts';
+import type { NodeAction } from './model/node-action.ts';
 
 /**
  * What a user would type for each action on a node, as its engine says it, e.g. `docker kill {node}`. The lines that cut

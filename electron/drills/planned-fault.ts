@@ -1,7 +1,7 @@
 import type { Fault } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
-import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import type { Engine, FoundNode } from '../engines/engine.ts';
 import { refuseLacking } from '../engines/lacks.ts';
 import { commandLine } from '../steps/command-line.ts';

@@ -1,6 +1,6 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
-import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import { graceSeconds, type EngineNodes, type EngineSnapshots, type Found, type FoundNode } from './engine.ts';
 import { label } from './labels.ts';
 

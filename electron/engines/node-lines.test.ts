@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeLines } from '../../shared/node-lines.ts';
-import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import { dockerLines } from './docker/lines.ts';
 import { incusLines } from './incus/lines.ts';
 

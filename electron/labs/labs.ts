@@ -1,5 +1,5 @@
 import { compareNames } from '../../shared/text/name-order.ts';
-import { fromWireError, LabError, toWireError, type WireError } from '../../shared/errors.ts';
+import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
@@ -10,6 +10,7 @@ import { labSummary } from './lab-list.ts';
 import { LabWatch, type Watcher } from './lab-watch.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { Recorder } from './recorder.ts';
+import { settledView, unknownLab, waitForView, type WaitOptions } from './view-waits.ts';
 
 /** Milliseconds. While a lab is deployed, many changes come together and are sent as one. */
 const listFrame = 33;
@@ -117,80 +118,12 @@ export class Labs {
     const { nodes } = await this.find(lab);
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     await this.#inventory.refresh(lab);
-    return new Promise((resolve, reject) => {
-      const watch = this.#watch(lab);
-      let last: LabView | null = null;
-      const timer = setTimeout(() => finish(), options.timeout * timeoutFactor);
-      const finish = () => {
-        clearTimeout(timer);
-        undo();
-        if (last === null) reject(unknownLab(lab));
-        else resolve(last);
-      };
-      // `add` may send the first view before it returns.
-      let undo = () => {};
-      undo = watch.add({
-        usage: true,
-        onView: (view) => {
-          last = view;
-          if (watch.settled && !(options.warnings === true && watch.awaitsWarnings)) queueMicrotask(finish);
-        },
-        onEnd: () => {
-          clearTimeout(timer);
-          reject(unknownLab(lab));
-        },
-      });
-    });
+    return settledView(lab, this.#watch(lab), { ...options, timeout: options.timeout * timeoutFactor });
   }
 
-  /**
-   * Resolves when `unmet` returns null for a view. It is called with each view, and returns what is still
-   * missing, in words. `onUnmet` gets these words when they change.
-   * @throws LabError 'step/timeout' with the last of these words, 'cancelled', 'input/unknown' if the lab is
-   * destroyed
-   */
-  waitFor(
-    lab: string,
-    unmet: (view: LabView) => string | null,
-    options: { timeout: number; signal: AbortSignal; onUnmet?: (words: string) => void },
-  ): Promise<void> {
-    const { timeout, signal, onUnmet } = options;
-    return new Promise((resolve, reject) => {
-      let words = 'no response yet';
-      let undo = () => {};
-      const finish = (error: unknown) => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', onAbort);
-        queueMicrotask(() => undo());
-        if (error === null) resolve();
-        else reject(error);
-      };
-      const timer = setTimeout(
-        () => finish(new LabError('step/timeout', `Timed out after ${timeout / 1000} s: ${words}`)),
-        timeout,
-      );
-      const onAbort = () => finish(new LabError('cancelled', 'Cancelled.'));
-      signal.addEventListener('abort', onAbort, { once: true });
-      if (signal.aborted) {
-        onAbort();
-        return;
-      }
-      const onView = (view: LabView) => {
-        if (!view.observed) return;
-        try {
-          const left = unmet(view);
-          if (left === null) finish(null);
-          else if (left !== words) {
-            words = left;
-            onUnmet?.(left);
-          }
-        } catch (error) {
-          finish(error);
-        }
-      };
-      const onEnd = (error: WireError | null) => finish(error === null ? unknownLab(lab) : fromWireError(error));
-      undo = this.#add(lab, { onView, onEnd, usage: false });
-    });
+  /** See {@link waitForView}. */
+  waitFor(lab: string, unmet: (view: LabView) => string | null, options: WaitOptions): Promise<void> {
+    return waitForView(lab, (watcher) => this.#add(lab, watcher), { ...options, unmet });
   }
 
   /** The containers and networks of a lab. @throws LabError 'input/unknown' if there are none, 'engine/unreachable' */
@@ -299,11 +232,4 @@ export class Labs {
       for (const listener of [...this.#listeners]) listener(list);
     }, listFrame);
   }
-}
-
-function unknownLab(lab: string): LabError {
-  return new LabError('input/unknown', `There is no lab named ${lab}.`, {
-    field: 'lab',
-    fix: 'Home lists the labs, and so does `quorate list`.',
-  });
 }

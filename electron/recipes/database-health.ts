@@ -1,7 +1,8 @@
 import type { DatabaseView } from '../../shared/model/database.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { quorumOf, type Quorum } from '../../shared/verdict/quorum.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import type { Quorum } from '../../shared/model/quorum.ts';
 import { plural } from '../../shared/text/sentences.ts';
 
 /** Null if exactly one responding server leads. */

@@ -3,7 +3,7 @@ import type { Walkthrough, WalkthroughCard } from '../../shared/walkthrough/walk
 import type { AllProgress } from './storage/kept-progress.ts';
 import { currentProgress } from './storage/shipped-progress.ts';
 import { isFile } from './storage/shipped.ts';
-import type { WalkthroughsDeps } from './walkthroughs.ts';
+import type { WalkthroughsDeps } from './deps.ts';
 import { course } from './storage/course.ts';
 
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;

@@ -18,6 +18,7 @@
   import { snapshotItems } from '../snapshots/items.ts';
   import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
   import { rowContent } from './lab-row.ts';
+  import { Remedies } from '../lib/remedies.ts';
 
   interface Props {
     lab: LabSummary;
@@ -77,7 +78,7 @@
     busy = true;
     if (wanted.do === 'finish-restore') await new SnapshotTasks(shell).finishRestore(name);
     else if (wanted.do === 'start-all') await tasks.act(name, 'start');
-    else await shell.remedies.apply(name, wanted.remedy);
+    else await new Remedies(shell).apply(name, wanted.remedy);
     busy = false;
   }
 

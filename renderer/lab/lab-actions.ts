@@ -54,7 +54,7 @@ export function labActions(
   });
   const databases = view.databases.map((database): Action => ({
     id: `database:${database.id}`,
-    title: words.thinks(database.short),
+    title: words.leaderByNode(database.short),
     group: words.groups.databases,
     run: () => lab.selectDatabase(database.id),
   }));

@@ -13,7 +13,8 @@ export class LabTasks {
 
   /** Starts a deploy and goes to its steps. @throws LabError like `lab.deploy` */
   async deploy(request: RequestInput): Promise<void> {
-    const { lab, runId } = await this.shell.client.call('lab.deploy', request);
+    const { lab, runId, warning } = await this.shell.client.call('lab.deploy', request);
+    if (warning !== undefined) this.shell.toasts.show({ mark: 'warn', title: warning });
     this.shell.follow(lab, runId);
     this.shell.router.go({ page: 'lab', lab });
   }

@@ -2,6 +2,7 @@
   import type { Remedy } from '../../shared/verdict/remedy.ts';
   import { remedyTitle } from './remedy-title.ts';
   import { getShell } from './shell.svelte.ts';
+  import { Remedies } from './remedies.ts';
 
   interface Props {
     lab: string;
@@ -16,7 +17,7 @@
 </script>
 
 <!-- A button in a sentence, where the command line shows a command. -->
-<button type="button" data-remedy={remedy.do} onclick={() => void shell.remedies.apply(lab, remedy)}
+<button type="button" data-remedy={remedy.do} onclick={() => void new Remedies(shell).apply(lab, remedy)}
   >{remedyTitle(remedy, flows)}</button
 >
 

@@ -6,7 +6,7 @@ import { Actions } from './actions.svelte.ts';
 import type { Connection } from './connection.svelte.ts';
 import type { Bridge } from './dial.ts';
 import { Questions } from './questions.svelte.ts';
-import { Remedies } from './remedies.svelte.ts';
+import { RemedyHandover } from './wanted-remedy.svelte.ts';
 import type { Router } from './route.svelte.ts';
 import { SnapshotDialogs } from './snapshot-dialogs.svelte.ts';
 import { Stores } from './stores.svelte.ts';
@@ -26,7 +26,7 @@ export class Shell {
   readonly toasts = new Toasts();
   readonly questions = new Questions();
   readonly actions = new Actions();
-  readonly remedies = new Remedies(this);
+  readonly remedyHandover = new RemedyHandover();
   readonly snapshotDialogs = new SnapshotDialogs();
   readonly walkthroughDialogs = new WalkthroughDialogs();
 

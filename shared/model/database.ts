@@ -1,4 +1,4 @@
-import type { Observed } from './lab.ts';
+import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
 /** How the copies of a database agree, and what its users call things. */

@@ -17,6 +17,7 @@ import type { RunView } from '../model/run.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
+import { nodeActions } from '../model/node-action.ts';
 
 /**
  * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes
@@ -37,9 +38,6 @@ const size = {
   cols: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(1000)),
   rows: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(500)),
 };
-
-export const nodeActions = ['stop', 'start', 'restart', 'kill', 'pause', 'resume', 'cut', 'restore'] as const;
-export type NodeAction = (typeof nodeActions)[number];
 
 export const callSchemas = {
   'engine.look': v.strictObject({}),
@@ -205,7 +203,8 @@ interface Outputs {
   'image.old': readonly OldImage[];
   'image.removeOld': readonly RemovedImage[];
   'lab.check': LabRequest;
-  'lab.deploy': { readonly runId: string; readonly lab: string };
+  /** `warning`: what has failed although the deploy runs. */
+  'lab.deploy': { readonly runId: string; readonly lab: string; readonly warning?: string };
   'file.check': CheckedFile;
   'lab.inspect': LabView;
   'lab.past': PastView;

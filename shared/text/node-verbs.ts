@@ -1,4 +1,4 @@
-import type { NodeAction } from '../rpc/rpc.ts';
+import type { NodeAction } from '../model/node-action.ts';
 
 /** What each action on a node is called in buttons, questions and the command history. */
 export const nodeVerbs: Readonly<Record<NodeAction, string>> = {

@@ -1,7 +1,7 @@
 import { followers, inSync } from './activity.ts';
 import { copyWords } from './copy-words.ts';
 import { hasVotes, type DatabaseView, type Traits } from '../model/database.ts';
-import type { Quorum } from './quorum.ts';
+import type { Quorum } from '../model/quorum.ts';
 import { listed, plural } from '../text/sentences.ts';
 
 /** Who promotes a copy, e.g. `promotion by hand`. Empty if a majority elects the leader. */

@@ -1,5 +1,5 @@
 import type { DatabaseView, Replica } from '../model/database.ts';
-import type { Quorum, QuorumState } from './quorum.ts';
+import type { Quorum, QuorumState } from '../model/quorum.ts';
 
 /** Whether a backup is in sync with its source. */
 export interface Following {

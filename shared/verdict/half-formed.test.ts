@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { isBroken } from './half-formed.ts';
-import { verdictOf, type Judged } from './verdict.ts';
+import { verdictOf } from './verdict.ts';
+import type { Judged } from './judged.ts';
 
 /** Three nodes, of which the first `members` have joined. */
 function lab(members: number, more: Partial<Judged> = {}): Judged {

@@ -1,6 +1,6 @@
 import { listed, plural } from '../text/sentences.ts';
 import { isWhole, type StripCell } from './strip-cell.ts';
-import type { Judged, Verdict } from './verdict.ts';
+import type { Judged, Verdict } from './judged.ts';
 
 const plain = (cells: readonly StripCell[]) => cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
 

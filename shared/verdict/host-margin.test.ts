@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { activeBackup, cluster, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
-import { verdictOf, type Judged } from './verdict.ts';
+import { verdictOf } from './verdict.ts';
+import type { Judged } from './judged.ts';
 
 /** The headline of a lab whose nodes are on these hosts. */
 function headline(hosts: readonly string[], databases: Judged['databases'], aside?: number): string {

@@ -1,4 +1,4 @@
-import type { Judged } from './verdict.ts';
+import type { Judged } from './judged.ts';
 import { listed } from '../text/sentences.ts';
 import type { StripCell } from './strip-cell.ts';
 

@@ -3,7 +3,7 @@ import type { DatabaseView, Replica } from '../model/database.ts';
 import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.ts';
 import { commandOf } from './remedy.ts';
 import { repairsOf } from './repairs.ts';
-import type { Judged } from './verdict.ts';
+import type { Judged } from './judged.ts';
 
 type Condition = 'running' | 'stopped' | 'paused' | 'created' | 'cut' | 'removed';
 

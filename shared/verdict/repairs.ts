@@ -4,16 +4,17 @@ import { quorumOf } from './quorum.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import { commandOf, type Remedy } from './remedy.ts';
 import { listed } from '../text/sentences.ts';
-import { verdictOf, type Judged } from './verdict.ts';
+import { verdictOf } from './verdict.ts';
+import type { Judged } from './judged.ts';
 
-type Flows = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
+type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
 
 /**
  * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question (docs/data-safety.md): a node that would
  * come back as a second primary has a caution, and actions compare the copies first.
  * @param actions of the recipe
  */
-export function repairsOf(lab: Judged, flows: Flows): readonly Remedy[] {
+export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
   if (lab.state === 'forming') return [];
   const nodes = nodeRepairs(lab);
   const all: readonly Remedy[] = [
@@ -21,7 +22,7 @@ export function repairsOf(lab: Judged, flows: Flows): readonly Remedy[] {
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
     ...nodes.filter((remedy) => !('caution' in remedy)),
     ...(lab.warnings ?? []).flatMap(({ remedies = [] }) => remedies),
-    ...serverRepairs(lab, flows),
+    ...serverRepairs(lab, actions),
     ...nodes.filter((remedy) => 'caution' in remedy),
     ...(lab.state === 'incomplete' && verdictOf(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
@@ -83,8 +84,8 @@ function successorsOf(own: Replica, database: DatabaseView): readonly string[] {
 }
 
 /** Starts servers that are down on running members. Without an active copy, the warning about that knows which one to start. */
-function serverRepairs({ nodes, databases }: Judged, flows: Flows): readonly Remedy[] {
-  const actionFor = (what: ActionInfo['repairs']) => flows.find(({ repairs }) => repairs === what)?.id;
+function serverRepairs({ nodes, databases }: Judged, actions: Actions): readonly Remedy[] {
+  const actionFor = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
   return databases
     .filter((one) => one.promotedBy === undefined && (hasVotes(one) || quorumOf(one).leader !== null))

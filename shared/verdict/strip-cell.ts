@@ -3,7 +3,8 @@ import { followers } from './activity.ts';
 import { copyWords } from './copy-words.ts';
 import type { DatabaseView, Traits } from '../model/database.ts';
 import type { Millis } from '../model/lab.ts';
-import { quorumOf, type Quorum } from './quorum.ts';
+import { quorumOf } from './quorum.ts';
+import type { Quorum } from '../model/quorum.ts';
 
 export type Ground = 'none' | 'warn' | 'danger';
 

@@ -2,7 +2,7 @@ import { isSound } from './half-formed.ts';
 import type { RecipeInfo } from '../model/recipe.ts';
 import type { Remedy } from './remedy.ts';
 import { repairsOf } from './repairs.ts';
-import type { Judged, Verdict } from './verdict.ts';
+import type { Judged, Verdict } from './judged.ts';
 
 /** What is offered beside the headline of a lab in trouble, the best first. A lab that works but cannot lose a node is offered another one. */
 export function stripRepairs(

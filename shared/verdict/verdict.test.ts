@@ -9,7 +9,8 @@ import {
 } from '../../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 import { quorumWords, seconds } from './strip-cell.ts';
-import { verdictOf, type Judged } from './verdict.ts';
+import { verdictOf } from './verdict.ts';
+import type { Judged } from './judged.ts';
 
 const up: VoterCondition[] = ['up', 'up', 'up'];
 

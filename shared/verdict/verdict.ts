@@ -2,51 +2,13 @@ import { activityProblem, manualPromotionNote } from './activity-words.ts';
 import { hasVotes, type DatabaseView } from '../model/database.ts';
 import { withState } from './half-formed.ts';
 import { hostMargin } from './host-margin.ts';
-import type { LabState, Millis, NodeState, Warning } from '../model/lab.ts';
+import type { Millis } from '../model/lab.ts';
 import { leftoverWords } from './leftovers.ts';
-import { quorumOf, type Quorum } from './quorum.ts';
+import { quorumOf } from './quorum.ts';
+import type { Quorum } from '../model/quorum.ts';
 import { listed, plural } from '../text/sentences.ts';
 import { cellOf, hasNoCopies, isWhole, stopsWrites, waitsFor, type Ground, type StripCell } from './strip-cell.ts';
-
-/** The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot. `stopped`: a square. */
-export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
-
-/** The headline of a lab: how many nodes can it lose now? */
-export interface Verdict {
-  /** E.g. `Can lose any 1 node`. */
-  readonly text: string;
-  /** The second line. Can be empty. */
-  readonly detail: string;
-  readonly mark: Mark;
-  readonly ground: Ground;
-  readonly cells: readonly StripCell[];
-  /**
-   * The running nodes that could fail now, one at a time, without any database losing its majority or its
-   * active copy.
-   */
-  readonly expendable: readonly string[];
-}
-
-/** The parts of a LabView or LabSummary that the verdict needs. */
-export interface Judged {
-  readonly state: LabState;
-  readonly nodes: readonly {
-    readonly name: string;
-    readonly state: NodeState;
-    readonly cut?: boolean;
-    readonly aside?: string;
-    /** See `NodeView.entry`. */
-    readonly entry?: true;
-    /** See `NodeView.outside`. */
-    readonly outside?: true;
-    /** See `NodeView.host`. */
-    readonly host?: string;
-    /** See `NodeView.answers`. Missing in a LabSummary. */
-    readonly answers?: { readonly answers: boolean; readonly asking?: true };
-  }[];
-  readonly databases: readonly DatabaseView[];
-  readonly warnings?: readonly Warning[];
-}
+import type { Judged, Verdict } from './judged.ts';
 
 /**
  * Calculates the headline of a lab from the observed votes: for each node, would every database keep its

@@ -1,14 +1,7 @@
-import type { Privilege, RecipeInfo } from '../model/recipe.ts';
+import type { RecipeInfo } from '../model/recipe.ts';
 import { hasMachines, type LabRequest } from '../model/request.ts';
 import { plural } from '../text/sentences.ts';
-import { labsOf, type LabNeeds, type Walkthrough } from './walkthrough.ts';
-
-/** A lab of a walkthrough, with every privilege that its recipe can grant. */
-export interface AskedLab {
-  readonly title: string;
-  readonly needs: LabNeeds;
-  readonly privileges: readonly Privilege[];
-}
+import { labsOf, type AskedLab, type LabNeeds, type Walkthrough } from './walkthrough.ts';
 
 /** What the user is shown before a walkthrough of somebody else starts. */
 export interface Rights {

@@ -1,7 +1,7 @@
 import type { DrillAsked } from '../model/drill.ts';
 import type { LabRequest, RequestInput } from '../model/request.ts';
-import type { NodeAction } from '../rpc/rpc.ts';
-import type { AskedLab } from './rights.ts';
+import type { NodeAction } from '../model/node-action.ts';
+import type { Privilege } from '../model/recipe.ts';
 import { plural } from '../text/sentences.ts';
 
 /**
@@ -26,6 +26,13 @@ export interface Walkthrough {
 export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then' | 'on'> & {
   readonly nodes: number;
 };
+
+/** A lab of a walkthrough, with every privilege that its recipe can grant. */
+export interface AskedLab {
+  readonly title: string;
+  readonly needs: LabNeeds;
+  readonly privileges: readonly Privilege[];
+}
 
 export interface WalkthroughStep {
   /** Unique in the walkthrough. Made from the title as GitHub makes anchors, e.g. `join-node-2`. */

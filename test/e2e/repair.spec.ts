@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import type { RequestInput } from '../../shared/model/request.ts';
-import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import { expect, freshName, test, useApp } from './app.ts';
 import { root } from './backend.ts';
 import { inNode } from './docker.ts';

@@ -6,7 +6,7 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Setting } from '../../shared/model/request.ts';
-import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
 import { openLab, type OpenLab } from '../engine/recipe-suite-lab.ts';

@@ -3,7 +3,7 @@ import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { NodeAction } from '../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import { missingByRecipe } from './recipe-health.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';

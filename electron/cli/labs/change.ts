@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';

@@ -16,7 +16,8 @@ export async function deploy(cli: Cli, target: string, options: DeployOptions): 
   await cli.client.call('engine.look', {});
   const asked = await readDeployInput(cli, target, options);
   if (options.replace === true) await destroyOld(cli, asked, options);
-  const { runId, lab } = await located(asked, () => cli.client.call('lab.deploy', asked.input));
+  const { runId, lab, warning } = await located(asked, () => cli.client.call('lab.deploy', asked.input));
+  if (warning !== undefined) note(cli, `warning: ${warning}`);
   await followRun(cli, runId, { keep: options.keep === true, lines: true });
   if (cli.json) return;
   cli.write(`${lab}\n`);

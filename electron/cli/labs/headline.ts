@@ -1,7 +1,8 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
 import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
-import { verdictOf, type Verdict } from '../../../shared/verdict/verdict.ts';
+import { verdictOf } from '../../../shared/verdict/verdict.ts';
+import type { Verdict } from '../../../shared/verdict/judged.ts';
 import { recipes } from '../../products/index.ts';
 
 /** What the strip of the app shows. `inspect --json` prints these keys. */

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { drillLimit, faults } from '../../../shared/model/drill.ts';
-import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { DrillOptions } from '../labs/drill.ts';
 import type { LinkOptions } from '../labs/link.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';

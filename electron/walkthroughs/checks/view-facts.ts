@@ -1,6 +1,7 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
-import { quorumOf, type Quorum } from '../../../shared/verdict/quorum.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import type { Quorum } from '../../../shared/model/quorum.ts';
 
 /**
  * What conditions are about: the fields of `quorate inspect --json`, with two simplifications. Each database has its `quorum`, and `entities`

@@ -1,6 +1,6 @@
 import type { ReplicaKind } from '../../../shared/model/database.ts';
 import type { LabState, NodeState, TunnelView } from '../../../shared/model/lab.ts';
-import type { QuorumState } from '../../../shared/verdict/quorum.ts';
+import type { QuorumState } from '../../../shared/model/quorum.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { allFields, unknownName, warningCodes, type Field, type Fields, type Lab } from './check-fields.ts';
 import type { Operator, ViewCondition } from '../checks/conditions.ts';

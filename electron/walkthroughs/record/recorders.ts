@@ -27,7 +27,7 @@ export class Recorders {
       });
       this.#recorders.set(lab, recorder);
     });
-    this.#tell(lab);
+    this.#notify(lab);
   }
 
   /**
@@ -59,10 +59,10 @@ export class Recorders {
   #close(lab: string): void {
     this.#recorders.get(lab)?.close();
     this.#recorders.delete(lab);
-    this.#tell(lab);
+    this.#notify(lab);
   }
 
-  #tell(lab: string): void {
+  #notify(lab: string): void {
     const since = this.#recorders.get(lab)?.since ?? null;
     for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.push(since);
   }

@@ -75,7 +75,7 @@ export class LiveChecks {
     const answers = this.#asked.flatMap(({ check, condition }): [string, Answer][] =>
       condition.kind === 'view' ? [[check.id, askView(condition, view)]] : [],
     );
-    this.#tell(answers);
+    this.#notify(answers);
   }
 
   #askCommand(one: Asked): void {
@@ -94,7 +94,7 @@ export class LiveChecks {
       .catch((thrown: unknown): Answer => ({ state: 'unknown', message: toWireError(thrown).message }))
       .then((answer) => {
         if (signal.aborted) return;
-        this.#tell([[one.check.id, answer]]);
+        this.#notify([[one.check.id, answer]]);
         const took = performance.now() - began;
         const interval = Math.max(
           answer.state === 'done' ? pause.done : pause.open,
@@ -108,10 +108,10 @@ export class LiveChecks {
   }
 
   #answerAll(answer: Answer): void {
-    this.#tell(this.#asked.map(({ check }) => [check.id, answer]));
+    this.#notify(this.#asked.map(({ check }) => [check.id, answer]));
   }
 
-  #tell(answers: readonly (readonly [string, Answer])[]): void {
+  #notify(answers: readonly (readonly [string, Answer])[]): void {
     let hasChanged = false;
     for (const [id, { state, message }] of answers) {
       const before = this.#views.get(id);

@@ -38,7 +38,7 @@ export class Session {
   readonly #done: Set<string>;
   readonly #answers: Answers;
   readonly #checks: StepChecks;
-  readonly #work = new SessionWork(() => this.#tell());
+  readonly #work = new SessionWork(() => this.#notify());
   #problems: readonly Problem[] = [];
   #at: number;
   /** The target of the last jump. The lab has the changes of all steps before it. */
@@ -54,14 +54,14 @@ export class Session {
     const { client } = deps;
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
     const place = () => ({ steps: this.walkthrough.steps, at: this.#at });
-    this.commands = new StepCommands(lab, deps, place, () => this.#ran());
+    this.commands = new StepCommands(lab, deps, place, () => this.#onCommand());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#done = new Set(progress?.done);
     this.#reached = progress?.reached ?? 0;
     this.#answers = new Answers(progress?.answers);
     const mayRun = (condition: string) => start.confirmed?.includes(condition) !== false;
-    this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#checked());
+    this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#onCheck());
     this.#at = indexIn(walkthrough, progress?.step, progress?.at ?? 0);
   }
 
@@ -91,9 +91,9 @@ export class Session {
   watch(onView: (view: WalkthroughView) => void): () => void {
     this.#watchers.add(onView);
     if (this.#watchers.size === 1) {
-      this.#observe();
+      this.#startChecks();
       void this.snapshots.refresh().then(
-        () => this.#tell(),
+        () => this.#notify(),
         // Without an engine there are no snapshots to offer. Every other part says that it is missing.
         () => undefined,
       );
@@ -101,7 +101,7 @@ export class Session {
     onView(this.view());
     return () => {
       this.#watchers.delete(onView);
-      if (this.#watchers.size === 0) this.#rest();
+      if (this.#watchers.size === 0) this.#stopChecks();
     };
   }
 
@@ -160,9 +160,9 @@ export class Session {
     this.#at = index;
     this.#hasEnded = hasEnded;
     this.#work.forgetError();
-    this.#keep();
-    this.#observe();
-    this.#tell();
+    this.#saveProgress();
+    this.#startChecks();
+    this.#notify();
   }
 
   /** Resolves when the nodes that the current step names are known. @throws LabError 'step/timeout', 'cancelled' */
@@ -170,15 +170,15 @@ export class Session {
     if (!this.nodes.lacks(this.#at)) return;
     await this.nodes.find(this.#at, signal);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    this.#keep();
-    this.#observe();
-    this.#tell();
+    this.#saveProgress();
+    this.#startChecks();
+    this.#notify();
   }
 
   answer(question: string, choice: number): void {
     this.#answers.choose(this.step, question, choice);
-    this.#keep();
-    this.#tell();
+    this.#saveProgress();
+    this.#notify();
   }
 
   /** Does something with the lab, one thing at a time, and shows what. @throws LabError 'lab/busy' */
@@ -187,7 +187,7 @@ export class Session {
     try {
       await this.#work.run(kind, act);
     } finally {
-      if (this.nodes.lacks(this.#at) && this.#work.error === null) this.#observe();
+      if (this.nodes.lacks(this.#at) && this.#work.error === null) this.#startChecks();
     }
   }
 
@@ -201,43 +201,43 @@ export class Session {
     if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.written)) {
       this.#at = indexIn(walkthrough, this.step.id, this.#at);
       this.nodes.written = walkthrough;
-      this.#observe();
+      this.#startChecks();
     }
-    this.#tell();
+    this.#notify();
   }
 
   close(): void {
     this.#watchers.clear();
     this.#work.stop();
     this.commands.close();
-    this.#rest();
+    this.#stopChecks();
   }
 
   /** Begins to ask the checks of the current step, instead of those of the previous one. */
-  #observe(): void {
-    this.#rest();
+  #startChecks(): void {
+    this.#stopChecks();
     if (!this.isWatched || this.#hasEnded) return;
-    if (this.nodes.lacks(this.#at)) this.#find();
+    if (this.nodes.lacks(this.#at)) this.#findNodes();
     else this.#checks.ask(this.step);
   }
 
-  #ran(): void {
+  #onCommand(): void {
     const { current, states } = this.commands;
     if (this.#isComplete() && current.every((command) => states.isDone(command))) this.#work.forgetError('solve');
-    this.#tell();
+    this.#notify();
   }
 
-  #checked(): void {
+  #onCheck(): void {
     if (this.#isComplete()) this.#work.forgetError('solve');
     if (this.#isComplete() && !this.#done.has(this.step.id)) {
       this.#done.add(this.step.id);
-      this.#keep();
+      this.#saveProgress();
     }
-    this.#tell();
+    this.#notify();
   }
 
   /** Nodes are not looked up while the lab is deployed or restored: others would have their parts afterwards. */
-  #find(): void {
+  #findNodes(): void {
     if (this.isWorking) return;
     const { signal } = (this.#finding = new AbortController());
     this.ready(signal).catch((thrown: unknown) => {
@@ -245,7 +245,7 @@ export class Session {
     });
   }
 
-  #rest(): void {
+  #stopChecks(): void {
     this.#finding?.abort();
     this.#checks.stop();
   }
@@ -266,7 +266,7 @@ export class Session {
     return { id, title, state, saved: this.snapshots.has(index) };
   }
 
-  #keep(): void {
+  #saveProgress(): void {
     const progress = {
       // After the end, the next start gets a lab of its own.
       lab: this.#hasEnded ? null : this.start.lab,
@@ -286,7 +286,7 @@ export class Session {
     });
   }
 
-  #tell(): void {
+  #notify(): void {
     if (this.#watchers.size === 0) return;
     const view = this.view();
     for (const watcher of [...this.#watchers]) watcher(view);

@@ -80,7 +80,7 @@ export class KeptProgress {
   /** Calls back after each change, also those by other instances. Returns a function that stops this. */
   watch(onChange: (all: AllProgress) => void): () => void {
     this.#listeners.add(onChange);
-    this.#unwatch ??= this.#file.watch(() => void this.#tell());
+    this.#unwatch ??= this.#file.watch(() => void this.#notify());
     return () => {
       this.#listeners.delete(onChange);
       if (this.#listeners.size > 0) return;
@@ -89,7 +89,7 @@ export class KeptProgress {
     };
   }
 
-  async #tell(): Promise<void> {
+  async #notify(): Promise<void> {
     const all = await this.all();
     for (const listener of this.#listeners) listener(all);
   }

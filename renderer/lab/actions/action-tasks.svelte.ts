@@ -8,7 +8,7 @@ import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { actionsWith, groupsOf } from './choices.ts';
 import { PossibleActions } from './possible-actions.svelte.ts';
-import type { RepairTasks } from './repair-tasks.svelte.ts';
+import type { Repair } from './repair.ts';
 
 const words = labWords.flows;
 
@@ -30,7 +30,7 @@ export class ActionTasks {
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly repairs: RepairTasks,
+    private readonly repairs: { readonly all: readonly Repair[] },
   ) {
     this.#possible = new PossibleActions(lab);
   }

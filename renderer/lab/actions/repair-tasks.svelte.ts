@@ -2,22 +2,16 @@ import { untrack } from 'svelte';
 import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
-import type { Verdict } from '../../../shared/verdict/verdict.ts';
-import type { WantedRemedy } from '../../lib/remedies.svelte.ts';
+import type { Verdict } from '../../../shared/verdict/judged.ts';
+import type { WantedRemedy } from '../../lib/wanted-remedy.svelte.ts';
 import { remedyTitle } from '../../lib/remedy-title.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import type { ActionTasks } from './action-tasks.svelte.ts';
-
-/** A remedy as a button or a line of a menu. */
-export interface Repair {
-  readonly id: string;
-  readonly title: string;
-  readonly remedy: Remedy;
-  run(): Promise<void>;
-}
+import type { Repair } from './repair.ts';
+import { Remedies } from '../../lib/remedies.ts';
 
 interface Parts {
   readonly tasks: NodeTasks;
@@ -70,7 +64,7 @@ export class RepairTasks {
       remedy,
       run: () => {
         this.lab.past.live();
-        return this.shell.remedies.apply(name, remedy);
+        return new Remedies(this.shell).apply(name, remedy);
       },
     };
   }
@@ -78,7 +72,7 @@ export class RepairTasks {
   /** Applies the remedies that were chosen on any screen. For an effect. */
   readonly watch = (): void => {
     if (this.lab.live === null || this.lab.recipe === undefined) return;
-    const wanted = this.shell.remedies.take(this.lab.name);
+    const wanted = this.shell.remedyHandover.take(this.lab.name);
     if (wanted !== null) untrack(() => void this.#ask(wanted));
   };
 
@@ -92,7 +86,7 @@ export class RepairTasks {
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);
     else if ('nodes' in remedy) {
       if (remedy.caution === undefined) for (const node of remedy.nodes) await tasks.act(node, remedy.do);
-      else if (await this.#confirm(remedy, remedy.caution)) await this.shell.remedies.act(this.lab.name, remedy);
+      else if (await this.#confirm(remedy, remedy.caution)) await new Remedies(this.shell).act(this.lab.name, remedy);
     }
   }
 

@@ -1,12 +1,13 @@
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
-import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { nodeLimits } from '../../../shared/model/request.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { labWords } from '../words.ts';
+import type { Harm } from './harm.ts';
 
 const words = labWords.break;
 
@@ -32,9 +33,6 @@ export function actionsFor(node: NodeView): readonly NodeAction[] {
       return [];
   }
 }
-
-/** Actions that need a confirmation, because the cluster loses the node. `process` only kills its database server. */
-export type Harm = 'kill' | 'stop' | 'restart' | 'pause' | 'cut' | 'process';
 
 /** The ways to break a node, in the order shown. */
 export const breaking = ['kill', 'stop', 'pause', 'cut'] as const;

@@ -13,7 +13,7 @@ import Unplug from '@lucide/svelte/icons/unplug';
 import Zap from '@lucide/svelte/icons/zap';
 import type { LucideIcon } from '@lucide/svelte';
 import type { NodeView } from '../../../shared/model/lab.ts';
-import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuItem } from '../../parts/menu.svelte';
 import type { LabState } from '../lab-state.svelte.ts';

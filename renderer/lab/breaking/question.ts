@@ -1,9 +1,10 @@
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import { nodeLines, type NodeLines } from '../../../shared/node-lines.ts';
-import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { Question } from '../../lib/questions.svelte.ts';
 import { labWords } from '../words.ts';
-import { consequences, type Harm } from './expect.ts';
+import { consequences } from './expect.ts';
+import type { Harm } from './harm.ts';
 
 const words = labWords.break;
 

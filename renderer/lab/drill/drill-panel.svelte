@@ -115,7 +115,7 @@
     <Section title={result.title} note={result.note}><Facts facts={result.facts} /></Section>
   {/if}
   {#if lab.view !== null}
-    <Section title={words.thinks} note={measured.now}><Matrix databases={lab.view.databases} /></Section>
+    <Section title={words.leaderByNode} note={measured.now}><Matrix databases={lab.view.databases} /></Section>
   {/if}
   {#if (drills.kept?.length ?? 0) > 0}
     <Section title={words.earlier} note={words.kept}

@@ -2,7 +2,7 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import { drillLimit, faults, type DrillView, type Fault, type StoredDrill } from '../../../shared/model/drill.ts';
 import type { WireError } from '../../../shared/errors.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { NodeAction } from '../../../shared/rpc/rpc.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';

@@ -50,7 +50,7 @@
                 ? words.asking
                 : seen === null
                   ? words.never
-                  : words.secondsSinceHeartbeat(lab.nowFine - seen)}
+                  : words.noResponseFor(lab.nowFine - seen)}
             </td>
           {:else}
             {#each row.cells as cell, index (databases[index]?.id)}

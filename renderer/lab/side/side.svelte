@@ -55,7 +55,7 @@
       </ul>
     </Section>
     {#if at === null}
-      <Section title={words.ifSilent} note={words.arithmetic}>
+      <Section title={words.ifAllLost} note={words.arithmetic}>
         {#each forecast(view, lab.nodes) as sentence (sentence)}<p>{words.sentence(sentence)}</p>
         {:else}<p>{words.noVote}</p>{/each}
       </Section>

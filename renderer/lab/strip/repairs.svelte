@@ -1,7 +1,7 @@
 <script lang="ts">
-  import type { Verdict } from '../../../shared/verdict/verdict.ts';
+  import type { Verdict } from '../../../shared/verdict/judged.ts';
   import Button from '../../parts/button.svelte';
-  import type { Repair } from '../actions/repair-tasks.svelte.ts';
+  import type { Repair } from '../actions/repair.ts';
   import { labWords } from '../words.ts';
 
   interface Props {

@@ -1,7 +1,8 @@
 <script lang="ts">
   import { isBroken, starting } from '../../../shared/verdict/half-formed.ts';
   import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
-  import { severityOf, verdictOf, type Verdict as LabVerdict } from '../../../shared/verdict/verdict.ts';
+  import { severityOf, verdictOf } from '../../../shared/verdict/verdict.ts';
+  import type { Verdict as LabVerdict } from '../../../shared/verdict/judged.ts';
   import { words } from '../../lib/words.ts';
   import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { severityOf, type Verdict } from '../../../shared/verdict/verdict.ts';
+  import { severityOf } from '../../../shared/verdict/verdict.ts';
+  import type { Verdict } from '../../../shared/verdict/judged.ts';
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';

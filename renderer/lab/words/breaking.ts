@@ -2,7 +2,7 @@ import type { CopyWords } from '../../../shared/verdict/copy-words.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { count } from '../../lib/format.ts';
-import type { Harm } from '../breaking/expect.ts';
+import type { Harm } from '../breaking/harm.ts';
 
 const verb = (databases: number, one: string, many: string) => (databases === 1 ? one : many);
 const are = (number: number) => (number === 1 ? 'is' : 'are');

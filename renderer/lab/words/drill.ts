@@ -62,7 +62,7 @@ export const drillWords = {
     stopped: 'after the fault, when the drill was cancelled',
     expected: { leader: 'New leader', write: 'First good write', calm: 'Cluster stable' },
     works: 'What still works',
-    thinks: 'Leader according to each node',
+    leaderByNode: 'Leader according to each node',
     reads: 'Reads',
     writes: 'Writes',
     lost: 'Lost',

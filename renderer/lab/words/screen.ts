@@ -108,7 +108,7 @@ export const screenWords = {
     shell: (node: string) => `Open a shell on ${node}`,
     show: (what: string) => `Show ${what}`,
     hide: (what: string) => `Hide ${what}`,
-    thinks: (database: string) => `Show the leader of ${database} according to each node`,
+    leaderByNode: (database: string) => `Show the leader of ${database} according to each node`,
     groups: { databases: 'Databases', canvas: 'Canvas', dock: 'Dock' },
     dock: 'the dock',
     split: 'Split the dock',

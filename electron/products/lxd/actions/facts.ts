@@ -1,7 +1,8 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { EntityView, LabView, MemberView } from '../../../../shared/model/lab.ts';
-import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
 import type { ActionRequest } from '../../../recipes/recipe.ts';

@@ -1,6 +1,7 @@
 import type { DatabaseView, Impairment } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
-import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { advise, actionRemedy } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../observe/lasting.ts';

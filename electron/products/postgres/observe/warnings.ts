@@ -1,7 +1,8 @@
 import { followingOf } from '../../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
-import { quorumOf, type Quorum } from '../../../../shared/verdict/quorum.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../observe/lasting.ts';

@@ -2,7 +2,7 @@ import { parseArgs, type ParseArgsConfig } from 'node:util';
 import * as v from 'valibot';
 import { drillInput, drillLimit, faults } from '../../../../shared/model/drill.ts';
 import type { RequestInput } from '../../../../shared/model/request.ts';
-import { nodeActions } from '../../../../shared/rpc/rpc.ts';
+import { nodeActions } from '../../../../shared/model/node-action.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
 import { shellWords } from './shell-text.ts';

@@ -1,7 +1,8 @@
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftovers.ts';
-import { quorumOf, type Quorum } from '../../../../../shared/verdict/quorum.ts';
+import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import type { Quorum } from '../../../../../shared/model/quorum.ts';
 import { advise, quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
 import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';

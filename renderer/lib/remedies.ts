@@ -4,18 +4,8 @@ import { LabTasks } from './lab-tasks.ts';
 import { asksFirst } from './remedy-title.ts';
 import type { Shell } from './shell.svelte.ts';
 
-/** A remedy that the screen of its lab has to ask about. */
-export interface WantedRemedy {
-  readonly lab: string;
-  readonly remedy: Remedy;
-  /** The message of the failed run that has offered it, e.g. how much would be lost. Empty if none has. */
-  readonly refusal: string;
-}
-
 /** Applies remedies from any screen. Those with a question or a terminal are passed on to the screen of their lab. */
 export class Remedies {
-  #wanted = $state.raw<WantedRemedy | null>(null);
-
   constructor(private readonly shell: Shell) {}
 
   async apply(lab: string, remedy: Remedy): Promise<void> {
@@ -26,7 +16,7 @@ export class Remedies {
     if (failed !== undefined && !(await this.#endFailedRun(failed))) return;
     if (remedy.do === 'finish') return new LabTasks(shell).finish(lab, remedy.from);
     const refusal = failed?.error?.fix?.includes(quoted(lab, remedy)) === true ? failed.error.message : '';
-    this.#wanted = { lab, remedy, refusal };
+    shell.remedyHandover.give({ lab, remedy, refusal });
     shell.router.go({ page: 'lab', lab });
   }
 
@@ -34,14 +24,6 @@ export class Remedies {
   async act(lab: string, { do: action, nodes }: Extract<Remedy, { nodes: unknown }>): Promise<void> {
     const { shell } = this;
     await Promise.all(nodes.map((node) => shell.attempt(shell.client.call('node.act', { lab, node, action }))));
-  }
-
-  /** The remedy that the screen of this lab has to apply, once. Reactive. */
-  take(lab: string): WantedRemedy | null {
-    const wanted = this.#wanted;
-    if (wanted?.lab !== lab) return null;
-    this.#wanted = null;
-    return wanted;
   }
 
   /** A failed run holds its lab until the user decides. Choosing a remedy keeps what the run has done. @returns whether the lab is free of it */

@@ -1,0 +1,99 @@
+import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { LabWatch, Watcher } from './lab-watch.ts';
+
+export interface WaitOptions {
+  /** In milliseconds. */
+  readonly timeout: number;
+  readonly signal: AbortSignal;
+  readonly onUnmet?: (words: string) => void;
+}
+
+/** The first view in which every source has responded, or the last one within `timeout` milliseconds. @throws LabError 'input/unknown' */
+export function settledView(
+  lab: string,
+  watch: LabWatch,
+  options: { timeout: number; warnings?: true },
+): Promise<LabView> {
+  return new Promise((resolve, reject) => {
+    let last: LabView | null = null;
+    const timer = setTimeout(() => finish(), options.timeout);
+    const finish = () => {
+      clearTimeout(timer);
+      undo();
+      if (last === null) reject(unknownLab(lab));
+      else resolve(last);
+    };
+    // `add` may send the first view before it returns.
+    let undo = () => {};
+    undo = watch.add({
+      usage: true,
+      onView: (view) => {
+        last = view;
+        if (watch.settled && !(options.warnings === true && watch.awaitsWarnings)) queueMicrotask(finish);
+      },
+      onEnd: () => {
+        clearTimeout(timer);
+        reject(unknownLab(lab));
+      },
+    });
+  });
+}
+
+/**
+ * Resolves when `unmet` returns null for a view. It is called with each view, and returns what is still
+ * missing, in words. `onUnmet` gets these words when they change.
+ * @throws LabError 'step/timeout' with the last of these words, 'cancelled', 'input/unknown' if the lab is
+ * destroyed
+ */
+export function waitForView(
+  lab: string,
+  watch: (watcher: Watcher) => () => void,
+  options: WaitOptions & { readonly unmet: (view: LabView) => string | null },
+): Promise<void> {
+  const { timeout, signal, onUnmet, unmet } = options;
+  return new Promise((resolve, reject) => {
+    let words = 'no response yet';
+    let undo = () => {};
+    const finish = (error: unknown) => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', onAbort);
+      queueMicrotask(() => undo());
+      if (error === null) resolve();
+      else reject(error);
+    };
+    const timer = setTimeout(
+      () => finish(new LabError('step/timeout', `Timed out after ${timeout / 1000} s: ${words}`)),
+      timeout,
+    );
+    const onAbort = () => finish(new LabError('cancelled', 'Cancelled.'));
+    signal.addEventListener('abort', onAbort, { once: true });
+    if (signal.aborted) {
+      onAbort();
+      return;
+    }
+    const onView = (view: LabView) => {
+      if (!view.observed) return;
+      try {
+        const left = unmet(view);
+        if (left === null) finish(null);
+        else if (left !== words) {
+          words = left;
+          onUnmet?.(left);
+        }
+      } catch (error) {
+        finish(error);
+      }
+    };
+    const onEnd = (error: WireError | null) => finish(error === null ? unknownLab(lab) : fromWireError(error));
+    undo = watch({ onView, onEnd, usage: false });
+  });
+}
+
+/** The error for a lab that does not exist. */
+export function unknownLab(lab: string): LabError {
+  return new LabError('input/unknown', `There is no lab named ${lab}.`, {
+    field: 'lab',
+    fix: 'Home lists the labs, and so does `quorate list`.',
+  });
+}

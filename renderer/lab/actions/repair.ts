@@ -1,0 +1,9 @@
+import type { Remedy } from '../../../shared/verdict/remedy.ts';
+
+/** A remedy as a button or a line of a menu. */
+export interface Repair {
+  readonly id: string;
+  readonly title: string;
+  readonly remedy: Remedy;
+  run(): Promise<void>;
+}

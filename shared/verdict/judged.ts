@@ -1,0 +1,43 @@
+import type { DatabaseView } from '../model/database.ts';
+import type { LabState, NodeState, Warning } from '../model/lab.ts';
+import type { Ground, StripCell } from './strip-cell.ts';
+
+/** The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot. `stopped`: a square. */
+export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
+
+/** The headline of a lab: how many nodes can it lose now? */
+export interface Verdict {
+  /** E.g. `Can lose any 1 node`. */
+  readonly text: string;
+  /** The second line. Can be empty. */
+  readonly detail: string;
+  readonly mark: Mark;
+  readonly ground: Ground;
+  readonly cells: readonly StripCell[];
+  /**
+   * The running nodes that could fail now, one at a time, without any database losing its majority or its
+   * active copy.
+   */
+  readonly expendable: readonly string[];
+}
+
+/** The parts of a LabView or LabSummary that the verdict needs. */
+export interface Judged {
+  readonly state: LabState;
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly state: NodeState;
+    readonly cut?: boolean;
+    readonly aside?: string;
+    /** See `NodeView.entry`. */
+    readonly entry?: true;
+    /** See `NodeView.outside`. */
+    readonly outside?: true;
+    /** See `NodeView.host`. */
+    readonly host?: string;
+    /** See `NodeView.answers`. Missing in a LabSummary. */
+    readonly answers?: { readonly answers: boolean; readonly asking?: true };
+  }[];
+  readonly databases: readonly DatabaseView[];
+  readonly warnings?: readonly Warning[];
+}
