@@ -26,7 +26,7 @@ export async function execute(
     readonly found?: Found;
   },
 ): Promise<void> {
-  const cancellable = await openAction(record, deps, options);
+  const cancellable = await openExecution(record, deps, options);
   let execution = cancellable;
   const open = record.steps.filter(({ state }) => state !== 'done' && state !== 'skipped');
   for (let next = open.shift(); next !== undefined; next = open.shift()) {
@@ -110,7 +110,7 @@ export async function undoExecution(
   const begun = record.steps.filter(({ state, made }) => state !== 'todo' || made.length > 0);
   const isDue = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : which === 'all');
   if (which === 'at once' && !begun.some(isDue)) return [];
-  const execution = await openAction(record, deps, { signal: new AbortController().signal, changed });
+  const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });
   const failures: { step: string; why: string }[] = [];
   for (const step of begun.toReversed()) {
     const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
@@ -132,7 +132,7 @@ export async function undoExecution(
 
 const undoesAtOnce = (step: Step) => step.kind === 'commands' && step.undoAtOnce === true;
 
-async function openAction(
+async function openExecution(
   record: ExecutionRecord,
   deps: ExecutionDeps,
   options: { readonly signal: AbortSignal; readonly changed: () => void; readonly found?: Found },

@@ -72,7 +72,7 @@ interface StepBase {
   readonly note?: string;
 }
 
-/** An execution is a list of steps. Recipes build it as data, and `run-flow.ts` runs it. Each kind of step knows how to undo what it created. */
+/** An execution is a list of steps. Recipes build it as data, and `execute.ts` runs it. Each kind of step knows how to undo what it created. */
 export type Step =
   /** `image` is the folder in `resources/images/`, `tag` the image's name in the engine. With `vm`, a disk is made of it. Undo keeps images. */
   | (StepBase & {

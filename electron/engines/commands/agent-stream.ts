@@ -2,7 +2,7 @@ import { Duplex } from 'node:stream';
 
 /**
  * Input and output of a command that a node's agent runs. The output has the same frames as that of an engine,
- * see `docker-demux.ts`.
+ * see `commands/demux.ts`.
  */
 export class AgentStream extends Duplex {
   #isPaused = false;

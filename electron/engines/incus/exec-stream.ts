@@ -11,7 +11,7 @@ export interface ExecSockets {
 }
 
 /**
- * Input and output of a command in an instance. Without a terminal, the output has the same frames as that of a container engine, see `docker-demux.ts`.
+ * Input and output of a command in an instance. Without a terminal, the output has the same frames as that of a container engine, see `commands/demux.ts`.
  * Emits `over` when the command has ended, and `close` when its output has been read, too.
  */
 export class ExecStream extends Duplex {

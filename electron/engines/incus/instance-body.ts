@@ -56,7 +56,7 @@ function containerConfig({ memoryMiB, pids, needs }: NodeSpec): Values {
   return {
     'limits.memory': `${memoryMiB}MiB`,
     'limits.processes': String(pids),
-    // The same as with Docker, see `limit` in `docker-needs.ts`.
+    // The same as with Docker, see `limit` in `docker/needs.ts`.
     'limits.kernel.nofile': '4096',
     ...(needs.includes('containers') ? { 'security.nesting': 'true' } : {}),
   };

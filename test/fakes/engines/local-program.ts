@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 
 /** A program on this machine that replaces one in a node. */
 export interface LocalProgram {
-  /** Its input, and its output with the frames of an engine (`docker-demux.ts`). */
+  /** Its input, and its output with the frames of an engine (`commands/demux.ts`). */
   readonly stream: Duplex;
   /** Its exit code. Null if a signal ended it. */
   readonly exited: Promise<number | null>;

@@ -82,14 +82,14 @@ export class Commands {
   }
 }
 
-/** @throws Refusal 409 with the words that `docker-errors.ts` knows */
+/** @throws Refusal 409 with the words that `docker/errors.ts` knows */
 function refuseUnlessRunning(node: Node): NonNullable<Node['machine']> {
   if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
   if (node.machine === null) throw new Refusal(409, `Container ${node.id} is not running`);
   return node.machine;
 }
 
-/** Sends output to the client, and stops reading while the client does not. @param stream its number in the frames (`docker-demux.ts`); null without frames */
+/** Sends output to the client, and stops reading while the client does not. @param stream its number in the frames (`commands/demux.ts`); null without frames */
 function forward(output: NodeJS.ReadableStream, socket: Socket, stream: 1 | 2 | null): void {
   output.on('data', (bytes: Buffer) => {
     if (!socket.writable) return;

@@ -3,7 +3,7 @@ import type { Node } from './node.ts';
 /** When a container has never started or ended, the API has this time. */
 const never = '0001-01-01T00:00:00Z';
 
-/** A node as `GET /containers/{id}/json` describes it, as far as `docker-*.ts` read it. */
+/** A node as `GET /containers/{id}/json` describes it, as far as `docker/*.ts` read it. */
 export function nodeAnswer({ stored, status }: Node): object {
   const networks = stored.interfaces.filter(({ network }) => !stored.cut.includes(network));
   return {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Hardware, StoredNode } from './stored-node.ts';
 
-/** The parts of `POST /containers/create` that matter for a machine (`docker-nodes.ts` sends it). */
+/** The parts of `POST /containers/create` that matter for a machine (`docker/nodes.ts` sends it). */
 export interface NodeBody {
   readonly Image: string;
   readonly Hostname?: string;

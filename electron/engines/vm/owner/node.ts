@@ -210,7 +210,7 @@ export class Node {
     });
   }
 
-  /** @throws Refusal 409 with the words that `docker-errors.ts` knows */
+  /** @throws Refusal 409 with the words that `docker/errors.ts` knows */
   #running(what: string): Machine {
     if (this.#machine === null) throw new Refusal(409, `Container ${this.id} is not running: cannot ${what}`);
     return this.#machine;

@@ -1,4 +1,4 @@
-/** A response with an error status. `docker-errors.ts` translates status and message to a LabError. */
+/** A response with an error status. `docker/errors.ts` translates status and message to a LabError. */
 export class Refusal extends Error {
   constructor(
     readonly status: 400 | 403 | 404 | 409 | 500 | 501,

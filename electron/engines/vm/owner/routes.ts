@@ -30,10 +30,10 @@ export interface Parts {
   readonly quit: () => void;
 }
 
-/** The newest version that `docker-*.ts` are written for. */
+/** The newest version that `docker/*.ts` are written for. */
 const apiVersion = '1.41';
 
-/** The calls of the Docker API that `docker-*.ts` use, for nodes that are virtual machines. */
+/** The calls of the Docker API that `docker/*.ts` use, for nodes that are virtual machines. */
 export function routesOf({
   commands,
   events,
