@@ -8,6 +8,8 @@ import { openattic } from './openattic/openattic.ts';
 import { postgres } from './postgres/postgres.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 
+export { Networks } from './ovn/trace/networks.ts';
+
 /** Every kind of lab, in the order Home shows them. */
 export const recipes: ReadonlyMap<string, Recipe> = new Map(
   [microovn, ovnRaft, ovnActiveBackup, ovnPacemaker, lxd, incus, postgres, openattic].map((recipe) => [

@@ -1,41 +1,17 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Networks } from '../../electron/products/ovn/trace/networks.ts';
-import { recipes } from '../../electron/products/index.ts';
+import { Networks, recipes } from '../../electron/products/index.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { build, expectTrace, sync, trace, type Case } from './traces.ts';
 
 const name = `network-${process.pid}`;
 const signal = new AbortController().signal;
 let lab: ByHandLab;
 let networks: Networks;
 
-const sync = () => lab.on('node-1', 'ovn-nbctl', '--timeout=60', '--wait=hv', 'sync');
-const build = (file: string) =>
-  lab.on('node-1', 'sh', '-ec', readFileSync(new URL(`../fixtures/networks/${file}.sh`, import.meta.url), 'utf8'));
 const ping = (node: string, from: string, to: string) =>
   lab.on(node, 'ping', '-c', '1', '-i', '0.1', '-w', '30', '-I', from, to);
-
-/** @param packet `icmp`, or e.g. `tcp 22` */
-function trace(from: string, to: string, packet: string) {
-  const [protocol, port] = packet.split(' ') as ['icmp' | 'tcp' | 'udp', string?];
-  return networks.trace(
-    name,
-    { from, to, protocol, ...(port === undefined ? {} : { port: Number(port) }), send: true },
-    signal,
-  );
-}
-
-/** `arrives` is null if there is no interface at which a real packet could be awaited. */
-type Case = readonly [from: string, to: string, packet: string, way: string, says: string, arrives: boolean | null];
-
-async function check(...[from, to, packet, way, says, arrives]: Case): Promise<void> {
-  const { hops, delivered, sent, simulation } = await trace(from, to, packet);
-  const reached = hops.filter(({ state }) => state !== 'unreached');
-  expect(reached.map((hop) => hop.name).join(' '), simulation?.output).toMatch(new RegExp(`^${way}$`));
-  expect(delivered ? reached.map(({ text }) => text).join('. ') : reached.at(-1)?.text).toContain(says);
-  expect({ delivered, arrived: sent?.arrived }, sent?.text).toEqual({ delivered: arrives === true, arrived: arrives });
-}
+const check = (...one: Case) => expectTrace(lab, one);
 
 beforeAll(async () => {
   lab = await openByHand(name, ovnRaft);
@@ -45,9 +21,9 @@ beforeAll(async () => {
 
 afterAll(() => lab.open.close());
 
-describe('a network like that of a cloud tenant', () => {
+describe('the example network, with a second router', () => {
   beforeAll(async () => {
-    await build('provider');
+    await build(lab, 'provider');
     const bridge =
       'add-br br-ex -- set bridge br-ex datapath_type=netdev -- set open . external-ids:ovn-bridge-mappings=street:br-ex';
     await lab.on(
@@ -57,7 +33,7 @@ describe('a network like that of a cloud tenant', () => {
       `ovs-vsctl ${bridge}; ip address add 198.51.100.1/24 dev br-ex; ip link set br-ex up`,
     );
     await lab.flow('add-workload', 'node-1', { switch: 'web', name: 'say "hi" <b>' });
-    await sync();
+    await sync(lab);
   }, 120_000);
 
   it.each<Case>([
@@ -99,7 +75,7 @@ describe('a network like that of a cloud tenant', () => {
 
   it('says so if a real packet does not do what the trace says', async () => {
     await lab.on('node-2', 'ip', 'link', 'set', 'dev', 'web-2', 'down');
-    expect(await trace('web-1', 'web-2', 'icmp')).toMatchObject({
+    expect(await trace(lab, 'web-1', 'web-2', 'icmp')).toMatchObject({
       delivered: true,
       sent: { arrived: false, agrees: false },
     });
@@ -109,11 +85,11 @@ describe('a network like that of a cloud tenant', () => {
 
 describe('a network like that of Kubernetes', () => {
   beforeAll(async () => {
-    await build('kubernetes');
+    await build(lab, 'kubernetes');
     for (const n of [1, 2, 3]) await lab.flow('add-workload', `node-${n}`, { switch: `pods-${n}`, name: `pod-${n}` });
     await lab.flow('add-workload', 'node-3', { switch: 'ext-1', name: 'internet' });
     await lab.flow('add-workload', 'node-1', { switch: 'ext-2', name: 'client' });
-    await sync();
+    await sync(lab);
   }, 180_000);
 
   it.each<Case>([

@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { Networks } from '../../electron/products/ovn/trace/networks.ts';
-import { recipes } from '../../electron/products/index.ts';
+import { Networks, recipes } from '../../electron/products/index.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 

@@ -3,8 +3,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LogicalFlows, LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { Hop, SentPacket, Trace, TraceInput } from '../../../../shared/network/trace.ts';
-import type { Engine, FoundNode } from '../../../engines/engine.ts';
-import type { Labs } from '../../../labs/labs.ts';
+import type { Engine, Found, FoundNode } from '../../../engines/engine.ts';
 import type { Recipe } from '../../../recipes/recipe.ts';
 import { asksForMac } from './explain-passage.ts';
 import { hopsOf } from './hops.ts';
@@ -18,9 +17,17 @@ import { simulate } from './simulate.ts';
 /** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
 const limits = { observe: 10_000, command: 60_000 };
 
+/** What is asked of the labs. */
+interface ObservedLabs {
+  inspect(lab: string, wait: { readonly timeout: number; readonly warnings?: true }): Promise<LabView>;
+  /** Null unless the lab is being observed. */
+  network(lab: string): LogicalNetwork | null;
+  find(lab: string): Promise<Found>;
+}
+
 interface Parts {
   readonly engine: Pick<Engine, 'exec' | 'attach'>;
-  readonly labs: Pick<Labs, 'inspect' | 'network' | 'find'>;
+  readonly labs: ObservedLabs;
   readonly recipes: ReadonlyMap<string, Recipe>;
 }
 
@@ -60,7 +67,7 @@ export class Networks {
       sent =
         typeof arrival === 'object' && 'why' in arrival
           ? notSent(arrival.why)
-          : sentWords(seen.network, simulated.hops, probe.destination, arrival);
+          : sentWords(seen.network, simulated.hops, probe, arrival);
     }
     const dropped = simulated.hops.find(({ state }) => state === 'dropped');
     const { protocol, port, source, destination } = probe;

@@ -25,7 +25,7 @@ while (select my $ready = $all, undef, undef, $limit) {
   if (vec $ready, 0, 1) { vec($all, 0, 1) = 0; $limit = 0.3; alarm 2; $SIG{ALRM} = sub { exit ${exits.nothingCame} } }
   next unless vec $ready, fileno $socket, 1;
   my $from = recv $socket, my $frame, 2000, 0 or next;
-  exit 0 if index($frame, $bytes) >= 0 and unpack("x10 C", $from) != 4;
+  exit 0 if index($frame, $bytes, $rest[0]) == $rest[0] and unpack("x10 C", $from) != 4;
 }
 exit ${exits.nothingCame}`;
 
@@ -45,6 +45,12 @@ function onInterface(spot: Spot, program: string, words: readonly string[]): rea
 export const sendCommand = (spot: Spot, frame: Buffer, times: number): readonly string[] =>
   onInterface(spot, send, [frame.toString('hex'), String(times)]);
 
-/** Prints `ready`, and ends with 0 as soon as a frame with these bytes arrives. The end of its input tells it to give up. */
-export const awaitCommand = (spot: Spot, marker: Buffer): readonly string[] =>
-  onInterface(spot, wait, [marker.toString('hex')]);
+/** Bytes that tell a packet from all others. Their offset in the frame matters: an ICMP error quotes the packet, and so has them further back. */
+export interface Marker {
+  readonly bytes: Buffer;
+  readonly offset: number;
+}
+
+/** Prints `ready`, and ends with 0 as soon as a frame with this marker arrives. The end of its input tells it to give up. */
+export const awaitCommand = (spot: Spot, { bytes, offset }: Marker): readonly string[] =>
+  onInterface(spot, wait, [bytes.toString('hex'), String(offset)]);

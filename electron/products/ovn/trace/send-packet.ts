@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Engine, FoundNode } from '../../../engines/engine.ts';
 import { frameOf } from './frame.ts';
-import { awaitCommand, exits, sendCommand, type Spot } from './packet-commands.ts';
+import { awaitCommand, exits, sendCommand, type Marker, type Spot } from './packet-commands.ts';
 import type { Probe } from './probe.ts';
 
 /** Milliseconds for a command to start, and to end. */
@@ -31,7 +31,9 @@ export async function sendPacket(
   cancel: AbortSignal,
 ): Promise<Arrival> {
   const { probe, nextMac, from } = packet;
-  const marker = randomBytes(4);
+  const bytes = randomBytes(4);
+  const frame = frameOf(probe, nextMac, [...bytes]);
+  const marker = { bytes, offset: frame.lastIndexOf(bytes) };
   const timeout = limit * (from.timeoutFactor ?? 1);
   const done = new AbortController();
   const signal = AbortSignal.any([cancel, done.signal]);
@@ -39,7 +41,7 @@ export async function sendPacket(
     const opened = await Promise.all(posts.map((post) => openPost(engine, post, marker, timeout, signal)));
     const open = opened.filter((post) => post !== null);
     if (open.length === 0) return 'no-post';
-    const command = sendCommand({ port: probe.from.port.name }, frameOf(probe, nextMac, [...marker]), repeats);
+    const command = sendCommand({ port: probe.from.port.name }, frame, repeats);
     const sent = engine.exec(from.id, command, { timeout, signal }).then(async (result): Promise<Arrival> => {
       if (result.exitCode === exits.noInterface) return 'no-sender';
       if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
@@ -63,7 +65,7 @@ interface OpenPost {
 async function openPost(
   engine: Nodes,
   post: Post,
-  marker: Buffer,
+  marker: Marker,
   timeout: number,
   signal: AbortSignal,
 ): Promise<OpenPost | null> {

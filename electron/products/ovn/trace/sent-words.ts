@@ -1,5 +1,6 @@
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { Hop, SentPacket } from '../../../../shared/network/trace.ts';
+import type { Packet } from './probe.ts';
 import type { Arrival } from './send-packet.ts';
 
 /** A packet that was not sent. */
@@ -13,7 +14,7 @@ export const notSent = (why: string): SentPacket => ({
 export function sentWords(
   network: LogicalNetwork,
   hops: readonly Hop[],
-  destination: string,
+  { destination, protocol }: Pick<Packet, 'destination' | 'protocol'>,
   arrival: Arrival,
 ): SentPacket {
   const [first] = hops;
@@ -22,7 +23,9 @@ export function sentWords(
     return notSent(`no running node has an interface where a packet for ${destination} could arrive`);
   const arrived = arrival !== 'lost';
   const agrees = arrived === hops.every(({ state }) => state === 'passed');
-  const what = arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${whereTo(arrival, first?.name)}`;
+  // Any other packet that comes to its sender was sent there by NAT or a load balancer.
+  const pinger = protocol === 'icmp' ? first?.name : undefined;
+  const what = arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${whereTo(arrival, pinger)}`;
   if (agrees) return { arrived, agrees, text: `${what}, as the trace says.` };
   const matched = new Set(hops.flatMap((hop) => hop.matched));
   const picks = network.loadBalancers.some(
@@ -31,10 +34,12 @@ export function sentWords(
   const hint = picks
     ? 'The load balancer may have picked another backend.'
     : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up.';
-  return { arrived, agrees, text: `${what}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${hint}` };
+  const answer = !arrived && hops.at(-1)?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
+  const text = `${what}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${answer}${hint}`;
+  return { arrived, agrees, text };
 }
 
-function whereTo({ at: { node, spot } }: Extract<Arrival, object>, sender: string | undefined): string {
+function whereTo({ at: { node, spot } }: Extract<Arrival, object>, pinger: string | undefined): string {
   if ('address' in spot) return `arrived at ${spot.address} on ${node.node}`;
-  return spot.port === sender ? 'was answered' : `arrived at ${spot.port} on ${node.node}`;
+  return spot.port === pinger ? 'was answered' : `arrived at ${spot.port} on ${node.node}`;
 }

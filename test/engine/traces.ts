@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs';
+import { expect } from 'vitest';
+import { Networks, recipes } from '../../electron/products/index.ts';
+import type { ByHandLab } from './by-hand-lab.ts';
+
+/**
+ * `packet` is `icmp`, or e.g. `tcp 22`. `way` is a pattern for the names of the hops that it reaches. `arrives` is null if there is no interface
+ * at which a real packet could be awaited.
+ */
+export type Case = readonly [
+  from: string,
+  to: string,
+  packet: string,
+  way: string,
+  says: string,
+  arrives: boolean | null,
+];
+
+/** Waits until all chassis have the latest changes. */
+export const sync = (lab: ByHandLab) => lab.on('node-1', 'ovn-nbctl', '--timeout=60', '--wait=hv', 'sync');
+
+/** Runs a script of `test/fixtures/networks/`. */
+export const build = (lab: ByHandLab, file: string) =>
+  lab.on('node-1', 'sh', '-ec', readFileSync(new URL(`../fixtures/networks/${file}.sh`, import.meta.url), 'utf8'));
+
+/** Traces a packet and sends it for real. */
+export function trace({ open }: ByHandLab, from: string, to: string, packet: string) {
+  const [protocol, port] = packet.split(' ') as ['icmp' | 'tcp' | 'udp', string?];
+  const asked = { from, to, protocol, ...(port === undefined ? {} : { port: Number(port) }), send: true };
+  return new Networks({ ...open, recipes }).trace(open.name, asked, new AbortController().signal);
+}
+
+/** The trace and the real packet both do what the case says. */
+export async function expectTrace(lab: ByHandLab, [from, to, packet, way, says, arrives]: Case): Promise<void> {
+  const { hops, delivered, sent, simulation } = await trace(lab, from, to, packet);
+  const reached = hops.filter(({ state }) => state !== 'unreached');
+  expect(reached.map((hop) => hop.name).join(' '), simulation?.output).toMatch(new RegExp(`^${way}$`));
+  expect(delivered ? reached.map(({ text }) => text).join('. ') : reached.at(-1)?.text).toContain(says);
+  expect({ delivered, arrived: sent?.arrived }, sent?.text).toEqual({ delivered: arrives === true, arrived: arrives });
+}
