@@ -1,5 +1,6 @@
 import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
+import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { RecipeCard, TopicValue } from '../shared/rpc/rpc.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/drill-history.ts';
@@ -11,7 +12,7 @@ import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './lib/all-errors.ts';
 import { checkFile } from './check-file.ts';
 import type { Labs } from './labs/labs.ts';
-import { Networks } from './products/ovn/trace/networks.ts';
+import { Networks } from './products/index.ts';
 import { watchLogs } from './logs/watch-logs.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { readRequest } from './requests/request.ts';
@@ -131,7 +132,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
       engine: (_input, push) => health.watch(push),
       images: (_input, push) => watchImages(images, recipes, (listener) => health.watch(listener), push),
       labs: (_input, push) => labs.watchList(push),
-      lab: ({ lab }, push, end) => labs.watch(lab, push, end),
+      lab: ({ lab, allPorts }, push, end) =>
+        labs.watch(lab, allPorts ? push : (view) => push(withBoundPorts(view)), end),
       network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       logs: (input, push, end) => watchLogs(parts, input, push, end),

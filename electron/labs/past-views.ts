@@ -25,14 +25,16 @@ export class PastViews {
   /** @param limit in characters of JSON */
   constructor(private readonly limit = pastLimit) {}
 
-  keep(view: LabView): void {
+  /** @param since if it is earlier than other views, this one hides them */
+  keep(view: LabView, since = view.at): void {
     const fingerprint = JSON.stringify(view, (key, value: unknown) =>
       ages.has(key) || figures.has(key) ? undefined : value,
     );
     if (fingerprint === this.#last) return;
     this.#last = fingerprint;
     const text = JSON.stringify(view, (key, value: unknown) => (figures.has(key) ? null : value));
-    this.#push({ at: view.at, text });
+    while ((this.#kept.at(-1)?.at ?? since) > since) this.#size -= this.#kept.pop()?.text?.length ?? 0;
+    this.#push({ at: since, text });
   }
 
   /** Marks the end of observation. */

@@ -1,6 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
+import { labView } from '../../test/e2e/lab/views.ts';
+import { networkOf, switchOf } from '../../test/fakes/shared/networks.ts';
 import type { Found, FoundNode } from '../engines/engine.ts';
 import { label } from '../engines/labels.ts';
 import { Recorder, recordLimit } from './recorder.ts';
@@ -92,7 +94,7 @@ test('records no cut while the networks of a new node are connected', () => {
 test('returns the lab as it was at a moment, and nothing for a time without observation', () => {
   let now = 1_000;
   const recorder = new Recorder(() => now);
-  const logical = { nb: { answers: false } };
+  const logical = { nb: { answers: false }, ports: [] };
   const seen = (state: string) =>
     recorder.view({ name: 'a', at: now, state, nodes: [], members: [], databases: [], logical } as unknown as LabView);
   seen('unknown');
@@ -107,4 +109,41 @@ test('returns the lab as it was at a moment, and nothing for a time without obse
   expect(states).toEqual([null, 'forming', 'complete', null]);
   expect(recorder.past('a', 3_500)).toEqual({ view: null, from: 3_000, until: 4_000 });
   expect(recorder.past('elsewhere', 2_500)).toEqual({ view: null, from: null, until: 4_000 });
+});
+
+function recordedKill(diedAt: number): Recorder {
+  const recorder = new Recorder(() => 20_000);
+  const see = (at: number, node2: 'silent' | 'killed' | null) => {
+    const view = labView({ name: 'a', nodes: 3, fate: node2 === null ? {} : { 2: node2 } });
+    recorder.view({ ...view, at }, networkOf({ switches: [switchOf(node2 ?? 'running')] }));
+  };
+  recorder.observing('a', true);
+  see(1000, null);
+  recorder.engineEvent({ at: diedAt, kind: 'node', action: 'die', lab: 'a', name: 'node-2', id: 'x', exitCode: 137 });
+  see(9500, 'silent');
+  see(10_000, 'killed');
+  return recorder;
+}
+
+test.each([
+  [9000, 8999, 'running', 'running'],
+  [9000, 9000, 'stopped', 'killed'],
+  [9000, 9600, 'stopped', 'killed'],
+  [2000, 9000, 'running', 'running'],
+])(
+  'if a node has died at %i and a view shows that at 10000, the past at %i has it %s',
+  (diedAt, at, state, network) => {
+    const recorder = recordedKill(diedAt);
+    expect(recorder.past('a', at).view?.nodes[1]?.state).toBe(state);
+    expect(recorder.pastNetwork('a', at)?.switches[0]?.name).toBe(network);
+  },
+);
+
+test('records only the logical ports that are bound', () => {
+  const recorder = new Recorder(() => 0);
+  const view = labView({ name: 'a', nodes: 3 });
+  const unbound = { name: 'p', parent: 'ls0', type: '', addresses: [], node: null, up: false };
+  recorder.observing('a', true);
+  recorder.view({ ...view, logical: { ...view.logical, ports: [...view.logical.ports, unbound] } });
+  expect(recorder.past('a', view.at).view?.logical.ports.map(({ name }) => name)).toEqual(['vm1', 'vm2', 'vm3']);
 });

@@ -1,5 +1,6 @@
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView, Millis, PastView } from '../../shared/model/lab.ts';
+import { withBoundPorts } from '../../shared/network/bound-ports.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { EngineEvent, Found } from '../engines/engine.ts';
 import { isCut } from './lab-view.ts';
@@ -10,6 +11,9 @@ import { ViewChanges } from './view-changes.ts';
 /** Events kept per lab. The oldest are dropped first. */
 export const recordLimit = 5000;
 
+/** Milliseconds. An event that seems to be older when a view shows it comes from an engine with another clock. */
+const longestDelay = 3000;
+
 interface LabRecord {
   events: LabEvent[];
   readonly listeners: Set<(events: readonly LabEvent[]) => void>;
@@ -19,6 +23,8 @@ interface LabRecord {
   readonly past: PastViews;
   readonly networks: PastNetworks;
   cut: ReadonlyMap<string, boolean>;
+  /** The nodes that run in the last view, with the time of the engine's event if they have died or were paused since. */
+  running: Map<string, Millis | null>;
 }
 
 /**
@@ -54,6 +60,7 @@ export class Recorder {
     if (on === (record.changes !== null)) return;
     record.changes = on ? new ViewChanges() : null;
     if (!on) {
+      record.running.clear();
       record.past.pause(this.now());
       record.networks.keep(null, this.now());
     }
@@ -63,8 +70,11 @@ export class Recorder {
   view(view: LabView, network: LogicalNetwork | null = null): void {
     const record = this.#record(view.name);
     if (record.changes === null) return;
-    record.past.keep(view);
-    record.networks.keep(network, view.at);
+    const since = sinceOf(view, record.running);
+    const running = view.nodes.filter(({ state }) => state === 'running');
+    record.running = new Map(running.map(({ name }) => [name, record.running.get(name) ?? null]));
+    record.past.keep(withBoundPorts(view), since);
+    record.networks.keep(network, since);
     for (const draft of record.changes.next(view)) this.add(view.name, draft);
   }
 
@@ -84,6 +94,8 @@ export class Recorder {
     const attributes: Record<string, string> = event.exitCode === null ? {} : { exitCode: String(event.exitCode) };
     const { action, id, name } = event;
     this.add(event.lab, { type: 'node', action, actor_id: id, actor_name: name, attributes }, event.at);
+    const { running } = this.#record(event.lab);
+    if ((action === 'die' || action === 'pause') && running.has(name)) running.set(name, event.at);
   }
 
   found(lab: string, found: Found): void {
@@ -121,6 +133,7 @@ export class Recorder {
       past: new PastViews(),
       networks: new PastNetworks(),
       cut: new Map(),
+      running: new Map(),
     };
     this.#records.set(lab, record);
     return record;
@@ -132,4 +145,13 @@ export class Recorder {
     record.fresh = [];
     for (const listener of record.listeners) listener(fresh);
   }
+}
+
+/**
+ * From when a view is valid. An event has the engine's time, and a view shows it a little later. In between, the past must not show the node as
+ * running.
+ */
+function sinceOf({ at, nodes }: LabView, running: LabRecord['running']): Millis {
+  const halted = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));
+  return Math.min(at, ...halted.filter((time) => at - time <= longestDelay));
 }
