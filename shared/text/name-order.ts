@@ -1,6 +1,5 @@
-/** Names of labs and nodes. In the collator's order, as in ASCII, the hyphen is before the digits and these are before the letters. */
-const plain = /^[a-z\d-]{0,64}$/;
-const padded = (name: string) => name.replace(/\d+/g, (digits) => digits.padStart(64, '0'));
+/** Names of labs and nodes, with numbers that are exact as a `number`. In the collator's order, as in ASCII, the hyphen is before the digits and these are before the letters. */
+const plain = /^(?!.*\d{16})[a-z\d-]{0,64}$/;
 
 let collator: Intl.Collator | undefined;
 
@@ -10,6 +9,20 @@ let collator: Intl.Collator | undefined;
  */
 export function compareNames(a: string, b: string): number {
   if (!plain.test(a) || !plain.test(b)) return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
-  const [first, second] = [padded(a), padded(b)];
-  return first === second ? 0 : first < second ? -1 : 1;
+  for (let i = 0, k = 0; ;) {
+    const [endA, endB] = [endOfDigits(a, i), endOfDigits(b, k)];
+    const areNumbers = endA > i && endB > k;
+    const order = areNumbers
+      ? Number(a.slice(i, endA)) - Number(b.slice(k, endB))
+      : (a.charCodeAt(i) || 0) - (b.charCodeAt(k) || 0);
+    if (order !== 0 || i >= a.length) return Math.sign(order);
+    i = areNumbers ? endA : i + 1;
+    k = areNumbers ? endB : k + 1;
+  }
+}
+
+function endOfDigits(name: string, from: number): number {
+  let end = from;
+  while (name.charCodeAt(end) >= 48 && name.charCodeAt(end) <= 57) end++;
+  return end;
 }
