@@ -1,16 +1,25 @@
 import type { Line } from './diagram.ts';
+import { bend, type Course } from './layout.ts';
 import { area, label, middleOf, paint, type Figure, type Point, type Rect, type Shape } from './shapes.ts';
 import { fonts, measures, mostLabelScale } from './sizes.ts';
 import { shortened, widthOf } from './text.ts';
 
-/** A dotted line, which is solid and has an arrow where the traced packet goes. @param scale as for `drawBox` */
-export function drawLine(line: Line, points: readonly Point[], bounds: Rect, scale: number): Figure {
+/**
+ * A dotted line, which is bold and has an arrow where the traced packet goes. Without its texts it is thin instead of dotted: that many dots
+ * flicker, and take long to draw.
+ * @param scale as for `drawBox`
+ */
+export function drawLine(line: Line, { points, own, label: bounds }: Course, scale: number): Figure {
   const thick = Math.min(scale, 8);
   const d = roundedPath(points);
-  const dotted = {
+  const reach = roundedPath(own);
+  const hasTexts = scale <= mostLabelScale;
+  const plain = {
+    d: reach,
+    fill: 'none',
     stroke: paint(line.status?.tone === 'fault' ? 'danger-line' : 'edge'),
-    'stroke-width': 1.5 * thick,
-    'stroke-dasharray': `${2 * thick} ${4 * thick}`,
+    'stroke-width': (hasTexts ? 1.5 : 1) * thick,
+    'stroke-dasharray': hasTexts ? `${2 * thick} ${4 * thick}` : 'none',
   };
   const solid = { d, fill: 'none', stroke: paint('accent'), 'stroke-width': 2.5 * thick };
   const traced = line.leaves.flatMap((hop, end): readonly Shape[] =>
@@ -24,11 +33,12 @@ export function drawLine(line: Line, points: readonly Point[], bounds: Rect, sca
   const name = [line.name, line.address, line.status?.text].filter(Boolean).join(', ');
   const shapes = [
     ...(line.isFound ? [area(bounds, 4, 'accent-soft')] : []),
-    ...(scale > mostLabelScale ? [] : texts(line, points, bounds, scale)),
+    ...(hasTexts ? texts(line, points, bounds, scale) : []),
   ];
   return {
     outline: d,
-    shapes: [{ tag: 'path', attributes: { ...dotted, d, fill: 'none' } }, ...traced],
+    reach,
+    shapes: [{ tag: 'path', attributes: plain }, ...traced],
     targets: [{ key: line.id, ids: line.ports, name, bounds, shapes }],
   };
 }
@@ -64,7 +74,7 @@ function roundedPath(points: readonly Point[]): string {
     .map((at, index) => {
       const [before, after] = [points[index - 1], points[index + 1]];
       if (before === undefined || after === undefined) return `${index === 0 ? 'M' : 'L'}${text(at)}`;
-      const radius = Math.min(6, ...[before, after].map(({ x, y }) => Math.hypot(x - at.x, y - at.y) / 2));
+      const radius = Math.min(bend, ...[before, after].map(({ x, y }) => Math.hypot(x - at.x, y - at.y) / 2));
       return `L${text(towards(at, before, radius))}Q${text(at)} ${text(towards(at, after, radius))}`;
     })
     .join('');

@@ -33,7 +33,7 @@
 <!-- picture.svelte handles the clicks and the keys. -->
 <g class={placed.kind} data-select={first.ids[0]} data-key={first.key} style:--scale={Math.min(scale, 8)}>
   {#if isOutlined}<path class="halo" d={figure.outline} />{/if}
-  {#if placed.kind === 'line'}<path class="reach" d={figure.outline} />{/if}
+  {#if figure.reach !== undefined}<path class="reach" d={figure.reach} />{/if}
   <g aria-hidden="true">{@render drawn([...figure.shapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}</g>
   {#if isOutlined}<path class="outline" d={figure.outline} />{/if}
   {#each figure.targets as { key, ids, name, bounds } (key)}
@@ -67,7 +67,7 @@
     stroke: var(--accent-soft);
     stroke-width: calc(8px * var(--scale));
   }
-  /* Only the traced path is solid. */
+  /* A bold, solid line would look like the traced path. */
   .line .outline {
     stroke-dasharray: calc(2px * var(--scale)) calc(4px * var(--scale));
   }

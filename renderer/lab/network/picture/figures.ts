@@ -20,14 +20,19 @@ export function placedOf({ diagram, layout }: Picture): readonly Placed[] {
   const lines = diagram.lines.flatMap((line): Placed | [] => {
     const place = layout.lines.get(line.id);
     if (place === undefined) return [];
-    const { points, label } = place;
-    const bounds = around([...points, label, { x: label.x + label.width, y: label.y + label.height }]);
+    const { points, own, label } = place;
+    const isTraced = line.leaves.some((hop) => hop !== null);
+    const bounds = around([
+      ...(isTraced ? points : own),
+      label,
+      { x: label.x + label.width, y: label.y + label.height },
+    ]);
     return {
       key: line.id,
       kind: 'line',
       bounds,
       ids: line.ports,
-      draw: (scale) => drawLine(line, points, label, scale),
+      draw: (scale) => drawLine(line, place, scale),
     };
   });
   const boxes = diagram.boxes.flatMap((box): Placed | [] => {

@@ -10,8 +10,16 @@ export const drawLimit = { boxes: 600, lines: 800 } as const;
 /** Where everything is, in world units from 0. */
 export interface Layout extends Size {
   readonly boxes: ReadonlyMap<string, Rect>;
-  /** `points` lead from the box `from` to the box `to`. */
-  readonly lines: ReadonlyMap<string, { readonly points: readonly Point[]; readonly label: Rect }>;
+  readonly lines: ReadonlyMap<string, Course>;
+}
+
+/** Where a line runs. */
+export interface Course {
+  /** From the box `from` to the box `to`. */
+  readonly points: readonly Point[];
+  /** The same, without the part of a bus that shorter lines cover. */
+  readonly own: readonly Point[];
+  readonly label: Rect;
 }
 
 export interface Picture {
@@ -31,7 +39,11 @@ export interface Plan {
 
 /** With more boxes than this in one layer, the layers are columns instead of rows, because boxes are much wider than high. */
 const mostInRow = 6;
+/** If more lines than this leave a box, they share one bus. Side by side they would be a hatched area, which is also slow to draw. */
+const mostSideBySide = 6;
 const gap = 24;
+/** The radius of the corners of lines. */
+export const bend = 6;
 
 /**
  * The order of the boxes is given as their `position`, so that a new one does not make others change places. `considerModelOrder` has the same
@@ -66,16 +78,23 @@ export function planOf(diagram: Diagram): Plan {
     .toSorted((a, b) => placeOf(a.source) - placeOf(b.source) || placeOf(a.target) - placeOf(b.target));
   const layers: number[] = [];
   for (const depth of depths.values()) layers[depth] = (layers[depth] ?? 0) + 1;
+  const leaving = new Map<string, number>();
+  for (const { source } of edges) leaving.set(source, (leaving.get(source) ?? 0) + 1);
+  const busOf = (id: string) => ((leaving.get(id) ?? 0) > mostSideBySide ? [`bus of ${id}`] : []);
   const sized = (box: Box) => ({ id: box.id, ...boxSize(box) });
   return {
     graph: {
       id: 'network',
       layoutOptions: { ...options, 'elk.direction': Math.max(0, ...layers) > mostInRow ? 'RIGHT' : 'DOWN' },
-      children: order.map((box, at) => ({ ...sized(box), layoutOptions: { 'elk.position': `(${at},${at})` } })),
+      children: order.map((box, at) => ({
+        ...sized(box),
+        ports: busOf(box.id).map((id) => ({ id })),
+        layoutOptions: { 'elk.position': `(${at},${at})` },
+      })),
       // ELK ignores a label without a text.
       edges: edges.map(({ line, source, target }) => ({
         id: line.id,
-        sources: [source],
+        sources: [busOf(source)[0] ?? source],
         targets: [target],
         labels: [{ text: '.', ...labelSize(line) }],
       })),
@@ -128,9 +147,14 @@ export function layoutOf(plan: Plan, arranged: ElkNode): Layout {
   const turned = new Set(plan.turned);
   const graph = rectOf(arranged);
   const alone = inColumns(plan.alone, graph);
-  const lines = (arranged.edges ?? []).map(({ id, sections = [], labels = [] }) => {
+  const edges = (arranged.edges ?? []).map(({ id, sections = [], labels = [] }) => {
     const points = sections.flatMap((one) => [one.startPoint, ...(one.bendPoints ?? []), one.endPoint]).map(pointOf);
-    return [id, { points: turned.has(id) ? points.toReversed() : points, label: rectOf(labels[0]) }] as const;
+    return { id, points, label: rectOf(labels[0]) };
+  });
+  const own = ownParts(edges.map(({ points }) => points));
+  const lines = edges.map(({ id, points, label }) => {
+    const directed = (all: readonly Point[]) => (turned.has(id) ? all.toReversed() : all);
+    return [id, { points: directed(points), own: directed(own.get(points) ?? points), label }] as const;
   });
   return {
     width: Math.ceil(Math.max(graph.width, ...alone.map(([, { x, width }]) => x + width))),
@@ -138,6 +162,28 @@ export function layoutOf(plan: Plan, arranged: ElkNode): Layout {
     boxes: new Map([...(arranged.children ?? []).map((box) => [box.id, rectOf(box)] as const), ...alone]),
     lines: new Map(lines),
   };
+}
+
+/**
+ * Lines of a bus leave their box at one point, turn into the bus at the next, and leave it at their third. Of those that turn the same way, each
+ * one's own part begins where the one before it leaves.
+ */
+function ownParts(lines: readonly (readonly Point[])[]): ReadonlyMap<readonly Point[], readonly Point[]> {
+  const branches = lines.flatMap((points) => {
+    const [start, enters, leaves] = points;
+    if (start === undefined || enters === undefined || leaves === undefined) return [];
+    const [x, y] = [leaves.x - enters.x, leaves.y - enters.y];
+    const way = { x: Math.sign(x), y: Math.sign(y) };
+    return { points, leaves, way, bus: JSON.stringify([start, enters, way]), length: Math.abs(x + y) };
+  });
+  const ends = new Map<string, Point>();
+  const parts = new Map<readonly Point[], readonly Point[]>();
+  for (const { points, leaves, way, bus } of branches.toSorted((a, b) => a.length - b.length)) {
+    const end = ends.get(bus);
+    if (end !== undefined) parts.set(points, [end, ...points.slice(2)]);
+    ends.set(bus, { x: leaves.x - way.x * bend, y: leaves.y - way.y * bend });
+  }
+  return parts;
 }
 
 /** To the right of the graph. The columns are as high as the graph, or else as makes them about the shape of the canvas. */

@@ -56,10 +56,12 @@
   const focused = $derived(
     holder?.draw(scale).targets.find(({ key }) => key === lastFocused)?.key ?? holder?.key ?? null,
   );
-  const drawn = $derived(placed.filter((one) => one === holder || touches(one.bounds, camera.near)));
+  const selected = $derived(placed.find(({ ids }) => ids.includes(lab.object ?? '')));
+  const drawn = $derived(
+    placed.filter((one) => one === holder || one === selected || touches(one.bounds, camera.near)),
+  );
 
   // A port of a large switch only has a place after the next layout, so this waits for it.
-  const selected = $derived(placed.find(({ ids }) => ids.includes(lab.object ?? '')));
   const toReveal = $derived(selected === undefined || camera.width === 0 ? null : lab.object);
   $effect(() => {
     const id = toReveal;

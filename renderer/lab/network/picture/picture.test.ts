@@ -7,8 +7,8 @@ import { dotOf, graphOf, mermaidOf } from '../../../../shared/network/graph-text
 import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import { indexed } from '../objects.ts';
 import { diagramOf, mostRows, type Interest } from './diagram.ts';
-import { placedOf, scales } from './figures.ts';
-import { layoutOf, planOf, type Picture } from './layout.ts';
+import { around, placedOf, scales } from './figures.ts';
+import { bend, layoutOf, planOf, type Picture } from './layout.ts';
 import { anyNetwork } from '../../../../test/fakes/renderer/networks.ts';
 import type { Point, Rect, Shape } from './shapes.ts';
 import { svgOf } from './svg.ts';
@@ -190,4 +190,22 @@ it('a new switch makes no boxes change places, and one without a router moves no
     });
     expect(orderIn(routed.layout.boxes)).toEqual(orderIn(before));
   }
+});
+
+it('many lines of one box share a bus, which is drawn once and has no gaps', async () => {
+  const picture = await pictureOf(projectsOf(12));
+  expectNothingCrossed(picture);
+  const toPublic = picture.diagram.lines.filter(({ from, to }) => [from, to].includes('ls public'));
+  const courses = toPublic.flatMap(({ id }) => picture.layout.lines.get(id) ?? []);
+  const upright = (points: readonly Point[]) =>
+    points
+      .slice(1)
+      .map((at, index) => between(points[index] ?? at, at))
+      .filter(({ height }) => height > 0);
+  const whole = around(courses.flatMap(({ points }) => points));
+  const drawn = courses.flatMap(({ own }) => upright(own));
+  const corners = drawn.reduce((sum, { height }) => sum + height, 0) - whole.height;
+  expect(new Set(drawn.map(({ x }) => x)).size).toBe(1);
+  expect(corners).toBeGreaterThanOrEqual(0);
+  expect(corners).toBeLessThanOrEqual(bend * courses.length);
 });

@@ -40,6 +40,8 @@ export interface Figure {
   readonly targets: readonly [Target, ...Target[]];
   /** The path that shows that the first target is selected. */
   readonly outline: string;
+  /** For a line, the path near which a click selects it. */
+  readonly reach?: string;
 }
 
 /** A token of lib/tokens.css, without its hyphens. */
