@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
+import type { LogLine } from '../../shared/model/logs.ts';
 import { answer, quorate, startQuorate } from '../engine/quorate.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
@@ -30,7 +31,16 @@ export function seen(lab: string, isExpected: (view: LabView) => boolean): Promi
   );
 }
 
-/** Deploys each lab with `--on`, writes on one node, reads on another, and destroys it. */
+/** `quorate logs` can read all logs of a node, and they have lines of the last hours. */
+export async function expectLogsOf(lab: string, node: string): Promise<void> {
+  const { exitCode, stdout, stderr } = await quorate('logs', lab, node, '--since', '3h', '--json');
+  expect(exitCode, stderr).toBe(0);
+  const lines = stdout.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as LogLine)));
+  const timed = lines.filter(({ untimed }) => untimed !== true);
+  expect(new Set(timed.map((line) => line.node)), stderr).toEqual(new Set([node]));
+}
+
+/** Deploys each lab with `--on`, writes on one node, reads on another, reads its logs, and destroys it. */
 export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
   for (const { recipe, nodes, settings = [], more } of labs) {
     const lab = `${place.replace(/:.*/, '')}-${recipe}-${process.pid % 1000}`;
@@ -45,6 +55,7 @@ export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
         const { write, read } = rowCommands(recipe);
         await inNode(lab, 'node-1', write('written'));
         expect(await inNode(lab, `node-${nodes}`, `${read} | grep -o written`)).toBe('written');
+        await expectLogsOf(lab, 'node-1');
         await more?.(lab);
         expect(await answer('destroy', lab, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
       },

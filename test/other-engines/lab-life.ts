@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
 import type { LabView, NodeView } from '../../shared/model/lab.ts';
-import { run } from '../endurance/place-suite.ts';
+import { expectLogsOf, run } from '../endurance/place-suite.ts';
 import { answer, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
@@ -61,6 +61,8 @@ export function labLife(
   async function breakAndRepair(fault: keyof typeof faults): Promise<void> {
     await run(fault, lab, victim);
     const { nodes } = await answer<LabView>('inspect', lab);
+    // openATTIC's second node has no database, and its own log has no times.
+    if (kind !== 'openattic') await expectLogsOf(lab, victim);
     await run(faults[fault].repair, lab, victim);
     expect(nodes.find(({ name }) => name === victim)).toMatchObject(faults[fault].shown);
     await works(`after${fault}`);
