@@ -96,7 +96,7 @@ class Reader {
     this.mistakes.push(...faults.map(({ at, message, fix }) => mistake(at, '', message, fix)));
     if (faults.length > 0) return;
     if (map === null) {
-      this.#refuse(null, '', 'The file must consist of `key: value` lines, e.g. `recipe: microovn`.');
+      this.#refuse(null, '', 'The file must consist of `key: value` lines, e.g. `nodes: 3`.');
       return;
     }
     for (const { key, keyNode, value } of this.yaml.entries(map)) this.#set(key, this.#valueOf(key, keyNode, value));

@@ -183,18 +183,32 @@ describe('a walkthrough', () => {
     expect(await toy.client.call('walkthrough.start', { name: 'toys' })).toEqual({ lab, runId: null });
   });
 
-  it('does not continue in a new lab that has the name of its old one', async () => {
+  /** Starts the walkthrough, restarts Quorate, and destroys the lab. Returns the request for a new lab with its name. */
+  async function destroyAfterRestart() {
     await start();
     await cards(([card]) => card?.progress?.at === 0);
     const { request } = await toy.client.call('lab.inspect', { lab });
     await toy.restart();
-    const done = ({ runId }: { runId: string }) =>
-      new Promise<void>((resolve) =>
-        toy.client.subscribe('run', { runId }, ({ state }) => state === 'done' && resolve()),
-      );
     await done(await toy.client.call('lab.destroy', { lab }));
-    await done(await toy.client.call('lab.deploy', { recipe: request.recipe, name: lab }));
+    return { recipe: request.recipe, name: lab };
+  }
+
+  const done = ({ runId }: { runId: string }) =>
+    new Promise<void>((resolve) => toy.client.subscribe('run', { runId }, ({ state }) => state === 'done' && resolve()));
+
+  it('does not continue in a new lab that has the name of its old one', async () => {
+    const started = await toy.client.call('lab.deploy', await destroyAfterRestart());
+    await done(started);
+    expect(started.warning).toBeUndefined();
     await expect(toy.client.call('walkthrough.show', { lab, step: 1 })).rejects.toThrow('has no walkthrough');
+  });
+
+  it('deploys that lab with a warning if the progress cannot be written', async () => {
+    const request = await destroyAfterRestart();
+    vi.spyOn(toy.progress, 'keep').mockRejectedValue(new Error('disk full'));
+    const started = await toy.client.call('lab.deploy', request);
+    await done(started);
+    expect(started.warning).toMatch(/could not be ended.*: disk full$/);
   });
 
   it('shows a changed file at once, and its mistakes', async () => {

@@ -23,7 +23,7 @@ export async function addRemoteVerb(
   note(cli, health.message);
   for (const { message, why, fix } of health.notes ?? [])
     note(cli, [message, why, ...(fix === '' ? [] : [`fix: ${fix}`])].join('\n  '));
-  note(cli, `Deploy a lab there: quorate deploy ovn-raft --on ${placeOf(remote)}`);
+  note(cli, `Deploy a lab there: quorate deploy RECIPE --on ${placeOf(remote)}`);
 }
 
 /** `quorate remote list`, with the state of each cluster. */

@@ -9,7 +9,7 @@ const view = (...connected: string[]) => {
 
 test('a restore waits for the chassis that were connected', () => {
   const settled = settledIn(view('node-1', 'node-2'));
-  expect(missingAfterSnapshotRestore(settled, view('node-1'))).toBe('ovn-controller is not connected yet on node-2');
+  expect(missingAfterSnapshotRestore(settled, view('node-1'))).toBe('the chassis is not connected yet on node-2');
   expect(missingAfterSnapshotRestore(settled, view('node-1', 'node-2'))).toBeNull();
 });
 

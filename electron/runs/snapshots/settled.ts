@@ -45,7 +45,7 @@ export function missingAfterSnapshotRestore(settled: Settled, view: LabView): st
   }
   // Until then it has no flows, and passes no packets.
   const waiting = chassis.filter((name) => !connectedIn(view).includes(name));
-  if (waiting.length > 0) return `ovn-controller is not connected yet on ${waiting.join(', ')}`;
+  if (waiting.length > 0) return `the chassis is not connected yet on ${waiting.join(', ')}`;
   const unseen = leading.filter((id) => !view.databases.some((database) => database.id === id));
   return unseen.length === 0 ? null : `no response yet from ${unseen.join(', ')}`;
 }
