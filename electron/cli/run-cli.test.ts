@@ -59,6 +59,23 @@ it.each([
   expect([code, stderr]).toEqual([2, expect.stringContaining(`\n  fix: ${fix}`)]);
 });
 
+it.each([
+  ['inspect', 'Missing required argument "lab".'],
+  [
+    "drill a --fault it's",
+    `Option "--fault <fault>" argument "it's" is invalid. Allowed choices are kill, pause, cut, process.`,
+  ],
+])('prints the mistake in `quorate %s` like all other errors', async (line, message) => {
+  const [verb = '', ...rest] = line.split(' ');
+  const stderr = `quorate: ${message}\n  fix: See \`quorate ${verb} --help\`.\n`;
+  expect(await run(verb, ...rest)).toEqual({ code: 2, stdout: '', stderr });
+});
+
+it('has a help that fits into 80 columns', async () => {
+  const { stdout } = await run('--help');
+  expect(stdout.split('\n').filter((line) => line.length > 80)).toEqual([]);
+});
+
 it('has every command in a group of the help', async () => {
   const { stdout } = await run('--help');
   expect(stdout.match(/^\S.*:$/gm)).toEqual([

@@ -133,7 +133,7 @@ it('lists the existing nodes when the node is unknown', async () => {
   await expect(acting).rejects.toMatchObject({
     code: 'input/unknown',
     field: 'node',
-    message: expect.stringContaining('it has x, y') as string,
+    fix: 'It has x, y.',
   });
 });
 

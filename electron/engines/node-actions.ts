@@ -1,6 +1,7 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
+import { unknownNode } from '../lib/unknown.ts';
 import { graceSeconds, type EngineNodes, type EngineSnapshots, type Found, type FoundNode } from './engine.ts';
 import { label } from './labels.ts';
 
@@ -25,10 +26,7 @@ export async function actOnNode(
 ): Promise<void> {
   const { nodes } = await deps.labs.find(lab);
   const node = nodes.find((candidate) => candidate.node === nodeName);
-  if (!node) {
-    const known = nodes.map((candidate) => candidate.node).join(', ');
-    throw new LabError('input/unknown', `Lab ${lab} has no node "${nodeName}"; it has ${known}.`, { field: 'node' });
-  }
+  if (!node) throw unknownNode(lab, nodeName, nodes);
   await act(deps, node, action);
 }
 

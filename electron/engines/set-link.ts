@@ -32,5 +32,8 @@ export async function setLink({ engine, labs }: LinkDeps, input: CallInput<'link
 }
 
 function unknown(lab: string, what: string, name: string, field: string, known: readonly string[]): LabError {
-  return new LabError('input/unknown', `Lab ${lab} has no ${what} "${name}"; it has ${known.join(', ')}.`, { field });
+  return new LabError('input/unknown', `${lab} has no ${what} "${name}".`, {
+    field,
+    fix: `It has ${known.join(', ')}.`,
+  });
 }

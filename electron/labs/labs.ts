@@ -3,6 +3,7 @@ import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
+import { unknownLab } from '../lib/unknown.ts';
 import { Endings } from './endings.ts';
 import type { Found, LabListing, NodeAccess } from '../engines/engine.ts';
 import { Inventory } from './inventory.ts';
@@ -10,7 +11,7 @@ import { labSummary } from './lab-list.ts';
 import { LabWatch, type Watcher } from './lab-watch.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { Recorder } from './recorder.ts';
-import { settledView, unknownLab, waitForView, type WaitOptions } from './view-waits.ts';
+import { settledView, waitForView, type WaitOptions } from './view-waits.ts';
 
 /** Milliseconds. While a lab is deployed, many changes come together and are sent as one. */
 const listFrame = 33;

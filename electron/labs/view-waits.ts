@@ -1,6 +1,7 @@
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LabWatch, Watcher } from './lab-watch.ts';
+import { unknownLab } from '../lib/unknown.ts';
 
 export interface WaitOptions {
   /** In milliseconds. */
@@ -87,13 +88,5 @@ export function waitForView(
     };
     const onEnd = (error: WireError | null) => finish(error === null ? unknownLab(lab) : fromWireError(error));
     undo = watch({ onView, onEnd, usage: false });
-  });
-}
-
-/** The error for a lab that does not exist. */
-export function unknownLab(lab: string): LabError {
-  return new LabError('input/unknown', `There is no lab named ${lab}.`, {
-    field: 'lab',
-    fix: 'Home lists the labs, and so does `quorate list`.',
   });
 }

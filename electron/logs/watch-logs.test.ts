@@ -33,5 +33,5 @@ it('outlasts an engine that does not respond, says so if that lasts, and ends wi
 
 it('fails at once if there is no such lab or node', async () => {
   expect((await watched([])).error).toMatchObject({ code: 'input/unknown' });
-  expect((await watched(['well'], 'node-9')).error).toMatchObject({ field: 'node', fix: 'Available nodes: node-1.' });
+  expect((await watched(['well'], 'node-9')).error).toMatchObject({ field: 'node', fix: 'It has node-1.' });
 });

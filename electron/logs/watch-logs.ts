@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
+import { toWireError, type WireError } from '../../shared/errors.ts';
 import { byTime, laterOf, type LogBatch, type LogNote } from '../../shared/model/logs.ts';
 import { compareNames } from '../../shared/text/name-order.ts';
 import type { TopicInput } from '../../shared/rpc/rpc.ts';
@@ -8,6 +8,7 @@ import type { Labs } from '../labs/labs.ts';
 import { requestOf } from '../labs/request-of.ts';
 import { recipeOf } from '../recipes/recipe-of.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import { unknownNode } from '../lib/unknown.ts';
 import { NodeLogs, type NewLines } from './node-logs.ts';
 
 export interface LogDeps {
@@ -79,10 +80,7 @@ export class LabLogs {
     const all = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
     const nodes = all.filter(({ node }) => node === (only ?? node));
     // A node that was there can be missing for a moment, while it is restored.
-    if (only !== undefined && nodes.length === 0 && !this.#nodes.has(only)) {
-      const fix = `Available nodes: ${all.map(({ node }) => node).join(', ')}.`;
-      throw new LabError('input/unknown', `${lab} has no node "${only}".`, { field: 'node', fix });
-    }
+    if (only !== undefined && nodes.length === 0 && !this.#nodes.has(only)) throw unknownNode(lab, only, all);
     const share = Math.floor(Math.min(budget.file, budget.all / (nodes.length * logs.length)));
     const look = (node: FoundNode) => {
       const reader = this.#nodes.get(node.node) ?? new NodeLogs(this.deps.engine, logs, share * (long ? 16 : 1));

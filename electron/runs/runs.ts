@@ -8,6 +8,7 @@ import type { Engine, Engines } from '../engines/engine.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
 import { readRequest } from '../requests/request.ts';
+import { unknownNode } from '../lib/unknown.ts';
 import { clearInterrupted, findSnapshot, forgetRestore, listSnapshots, nameOfNew } from './snapshots/kept.ts';
 import { planRestore } from './snapshots/restore.ts';
 import { planTake } from './snapshots/take.ts';
@@ -89,10 +90,8 @@ export class Runs {
   async removeMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const found = await this.deps.labs.find(lab);
     const isThere = found.nodes.some((one) => one.node === node);
-    if (!isThere && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node)) {
-      const names = found.nodes.map((one) => one.node).join(', ');
-      throw new LabError('input/unknown', `${lab} has no node "${node}".`, { field: 'node', fix: `It has ${names}.` });
-    }
+    if (!isThere && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
+      throw unknownNode(lab, node, found.nodes);
     const plan = (plans: Plans) => plans.removeMember(lab, node, force);
     return { runId: await this.#change('remove-node', lab, `Remove ${node} from ${lab}`, plan) };
   }

@@ -3,6 +3,7 @@ import { LabError, toWireError } from '../../shared/errors.ts';
 import type { TerminalInfo } from '../../shared/rpc/rpc.ts';
 import type { Attached, Engine, EngineEvent, FoundNode } from '../engines/engine.ts';
 import type { TerminalSink, TerminalSource } from '../rpc/door.ts';
+import { unknownLab, unknownNode } from '../lib/unknown.ts';
 import { foregroundCommand, terminalVariable } from './busy.ts';
 import { LabShells } from './lab-shells.ts';
 import type { ScreenSize } from './screen.ts';
@@ -255,9 +256,7 @@ export class Terminals {
     const found = nodes.find((candidate) => candidate.node === node);
     if (found) return found;
     if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
-    if (nodes.length === 0) throw new LabError('input/unknown', `There is no lab "${lab}".`, { field: 'lab' });
-    const known = nodes.map((candidate) => candidate.node).join(', ');
-    throw new LabError('input/unknown', `Lab ${lab} has no node "${node}"; it has ${known}.`, { field: 'node' });
+    throw nodes.length === 0 ? unknownLab(lab) : unknownNode(lab, node, nodes);
   }
 }
 

@@ -167,10 +167,10 @@ it('validate prints every mistake of a file with its line, and deploy refuses th
 
 it.concurrent.each<Mistake>([
   ['an unknown command', ['deplyo'], 'Did you mean `quorate deploy`?'],
-  ['an unknown option', ['list', '--al'], "Unknown option '--al'"],
-  ['a missing argument', ['inspect'], "Missing required argument 'lab'"],
+  ['an unknown option', ['list', '--al'], 'Unknown option "--al"'],
+  ['a missing argument', ['inspect'], 'Missing required argument "lab"'],
   ['too many arguments', ['inspect', 'a', 'b'], 'Too many arguments'],
-  ['inspect with an unknown lab', ['inspect', 'cli-none'], 'no lab named cli-none'],
+  ['inspect with an unknown lab', ['inspect', 'cli-none'], 'There is no lab "cli-none"'],
   ['destroy with an unknown lab', ['destroy', 'cli-none', '--yes'], 'There is no lab "cli-none"'],
   ['destroy without a lab', ['destroy'], 'The name of a lab is missing'],
   ['destroy with a lab and --all', ['destroy', 'cli-none', '--all', '--yes'], 'Use only one of these'],
@@ -179,7 +179,7 @@ it.concurrent.each<Mistake>([
   ['exec without a command', ['exec', 'cli-none', 'node-1', '--'], 'The command to run is missing'],
   ['do with an unknown lab', ['do', 'cli-none', 'max-voters'], 'There is no lab "cli-none"'],
   ['do with an unknown lab and no action', ['do', 'cli-none'], 'There is no lab "cli-none"'],
-  ['do without a lab', ['do'], "Missing required argument 'lab'"],
+  ['do without a lab', ['do'], 'Missing required argument "lab"'],
   ['shell without a terminal', ['shell', 'cli-none', 'node-1'], 'needs a terminal'],
   ['completion for an unknown shell', ['completion', 'tcsh'], 'bash, zsh, fish'],
   ['serve with a port that is too high', ['serve', '--port', '70000'], 'is not a valid port'],

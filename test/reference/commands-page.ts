@@ -1,6 +1,6 @@
-import type { Argument, Command, Option } from 'commander';
+import type { Command, Option } from 'commander';
 import { exampleLines, guides } from '../../electron/cli/program/guides.ts';
-import { commandsOf } from '../../electron/cli/program/program.ts';
+import { argumentName, commandsOf } from '../../electron/cli/program/program.ts';
 import { code, linkTo, page, sentence, table } from './markdown.ts';
 
 /** All commands with their arguments, options and examples, in the groups of `--help`. */
@@ -51,12 +51,6 @@ function section({ command, words }: { readonly command: Command; readonly words
     ...(guide.notes ?? []),
     fenced(exampleLines(guide), 'sh'),
   ];
-}
-
-/** E.g. `<lab>`, `[node]`, `<command...>`. */
-function argumentName(argument: Argument): string {
-  const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
-  return argument.required ? `<${name}>` : `[${name}]`;
 }
 
 function optionMeaning({ description, argChoices, defaultValue }: Option): string {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { errorLines } from '../../electron/cli/cli.ts';
-import { unknownLab } from '../../electron/cli/labs/unknown-lab.ts';
+import { unknownLab } from '../../electron/lib/unknown.ts';
 import { exitCodeOf } from '../../electron/cli/process/exit-code.ts';
 import { toWireError, type ErrorCode } from '../../shared/errors.ts';
 import type { JsonType } from './json-type.ts';

@@ -3,7 +3,7 @@ import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
-import { unknownLab } from './unknown-lab.ts';
+import { unknownLab } from '../../lib/unknown.ts';
 
 /** What is printed after each action. */
 const done: Readonly<Record<NodeAction, string>> = {

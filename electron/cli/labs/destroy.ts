@@ -4,6 +4,7 @@ import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { Receipt } from '../../../shared/model/run.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { requireConsent, print, type Cli } from '../cli.ts';
+import { unknownLab } from '../../lib/unknown.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
 
@@ -59,9 +60,7 @@ function choose(
   return [...new Set(names)].map((name) => {
     const lab = labs.find((candidate) => candidate.name === name);
     if (lab) return lab;
-    const known =
-      labs.length === 0 ? 'there are no labs' : `the labs are ${labs.map((other) => other.name).join(', ')}`;
-    throw new LabError('input/unknown', `There is no lab "${name}"; ${known}.`, { field: 'lab' });
+    throw unknownLab(name);
   });
 }
 

@@ -8,7 +8,7 @@ import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
 import { actionLines } from './show.ts';
-import { unknownLab } from './unknown-lab.ts';
+import { unknownLab } from '../../lib/unknown.ts';
 
 export interface DoOptions {
   /** `key=value` */

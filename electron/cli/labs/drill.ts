@@ -1,11 +1,11 @@
-import { drillLimit, faults, returnsActive, type DrillView, type Fault } from '../../../shared/model/drill.ts';
+import { drillLimit, returnsActive, type DrillView, type Fault } from '../../../shared/model/drill.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { confirm, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 
 export interface DrillOptions {
-  readonly fault: string;
+  readonly fault: Fault;
   readonly target: string;
   readonly restore?: true;
   /** Seconds. */
@@ -26,24 +26,15 @@ const remedies: Readonly<Record<Fault, string | null>> = {
  * @throws LabError 'input/*' before anything was broken; the error of the run; 'cancelled'
  */
 export async function drill(cli: Cli, lab: string, options: DrillOptions): Promise<void> {
-  const fault = faults.find((one) => one === options.fault);
-  if (fault === undefined)
-    throw new LabError('input/invalid', `There is no fault "${options.fault}".`, {
-      field: 'fault',
-      fix: `Use ${faults.join(', ')}.`,
-    });
   const limit = Number(options.limit);
   const { least, most } = drillLimit;
   if (!Number.isInteger(limit) || limit < least || limit > most)
-    throw new LabError(
-      'input/invalid',
-      `"${options.limit}" is not a valid limit. Use whole seconds from ${least} to ${most}.`,
-      {
-        field: 'limit',
-      },
-    );
+    throw new LabError('input/invalid', `"${options.limit}" is not a valid limit.`, {
+      field: 'limit',
+      fix: `Use whole seconds from ${least} to ${most}.`,
+    });
   await needEngine(cli);
-  const { target, restore } = options;
+  const { fault, target, restore } = options;
   const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore: restore === true });
   const printResult = (measured: DrillView) => print(cli, measured, () => drillLines(measured));
   // The result is valid even if the node could not be brought back.

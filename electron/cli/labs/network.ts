@@ -42,8 +42,9 @@ function packetOf({ tcp, udp }: TraceOptions): Pick<TraceInput, 'protocol' | 'po
   if (text === undefined) return { protocol: 'icmp' };
   const port = /^\d+$/.test(text) ? Number(text) : 0;
   if (port < 1 || port > 65_535)
-    throw new LabError('input/invalid', `--${protocol} needs a port from 1 to 65535, not "${text}".`, {
+    throw new LabError('input/invalid', `"${text}" is not a valid port.`, {
       field: protocol,
+      fix: 'Use a number from 1 to 65535.',
     });
   return { protocol, port };
 }

@@ -83,13 +83,10 @@ end
 complete -c quorate -a '(__quorate)'
 `;
     default:
-      throw new LabError(
-        'input/unknown',
-        `Completion is not available for "${shell}", only for ${shells.join(', ')}.`,
-        {
-          field: 'shell',
-        },
-      );
+      throw new LabError('input/unknown', `There is no completion for "${shell}".`, {
+        field: 'shell',
+        fix: `Use one of these: ${shells.join(', ')}.`,
+      });
   }
 }
 

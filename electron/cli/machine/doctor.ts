@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import { thisHost } from '../../lib/host.ts';
 import { damagedFiles, damagedWords } from '../../state/damaged-files.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
-import { note, print, type Cli } from '../cli.ts';
+import { needReady, note, print, type Cli } from '../cli.ts';
 
 /**
  * Prints whether labs can run on this machine, what was tried, and how to fix problems. Also lists old node
@@ -35,16 +35,12 @@ export async function doctor(cli: Cli, options: { readonly clean?: true }): Prom
     ...snapshotLines(snapshots),
   ]);
   for (const file of await damagedFiles(stateFolder(thisHost()))) note(cli, damagedWords(file));
-  if (!ready) throw notReady(health);
+  // What was tried is already printed.
+  needReady({ ...health, tried: [] });
   const stuck = removed.filter(({ why }) => why !== '');
   if (stuck.length > 0) throw new LabError('engine/refused', stuck.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
   if (oldImages.some(({ usedBy }) => usedBy.length === 0))
     note(cli, '`quorate doctor --clean` removes the unused images.');
-}
-
-function notReady(health: EngineHealth): LabError {
-  const code = health.state === 'denied' ? 'engine/denied' : 'engine/unreachable';
-  return new LabError(code, health.message, health.fix === '' ? {} : { fix: health.fix });
 }
 
 function oldImageLine({ tag, usedBy }: OldImage): string {

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundNode, LabListing } from '../../engines/engine.ts';
 import { needEngine, type Cli } from '../cli.ts';
-import { unknownLab } from '../labs/unknown-lab.ts';
+import { unknownLab, unknownNode } from '../../lib/unknown.ts';
 
 /**
  * Finds a running node, for commands that connect to its streams.
@@ -18,10 +18,7 @@ export async function runningNodeOf(engine: LabListing, lab: string, name: strin
   if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
   if (nodes.length === 0) throw unknownLab(lab);
   const node = nodes.find((candidate) => candidate.node === name);
-  if (!node) {
-    const known = nodes.map((candidate) => candidate.node).join(', ');
-    throw new LabError('input/unknown', `Lab ${lab} has no node "${name}"; it has ${known}.`, { field: 'node' });
-  }
+  if (!node) throw unknownNode(lab, name, nodes);
   if (node.state === 'running') return node;
   const fix = `\`quorate ${node.state === 'paused' ? 'resume' : 'start'} ${lab} ${name}\``;
   throw new LabError('node/not-running', `${name} is ${node.state}.`, { fix });

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import type { DeployOptions } from '../labs/deploy.ts';
 import type { DestroyOptions } from '../labs/destroy.ts';
 import { addSnapshotVerbs } from './snapshot-verbs.ts';
-import { collect, json, keep, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
 /** Adds the commands that create, show and remove labs. */
 export function addLabVerbs(program: Command, runner: Runner): void {
@@ -23,8 +23,8 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .option('--memory <MiB>', 'memory limit of each node')
     .option('--on <engine>', 'where the lab runs: docker, podman, a Docker context, vm, or incus:NAME')
     .option('--vm', 'with --on incus:NAME: virtual machines instead of containers')
-    .option('--set <key=value>', 'a setting of the recipe; can be repeated', collect, [])
-    .option('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed; can be repeated', collect, [])
+    .addOption(repeated('--set <key=value>', 'a setting of the recipe'))
+    .addOption(repeated('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed'))
     .option('--replace', 'replace an existing lab with this name; asks first')
     .addOption(yes())
     .addOption(keep())

@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, type Argument } from 'commander';
 import { addFaultVerbs } from './fault-verbs.ts';
 import { addFileVerbs } from './file-verbs.ts';
 import { exampleLines, guides, type Guide } from './guides.ts';
@@ -14,6 +14,9 @@ export function createProgram(runner: Runner, version: string): Command {
   const program = new Command('quorate')
     .description('A desktop lab for clusters: real multi-node clusters in local containers.')
     .version(version)
+    .configureHelp({
+      subcommandTerm: (command) => [command.name(), ...command.registeredArguments.map(argumentName)].join(' '),
+    })
     .enablePositionalOptions()
     .exitOverride();
   addLabVerbs(program.commandsGroup('Labs:'), runner);
@@ -33,6 +36,12 @@ export function createProgram(runner: Runner, version: string): Command {
 /** A command and all those below it, in the order of the help. `words` is what is typed after `quorate`, e.g. `member add`. */
 export function commandsOf(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
   return [{ command, words }, ...command.commands.flatMap((one) => commandsOf(one, `${words} ${one.name()}`.trim()))];
+}
+
+/** E.g. `<lab>`, `[node]`, `<command...>`. */
+export function argumentName(argument: Argument): string {
+  const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
+  return argument.required ? `<${name}>` : `[${name}]`;
 }
 
 function guideText(command: Command, guide: Guide): string {

@@ -32,7 +32,9 @@ function errorText(text: string, command: Command, path: string): string {
     .trim()
     .split('\n');
   const word = /^unknown command '(.*)'$/s.exec(first)?.[1];
-  const message = word === undefined ? first.charAt(0).toUpperCase() + first.slice(1) : `There is no command "${word}"`;
+  const quoted = first.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
+  const message =
+    word === undefined ? quoted.charAt(0).toUpperCase() + quoted.slice(1) : `There is no command "${word}"`;
   const meant = word === undefined ? [] : meantBy(word, command);
   const near = meant.length > 0 ? `Did you mean ${meant.map((one) => `\`${path} ${one}\``).join(' or ')}? ` : '';
   const option = word === undefined && hint !== undefined ? `${hint.replaceAll(/[()]/g, '')} ` : '';

@@ -26,8 +26,11 @@ export const yes = () => new Option('-y, --yes', 'do not ask for confirmation');
 /** The option `--keep`. */
 export const keep = () => new Option('--keep', 'if the command fails, keep what was created');
 
-/** Parses an option that can be repeated. */
-export const collect = (text: string, all: readonly string[]) => [...all, text];
+/** An option that can be repeated. Its value is a list. */
+export const repeated = (flags: string, description: string) =>
+  new Option(flags, `${description}; can be repeated`)
+    .argParser((text, all: readonly string[]) => [...all, text])
+    .default([], 'none');
 
 /** Whether `--json` was passed. */
 export const wantsJson = (options: Options<object>) => options.json === true;

@@ -3,7 +3,7 @@ import { logLevels } from '../../../shared/model/logs.ts';
 import type { DoOptions } from '../labs/do.ts';
 import { exec } from '../nodes/exec.ts';
 import type { LogsOptions } from '../nodes/logs.ts';
-import { collect, json, keep, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
 /** Adds the commands for the work in a running lab. */
 export function addWorkVerbs(program: Command, runner: Runner): void {
@@ -50,7 +50,7 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .argument('<lab>')
     .argument('[action]', 'the action; without it, lists all actions with their settings')
     .argument('[node]', 'the node, for actions that need one')
-    .option('--set <key=value>', 'a setting of the action; can be repeated', collect, [])
+    .addOption(repeated('--set <key=value>', 'a setting of the action'))
     .addOption(new Option('--keep', 'if the action fails, do not undo its steps'))
     .addOption(yes())
     .addOption(json())

@@ -6,6 +6,7 @@ import { Secrets } from '../../steps/secrets.ts';
 import type { IdleShell } from '../../terminals/lab-shells.ts';
 import { brokenPipe, type CommandEnd } from '../../terminals/shell-commands.ts';
 import { assignments } from '../../terminals/shell-hooks.ts';
+import { unknownNode } from '../../lib/unknown.ts';
 import { whyFailed, type CommandResult } from './command-result.ts';
 import { isSecret } from '../../secrets/is-secret.ts';
 import { performAction } from './perform-action.ts';
@@ -171,6 +172,6 @@ export class LabShell {
     const found = nodes.find(({ node }) => node === name);
     if (found !== undefined) return found;
     if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
-    throw new LabError('input/unknown', `${this.lab} has no node ${name}.`, { field: 'node' });
+    throw unknownNode(this.lab, name, nodes);
   }
 }
