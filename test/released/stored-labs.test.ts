@@ -1,13 +1,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { exitCodeOf } from '../../electron/cli/process/exit-code.ts';
 import type { NetworkSpec, NodeSpec } from '../../electron/engines/engine.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import { recordVolume, savedImage, savedVolume } from '../../electron/engines/snapshot-names.ts';
 import { directClient } from '../../electron/rpc/direct-client.ts';
 import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
+import { toWireError } from '../../shared/errors.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { commandLine } from '../fakes/cli/command-line.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
@@ -29,13 +31,12 @@ interface StoredSnapshot {
 
 const lab = 'demo';
 const { signal } = new AbortController();
-let folder: string;
+const folder = mkdtempSync(join(tmpdir(), 'quorate-released-'));
 let engine: FakeEngine;
 let workbench: Workbench;
 const client = directClient(() => workbench.handlers);
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'quorate-released-'));
   vi.stubEnv('XDG_STATE_HOME', folder);
   engine = new FakeEngine();
   const detected = { health: await engine.health(), engine, close: () => Promise.resolve() };
@@ -45,8 +46,9 @@ beforeEach(async () => {
 afterEach(async () => {
   await workbench.close();
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true });
 });
+
+afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Puts the objects of a lab into the engine. Its nodes are stopped, so that nothing waits for their response. Returns their ids. */
 async function load({ networks, nodes }: StoredLab): Promise<string[]> {
@@ -162,3 +164,11 @@ it.each(snapshots)('lists a snapshot of $recipe, and creates its lab again', asy
     );
   });
 });
+
+it.each(ofAllReleases<{ line: string; exitCode: number }>('exit-codes'))(
+  'ends $line with the exit code of $release',
+  async ({ line, exitCode }) => {
+    const { error } = await commandLine({ client, engine }, ...line.split(' '));
+    expect(exitCodeOf(toWireError(error).code)).toBe(exitCode);
+  },
+);
