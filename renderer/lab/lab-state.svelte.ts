@@ -7,11 +7,13 @@ import type { NodeLines } from '../../shared/node-lines.ts';
 import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
 import { seconds, tenths } from '../lib/clock.svelte.ts';
 import { cardsOf, noCards, type Card } from './canvas/card.ts';
+import { defaultLayers } from './canvas/layers.ts';
+import { linksOf, type ReplicationLink } from './canvas/replication/links.ts';
 import { Past } from './past.svelte.ts';
 import { sharedParts } from './shared-parts.ts';
 import { keepStored, layersSchema, readStored, sizesSchema } from './stored.ts';
 
-export type Layer = 'management' | 'tunnels' | 'logical';
+export type Layer = 'replication' | 'management' | 'tunnels' | 'logical';
 
 /** The views of the canvas. Only labs with OVN have the second one. */
 export type CanvasView = 'cluster' | 'network';
@@ -41,13 +43,17 @@ export class LabState {
     this.#cards = this.view === null ? noCards : cardsOf(this.view, this.#cards);
     return this.#cards;
   });
+  readonly #links = $derived.by(() => (this.view === null ? [] : linksOf(this.view)));
   #end = $state.raw<{ readonly error: WireError | null } | null>(null);
   #nodes = $state.raw<readonly string[]>([]);
   #database = $state.raw<string | null>(null);
   #link = $state.raw<string | null>(null);
   #object = $state.raw<string | null>(null);
+  #entity = $state.raw<string | null>(null);
   #canvas = $state.raw<CanvasView>('cluster');
-  #layers = $state.raw({ management: true, tunnels: true, logical: true });
+  /** The layers that the user has turned on or off. */
+  #layers = $state.raw<Partial<Record<Layer, boolean>>>({});
+  readonly #shownLayers = $derived.by(() => ({ ...defaultLayers(this.#live), ...this.#layers }));
   #sizes = $state.raw<Sizes>({
     side: null,
     steps: null,
@@ -130,6 +136,9 @@ export class LabState {
   get cards(): ReadonlyMap<string, Card> {
     return this.#shownCards;
   }
+  get links(): readonly ReplicationLink[] {
+    return this.#links;
+  }
   /** Set when the lab was destroyed, or if there is none with this name. */
   get end(): { readonly error: WireError | null } | null {
     return this.#end;
@@ -162,6 +171,7 @@ export class LabState {
   get database(): string | null {
     return this.#database;
   }
+  /** Key of the selected tunnel or replication link. */
   get link(): string | null {
     return this.#link;
   }
@@ -169,15 +179,20 @@ export class LabState {
   get object(): string | null {
     return this.#object;
   }
+  /** Key of the selected instance, pool or the like. */
+  get entity(): string | null {
+    return this.#entity;
+  }
   /** Whether anything is selected. */
   get hasSelection(): boolean {
-    return this.#nodes.length > 0 || this.#database !== null || this.#link !== null || this.#object !== null;
+    return this.#nodes.length > 0 || (this.#database ?? this.#link ?? this.#object ?? this.#entity) !== null;
   }
 
   selectNodes(names: readonly string[]): void {
     this.#nodes = names;
     this.#link = null;
     this.#object = null;
+    this.#entity = null;
   }
   /** Selects only this node, or with `add` adds it to the selection or removes it. */
   selectNode(name: string, add = false): void {
@@ -197,9 +212,13 @@ export class LabState {
     this.selectDatabase(null);
     this.#object = id;
   }
+  selectEntity(key: string): void {
+    this.selectDatabase(null);
+    this.#entity = key;
+  }
   /** Clears the selected nodes, link or object, or else the selected database. Returns false if nothing was selected. */
   deselect(): boolean {
-    if (this.#nodes.length > 0 || this.#link !== null || this.#object !== null) {
+    if (this.#nodes.length > 0 || (this.#link ?? this.#object ?? this.#entity) !== null) {
       this.selectNodes([]);
       return true;
     }
@@ -218,10 +237,10 @@ export class LabState {
   }
 
   get layers(): Readonly<Record<Layer, boolean>> {
-    return this.#layers;
+    return this.#shownLayers;
   }
   toggleLayer(layer: Layer): void {
-    this.#layers = { ...this.#layers, [layer]: !this.#layers[layer] };
+    this.#layers = { ...this.#layers, [layer]: !this.layers[layer] };
     keepStored(this.storage, this.name, 'layers', this.#layers);
   }
 

@@ -37,7 +37,7 @@ export function forgetStored(storage: Storage, lab: string, part: string): void 
 }
 
 export const placesSchema = v.record(v.string(), v.object({ x: v.number(), y: v.number() }));
-export const layersSchema = v.object({ management: v.boolean(), tunnels: v.boolean(), logical: v.boolean() });
+export const layersSchema = v.record(v.picklist(['replication', 'management', 'tunnels', 'logical']), v.boolean());
 export const sizesSchema = v.object({
   side: v.nullable(v.number()),
   /** Missing in older data. */

@@ -6,6 +6,7 @@ import { firstWords } from './words/first.ts';
 import { actionWords } from './words/actions.ts';
 import { madeWords } from './words/made.ts';
 import { measuredWords } from './words/measured.ts';
+import { replicationWords } from './words/replication.ts';
 import { screenWords } from './words/screen.ts';
 import { sideWords } from './words/side.ts';
 
@@ -23,6 +24,7 @@ export const labWords = {
   ...actionWords,
   ...drillWords,
   ...entityWords,
+  ...replicationWords,
   ...madeWords,
   ...measuredWords,
 } as const;

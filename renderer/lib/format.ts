@@ -48,3 +48,8 @@ export function memory(mib: number): string {
   const gib = mib / 1024;
   return `${gib < 10 && gib % 1 !== 0 ? gib.toFixed(1) : Math.round(gib)} GiB`;
 }
+
+/** With a capital first letter, e.g. for a heading. */
+export function capitalised(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -26,8 +26,6 @@ function written(source: string): readonly string[] {
 const quoted = (source: string): readonly string[] =>
   [...source.matchAll(/(["'`])(.*?)\1/gs)].map(([, , text]) => text ?? '');
 
-/** PostgreSQL has a primary. */
-const isPostgres = ([path]: readonly [path: string, text: string]) => path.startsWith('labWords.postgres.');
 const all = [...texts(words, 'words'), ...texts(labWords, 'labWords'), ...texts(dockWords, 'dockWords')];
 const refused = [
   ['an exclamation mark', /!/],
@@ -39,5 +37,5 @@ const refused = [
 
 it.each(refused)('no text has %s', (_what, pattern) => {
   expect(all.length).toBeGreaterThan(300);
-  expect(all.filter((one) => pattern.test(one[1]) && !isPostgres(one))).toEqual([]);
+  expect(all.filter((one) => pattern.test(one[1]))).toEqual([]);
 });

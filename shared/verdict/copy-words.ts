@@ -42,7 +42,11 @@ export function behindWords({ behind, lag }: Sync): string | null {
   return behind === null ? null : `${behind} ${plural(behind, 'row', 'rows')}`;
 }
 
+/** An amount of log, e.g. `200 bytes`, `16 kB`. */
+export const logSize = (bytes: number): string =>
+  bytes < 1000 ? `${bytes} bytes` : bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : diskSize(bytes);
+
 function lagWords({ bytes, seconds }: Lag): string {
-  const size = bytes < 1000 ? `${bytes} bytes` : bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : diskSize(bytes);
+  const size = logSize(bytes);
   return seconds === null || bytes === 0 ? size : `${size}, ${seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
 }

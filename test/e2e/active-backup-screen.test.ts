@@ -28,6 +28,7 @@ test('a healthy lab shows no vote meter, and that it can only lose backups', asy
   await expect(strip(page)).toContainText('1 active, 2 backups · promotion by hand');
   await expect(strip(page).locator('.meter')).toHaveCount(0);
   await expect(nodeOn(page, 'node-1').locator('.role.lead')).toHaveCount(2);
+  await expect(page.locator('.canvas .link')).toHaveText([/async\s*no lag/, /async\s*no lag/]);
   await page.getByRole('button', { name: /OVN Northbound/ }).click();
   await expect(side(page)).toContainText('from node-1, 0 rows behind');
 });
@@ -37,6 +38,7 @@ test('a backup of a dead server is shown as not in sync everywhere', async ({ pa
   await expect(page.getByRole('heading', { name: 'OVN NB and OVN SB have no active copy' })).toBeVisible();
   await expect(nodeOn(page, 'node-2').locator('.role.warn')).toHaveCount(2);
   await expect(nodeOn(page, 'node-2')).toContainText('not in sync');
+  await expect(page.locator('.canvas .link')).toHaveText([/down\s*was async/, /down\s*was async/]);
   await page.getByRole('button', { name: /OVN Northbound/ }).click();
   await expect(side(page)).toContainText('not in sync: node-1 does not respond');
   await expect(side(page)).not.toContainText('0 rows behind');

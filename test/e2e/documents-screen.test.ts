@@ -167,13 +167,13 @@ test('small node tiles show how many objects each node has, also in their access
     /has 1 instance, 1 storage pool, 1 image, 1 storage volume; storage pool data Pending$/,
   );
   await expect(nodeOn(page, 'node-1')).toHaveAttribute('title', /has 1 instance/);
-  await expect(page.locator('.canvas .bar.pending')).toContainText('data');
+  await expect(page.locator('.canvas .entity.pending')).toContainText('data');
   const clipped = await page
     .locator('.canvas .tile b')
     .evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent));
   expect(clipped).toEqual([]);
   await page.getByRole('button', { name: 'Objects' }).click();
-  await expect(page.locator('.canvas .holds, .canvas .bar')).toHaveCount(0);
+  await expect(page.locator('.canvas .holds, .canvas .entity')).toHaveCount(0);
 });
 
 for (const colorScheme of ['light', 'dark'] as const) {

@@ -42,7 +42,7 @@ for (const [width, height] of [
         const boxes = (selector: string) =>
           [...document.querySelectorAll(selector)].map((one) => one.getBoundingClientRect());
         const [canvas] = boxes('.canvas');
-        const drawn = boxes('.canvas .node, .canvas .bar, .canvas .label');
+        const drawn = boxes('.canvas .node, .canvas .label');
         const floating = boxes('.canvas .float, .canvas .svelte-flow__attribution').filter((box) => box.width > 0);
         const meets = (one: DOMRect, other: DOMRect) =>
           one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;

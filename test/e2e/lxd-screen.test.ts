@@ -1,7 +1,9 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
+import type { EntityView } from '../../shared/model/lab.ts';
+import { expectAccessible } from './axe.ts';
 import { lxdView } from './lab/lxd-views.ts';
-import { nodeOn, openView } from './lab/screen.ts';
+import { nodeOn, openView, typed } from './lab/screen.ts';
 
 const side = (page: Page) => page.getByRole('complementary');
 
@@ -18,14 +20,52 @@ test('pools, networks and instances are shown on their nodes, with their state, 
   page,
 }) => {
   await openView(page, lxdView({ nodes: 3 }));
-  await expect(page.locator('.canvas .bar.pending')).toHaveText(/data\s*storage pool · Pending · node-1 and node-2/);
-  await expect(page.locator('.canvas .pill').filter({ hasText: 'c1' })).toContainText('Running');
+  await expect(page.locator('.canvas .entity.pending')).toHaveText(/data\s*storage pool · Pending · node-1 and node-2/);
+  await expect(page.locator('.canvas .entity').filter({ hasText: 'c1' })).toContainText('Running');
   await page.getByRole('button', { name: 'Objects' }).click();
-  await expect(page.locator('.canvas .bar, .canvas .pill')).toHaveCount(0);
+  await expect(page.locator('.canvas .entity')).toHaveCount(0);
   await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
   await expect(side(page).getByRole('region', { name: 'On node-1', exact: true })).toContainText('c1');
   await expect(side(page).getByRole('region', { name: 'On node-1', exact: true })).not.toContainText('web-1');
 });
+
+for (const nodes of [3, 9]) {
+  test(`sixty instances on ${String(nodes)} nodes are all drawn, and mouse and keyboard select each`, async ({
+    page,
+  }) => {
+    const view = lxdView({ nodes, kept: 'little' });
+    const instances = Array.from({ length: 60 }, (_, index): EntityView => ({
+      kind: 'instance',
+      name: `c${String(index)}`,
+      state: index === 59 ? 'Error' : 'Running',
+      pending: false,
+      on: [{ node: `node-${String((index % 3) + 1)}`, state: null }],
+      facts: [{ label: 'Type', value: 'container' }],
+      command: `lxc info c${String(index)}`,
+    }));
+    const entities = view.entities && { ...view.entities, entities: [...instances, ...view.entities.entities] };
+    const door = await openView(page, { ...view, entities });
+    const chips = page.getByRole('main').getByRole('group', { name: 'Objects' }).getByRole('button');
+    await expect(chips).toHaveCount(62);
+    for (const name of ['c59', 'lxdbr0']) await expect(chips.filter({ hasText: name })).toBeInViewport({ ratio: 0.9 });
+
+    await nodeOn(page, 'node-1').focus();
+    await page.keyboard.press('Tab');
+    await expect(chips.first()).toBeFocused();
+    await page.keyboard.press('End');
+    await expect(side(page).getByRole('heading', { level: 2 })).toHaveText('lxdbr0');
+    await page.keyboard.press('ArrowLeft');
+    await page.keyboard.press('ArrowUp');
+    await expect(chips.nth(59)).toBeFocused();
+    await expect(chips.nth(59)).toBeInViewport({ ratio: 0.9 });
+
+    await chips.filter({ hasText: 'c43' }).click();
+    await expect(side(page)).toContainText(/c43\s*instance.*State\s*Running\s*Type\s*container/s);
+    await expectAccessible(page, 'a selected instance');
+    await side(page).getByRole('button', { name: 'lxc info c43' }).click();
+    await expect.poll(() => typed(door).join('')).toContain('node-2: lxc info c43');
+  });
+}
 
 test('node cards show failure domains if they differ', async ({ page }) => {
   await openView(page, lxdView({ nodes: 7, domains: ['rack-1', 'rack-2', 'rack-3'] }));
@@ -54,11 +94,11 @@ for (const [width, height] of [
         const boxes = (selector: string) =>
           [...document.querySelectorAll(selector)].map((one) => one.getBoundingClientRect());
         const [canvas] = boxes('.canvas');
-        const drawn = boxes('.canvas .node, .canvas .in, .canvas .pill, .canvas .label');
+        const drawn = boxes('.canvas .node, .canvas .board .part, .canvas .caption, .canvas .label');
         const floating = boxes('.canvas .float, .canvas .svelte-flow__attribution').filter((box) => box.width > 0);
         const meets = (one: DOMRect, other: DOMRect) =>
           one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
-        const [cards, things] = [boxes('.canvas .node'), boxes('.canvas .in, .canvas .pill')];
+        const [cards, things] = [boxes('.canvas .node'), boxes('.canvas .board .part, .canvas .caption')];
         return {
           nodes: cards.length,
           cut: drawn.filter(

@@ -24,7 +24,7 @@ test('an LXD lab shows its members and roles, the error for a pool that is creat
     );
     await expect(lab.node(node)).toHaveAccessibleName(new RegExp(`^${node}, running, dqlite (leader|voter)`));
   }
-  await expect(page.locator('.canvas .bar').filter({ hasText: 'lxdbr0' })).toContainText('Created · all 3 nodes');
+  await expect(page.locator('.canvas .entity').filter({ hasText: 'lxdbr0' })).toContainText('Created · all 3 nodes');
 
   await page
     .getByRole('banner')
@@ -37,7 +37,7 @@ test('an LXD lab shows its members and roles, the error for a pool that is creat
   await expect(early.getByText('Pool not defined on nodes: node-3')).toBeVisible();
   await expect(early).toContainText('failed as expected, exit 1');
   await expect(early).toContainText(/^.*Done · /);
-  await expect(page.locator('.canvas .bar').filter({ hasText: 'data' })).toContainText('Created · all 3 nodes');
+  await expect(page.locator('.canvas .entity').filter({ hasText: 'data' })).toContainText('Created · all 3 nodes');
   expect(await inNode(name, 'node-2', 'lxc', 'storage', 'show', 'data')).toContain('status: Created');
   await early.getByRole('button', { name: 'Close the steps' }).click();
 

@@ -4,7 +4,7 @@ import { primary, server, standby } from '../fakes/products/postgres-servers.ts'
 import type { EntityView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { postgresView } from './lab/postgres-view.ts';
-import { nodeOn, openView } from './lab/screen.ts';
+import { nodeOn, openView, typed } from './lab/screen.ts';
 
 const side = (page: Page) => page.getByRole('complementary');
 const strip = (page: Page) => page.getByRole('region', { name: 'Quorum' });
@@ -28,6 +28,82 @@ test('a primary and its standbys have their own names, a timeline, and a lag in 
   await expect(side(page)).toContainText('timeline 2');
   await expect(side(page)).not.toContainText(/row by row|\bterm\b/);
   await expectAccessible(page, 'a primary with standbys');
+});
+
+const links = (page: Page) => page.getByRole('group', { name: 'Replication links' }).getByRole('button');
+const link = (page: Page, from: number, to: number) =>
+  page.getByRole('button', { name: `Replication from node-${String(from)} to node-${String(to)}` });
+const listed = (node: number, sync: string, bytes: number) => ({
+  address: `172.28.0.1${String(node)}`,
+  name: '',
+  state: 'streaming',
+  sync,
+  bytes,
+  seconds: 0.2,
+  stages: { Sent: '0/5A3BB80', Replayed: '0/5A30000' },
+});
+const contents = { databases: [{ name: 'shop', owner: 'app' }], roles: [{ name: 'replicator', replication: true }] };
+const first = server('node-1', {
+  ...contents,
+  synchronous: 'a',
+  standbys: [listed(2, 'sync', 0), listed(3, 'async', 48_000)],
+});
+const copies = (receiver: string | null) => [
+  standby('node-2', 1, { receiver, received: '0/5A3BB80' }),
+  standby('node-3', 1, { receiver, received: '0/5A30000', standbys: [listed(4, 'async', 0)] }),
+  standby('node-4', 3, { received: '0/5A30000', paused: true }),
+];
+
+test('a cascade is drawn with modes and lags, and mouse and keyboard select its links', async ({ page }) => {
+  const door = await openView(page, postgresView([first, ...copies('streaming')]));
+  await expect(links(page)).toHaveText([/^sync\s*no lag/, /^async\s*48 kB behind/, /^async\s*replay paused/]);
+  await expect(page.locator('.arrow.synchronous')).toHaveCount(1);
+  await expect(nodeOn(page, 'node-4')).toContainText(/timeline 1\s*0\/3000060/);
+  await expect(page.getByRole('main')).not.toContainText('shop');
+  await side(page).getByRole('button', { name: 'shop' }).click();
+  await expect(side(page)).toContainText(/Owner\s*app.*psql -l/s);
+
+  await link(page, 1, 2).click();
+  await expect(side(page)).toContainText('sync: commits wait for node-2');
+  await page.keyboard.press('ArrowDown');
+  await expect(link(page, 1, 3)).toBeFocused();
+  await expect(side(page).getByRole('row', { name: /^Replayed/ })).toHaveText(/0\/5A30000\s*48 kB/);
+  await expect(side(page)).toContainText('passes changes on to node-4');
+  await expectAccessible(page, 'a selected replication link');
+  await side(page)
+    .getByRole('button', { name: /pg_stat_wal_receiver/ })
+    .click();
+  await expect.poll(() => typed(door).join('')).toContain('node-3: psql -xc "TABLE pg_stat_wal_receiver"');
+
+  await page.getByRole('button', { name: 'Management' }).click();
+  await expect(page.locator('.link.beside')).toHaveCount(3);
+  expect(door.complaints).toEqual([]);
+});
+
+test('without their primary, links are down and the standbys are compared; a split has two sides', async ({ page }) => {
+  const dead = { ...first, answers: false, node: { ...first.node, state: 'stopped' as const } };
+  const door = await openView(page, postgresView([dead, ...copies(null)]));
+  await expect(links(page)).toHaveText([/^down\s*was sync/, /^down\s*was async/, /^async\s*replay paused/]);
+  await expect(nodeOn(page, 'node-2')).toContainText('most up to date');
+  await expect(nodeOn(page, 'node-3')).toContainText('48 kB behind');
+  await link(page, 1, 3).click();
+  await expect(side(page)).toContainText('down: node-1 does not respond');
+  await expect(side(page).getByRole('term')).toHaveText([
+    'State',
+    'Mode',
+    'Among copies',
+    'Timeline',
+    'Replicates from',
+  ]);
+
+  const second = primary('node-2', [3], { timeline: 2 });
+  door.push(
+    postgresView([primary('node-1', [3, 4]), second, standby('node-3', 2, { timeline: 2 }), standby('node-4', 1)]),
+  );
+  await expect(links(page)).toHaveCount(2);
+  await expect(link(page, 2, 3)).toBeVisible();
+  await expect(link(page, 1, 4)).toBeVisible();
+  await expect(nodeOn(page, 'node-3')).toContainText('timeline 2');
 });
 
 test('hosts that share one database show what each of them owns, and that it has no standby', async ({ page }) => {

@@ -1,13 +1,13 @@
 import { holdersOf } from '../../../shared/model/holders.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
-/** An address that moves between nodes, e.g. that of Pacemaker's promoted server. */
+/** An address that moves between nodes, e.g. that of the promoted server. */
 export interface MovingAddress {
-  /** As Pacemaker calls it, e.g. `VirtualIP`. */
+  /** As the cluster manager calls it, e.g. `VirtualIP`. */
   readonly name: string;
   /** E.g. `172.28.31.100`. */
   readonly address: string;
-  /** Nodes that have it on an interface. Pacemaker's word alone does not count. */
+  /** Nodes that have it on an interface. The manager's word alone does not count. */
   readonly nodes: readonly string[];
   /** Whether `nodes` is up to date. */
   readonly isKnown: boolean;

@@ -1,15 +1,25 @@
 import { createContext } from 'svelte';
 import type { LabState } from '../lab-state.svelte.ts';
 import { keepStored, placesSchema, readStored } from '../stored.ts';
-import { boxAt, formAt, formBox, sideMargin, type Form, type Size } from './form.ts';
-import { hasLogical, layersOf } from './layers.ts';
-import { arcsBelow, layoutNodes, withChosen, type Layout, type Point } from './layout.ts';
-import { entitiesHeight } from './entities.ts';
+import { boardOf, boardRoom, heightOf, type Board } from './entities.ts';
+import { boxAt, formAt, sideMargin, type Form, type Size } from './form.ts';
 import { byHost } from './hosts.ts';
-import { logicalHeight } from './logical/logical.ts';
+import { drawsEntities, layersOf } from './layers.ts';
+import { arcsBelow, layoutNodes, margin, withChosen, type Layout, type Point } from './layout.ts';
+import { hasLogical, logicalHeight } from './logical/logical.ts';
+import { layoutLinked } from './replication/arrange.ts';
+import { arrowsOf, type Arrow } from './replication/arrows.ts';
+import type { Ends, ReplicationLink } from './replication/links.ts';
 import { busNetworks } from './wires.ts';
 
-const barsUnderTiles = 3;
+/** The objects below the nodes, with their edges in world units. */
+export interface PlacedBoard extends Board {
+  /** Whether each stack is under its node. */
+  readonly isAligned: boolean;
+  readonly left: number;
+  readonly width: number;
+  readonly bottom: number;
+}
 
 /** Layout of the canvas, and the form of its nodes at the current zoom. Panning does not change it. */
 export class CanvasState {
@@ -23,8 +33,6 @@ export class CanvasState {
   focused = $state<string | null>(null);
   hovered = $state<string | null>(null);
 
-  /** The maximum number of bars below the nodes. It depends on the room that the nodes leave. */
-  readonly mostBars: number;
   readonly layout: Layout;
   readonly places: ReadonlyMap<string, Point>;
   /** The upper edge and the middle of the area below the nodes, in world units. */
@@ -35,45 +43,73 @@ export class CanvasState {
   readonly box: Size;
   /** Scale of a node's content. Below a zoom of 100 %, nodes keep their size on the screen. */
   readonly inverse: number;
+  readonly arrows: readonly Arrow<ReplicationLink>[];
+  /** Null if no objects are drawn. */
+  readonly board: PlacedBoard | null;
 
   constructor(
     private readonly lab: LabState,
     private readonly storage: Storage,
   ) {
     this.#chosen = readStored(storage, lab.name, 'places', placesSchema) ?? {};
-    // A text, so that new views with the same nodes do not change the layout.
+    // Texts, so that new views with the same nodes and links do not change the layout.
     const names = $derived(byHost(lab.cards).join('\n'));
-    const barsUnderCards = $derived((lab.cards.size <= 4 ? 3 : 1) + (this.#usable.height >= 400 ? 2 : 0));
-    const entitiesBelow = (most: number): number =>
-      entitiesHeight(lab.view?.entities?.entities ?? [], most, lab.cards.size);
+    const links = $derived(lab.layers.replication ? lab.links : []);
+    const ends = $derived(JSON.stringify(links.map(({ from, to }): Ends => ({ from, to }))));
+    const hasBoard = $derived(lab.layers.logical && lab.view !== null && drawsEntities(lab.view));
+    const objects = $derived(lab.view?.entities?.entities.length ?? 0);
     const below = $derived.by(() => {
-      const { view } = lab;
-      if (!lab.layers.logical || view === null) return 0;
-      return hasLogical(view) ? logicalHeight : entitiesBelow(barsUnderCards);
+      if (hasBoard) return boardRoom(objects, lab.cards.size).below;
+      return lab.layers.logical && lab.view !== null && hasLogical(lab.view) ? logicalHeight : 0;
     });
     // The ports of a logical network are wider than a tile.
-    const belowTiles = $derived(
-      below === 0 || lab.view === null || hasLogical(lab.view) ? 0 : entitiesBelow(barsUnderTiles),
-    );
+    const belowTiles = $derived(hasBoard ? boardRoom(objects, lab.cards.size).belowTiles : 0);
     const buses = $derived(busNetworks(lab.view?.networks ?? []).length);
+    const shownBuses = $derived(lab.layers.management ? buses : 0);
     const arcs = $derived(lab.view === null || layersOf(lab.view).some(([layer]) => layer === 'tunnels'));
-    this.layout = $derived(
-      layoutNodes(names === '' ? [] : names.split('\n'), this.#usable, below, { buses, arcs, belowTiles }),
-    );
-    this.mostBars = $derived(this.layout.base === 'tile' ? barsUnderTiles : barsUnderCards);
+    const shownArcs = $derived(arcs && lab.layers.tunnels);
+    const frames = $derived([...lab.cards.values()].some(({ host }) => host !== ''));
+    this.layout = $derived.by(() => {
+      const all = names === '' ? [] : names.split('\n');
+      const linked = JSON.parse(ends) as readonly Ends[];
+      return linked.length === 0
+        ? layoutNodes(all, this.#usable, below, { buses, arcs, belowTiles })
+        : layoutLinked(all, linked, this.#usable, { buses: shownBuses, arcs: shownArcs, below, belowTiles, frames });
+    });
     this.places = $derived(withChosen(this.layout, this.#chosen));
     this.floor = $derived(
-      Math.max(0, ...[...this.places.values()].map((at) => at.y)) +
-        formBox[this.layout.base].height / 2 +
-        arcsBelow(this.layout),
+      Math.max(0, ...[...this.places.values()].map((at) => at.y)) + this.layout.box.height / 2 + arcsBelow(this.layout),
     );
     this.center = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
-    this.form = $derived(formAt(this.layout.pitch, this.zoom));
+    this.form = $derived(formAt(this.layout.room, this.zoom));
     this.box = $derived.by(() => {
       const grows = this.form === this.layout.base && this.zoom > 1;
-      return boxAt(this.form, this.layout, grows ? 1 : this.zoom);
+      const { base, box, room } = this.layout;
+      const size = boxAt(this.form, { base, pitch: room }, grows ? 1 : this.zoom);
+      return this.form === base ? { ...size, width: Math.min(size.width, box.width) } : size;
     });
     this.inverse = $derived(this.zoom < 1 || this.form !== this.layout.base ? 1 / this.zoom : 1);
+    this.arrows = $derived.by(() => {
+      const drawn = { width: this.box.width * this.inverse, height: this.box.height * this.inverse };
+      return this.layout.links === undefined ? [] : arrowsOf(links, this.places, drawn, this.layout.links);
+    });
+    this.board = $derived(hasBoard && objects > 0 && this.layout.beneath ? this.#placeBoard() : null);
+  }
+
+  /** The board takes the height that the nodes leave on the screen, but no more than it needs. */
+  #placeBoard(): PlacedBoard {
+    const { bounds, base, box, pitch, columns, rows } = this.layout;
+    const isAligned = rows.length === 1 && (base === 'card' || base === 'small') && !this.arranged;
+    const board = boardOf(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], isAligned);
+    const zoom = Math.min(1, this.#usable.width / bounds.width, this.#usable.height / bounds.height);
+    const width = isAligned ? (columns - 1) * pitch.width + box.width : this.#usable.width / zoom - 2 * sideMargin;
+    const needed = heightOf(board, { stack: (isAligned ? box.width : width) * zoom, all: width * zoom });
+    const wanted = this.floor + (needed + 8 + box.height / 2) / zoom - box.height / 2;
+    const bottom = Math.max(
+      bounds.y + bounds.height - margin.belowLogical,
+      Math.min(wanted, bounds.y + this.#usable.height / zoom),
+    );
+    return { ...board, isAligned, left: this.center - width / 2, width, bottom };
   }
 
   get #usable(): Size {
@@ -113,15 +149,14 @@ export class CanvasState {
 
   /** The viewport that shows everything, centred, with a zoom of at most 100 %. */
   fit(): { x: number; y: number; zoom: number } {
-    const { bounds } = this.layout;
+    const { bounds, box } = this.layout;
     const xs = [...this.places.values()].map((at) => at.x);
     const ys = [...this.places.values()].map((at) => at.y);
-    const box = formBox[this.layout.base];
     const half = { x: box.width / 2 + sideMargin, y: box.height / 2 + 24 };
     const left = Math.min(bounds.x, ...xs.map((x) => x - half.x));
     const top = Math.min(bounds.y, ...ys.map((y) => y - half.y));
     const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + half.x));
-    const bottom = Math.max(bounds.y + bounds.height, ...ys.map((y) => y + half.y));
+    const bottom = Math.max(bounds.y + bounds.height, this.board?.bottom ?? -Infinity, ...ys.map((y) => y + half.y));
     const { width, height } = this.#usable;
     const above = this.#aboveIn(width);
     const whole = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));

@@ -1,4 +1,4 @@
-import type { Replica } from '../../../shared/model/database.ts';
+import { hasVotes, type Replica } from '../../../shared/model/database.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import { isOutside } from '../../../shared/model/members.ts';
 import { listed } from '../../../shared/text/sentences.ts';
@@ -18,7 +18,7 @@ export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'sil
 
 /** Where a load balancer sends the clients of one database. */
 export interface CardRoute {
-  /** Of the database, e.g. `OVN NB`. */
+  /** Short name of the database. */
   readonly short: string;
   /** Names of nodes, `no server`, or `unknown`. */
   readonly to: string;
@@ -32,6 +32,19 @@ export interface CardMember {
   readonly butAnswers: boolean;
   /** The status is bad. */
   readonly odd: boolean;
+  readonly label: string;
+}
+
+/** Where the copy of a database without votes stands. */
+export interface CardHistory {
+  /** What counts the promotions, e.g. `timeline`, and its number. */
+  readonly name: string;
+  readonly term: string;
+  /** Position in the log, as printed. */
+  readonly position: string | null;
+  /** Compared with the other copies while none is active, e.g. `48 kB behind`. */
+  readonly rank: string | null;
+  readonly tone: Tone;
   readonly label: string;
 }
 
@@ -53,6 +66,8 @@ export interface Card {
   readonly weakest: CardRole | null;
   /** Null for labs with several databases: there is no room on the card. */
   readonly member: CardMember | null;
+  /** Null if the copy does not respond or counts no promotions, and for labs with several databases. */
+  readonly history: CardHistory | null;
   /** Objects that only this node has; null if there are none. */
   readonly holds: CardHolds | null;
   /** Failure domain; empty if all nodes have the same. */
@@ -142,6 +157,26 @@ function memberOf(view: LabView, node: NodeView): CardMember | null {
   };
 }
 
+function historyOf({ databases }: LabView, node: NodeView): CardHistory | null {
+  const [database] = databases;
+  const replica = database?.replicas.find((one) => one.node === node.name);
+  if (databases.length !== 1 || database === undefined || hasVotes(database)) return null;
+  if (replica?.answers !== true || replica.term === null) return null;
+  const { rank: rankOf, compared } = labWords.replication;
+  const [name, term, lacks] = [database.traits.words.term, String(replica.term), replica.sync?.lacks];
+  const rank = lacks === undefined ? null : rankOf(lacks);
+  const where = `${name} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
+  const tone = lacks === undefined ? 'plain' : lacks === 0 ? 'lead' : 'warn';
+  return {
+    name,
+    term,
+    position: replica.log,
+    rank,
+    tone,
+    label: rank === null ? where : `${where}. ${compared}: ${rank}`,
+  };
+}
+
 /** A database normally has one server that gets its traffic. */
 function routesOf({ entities }: LabView): readonly CardRoute[] {
   const backends = (entities?.entities ?? []).filter(({ kind }) => kind === 'backend');
@@ -175,6 +210,7 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
     routes,
     weakest: weakestOf(roles),
     member: memberOf(view, node),
+    history: historyOf(view, node),
     holds,
     footer:
       ended || state === 'silent' || state === 'paused'

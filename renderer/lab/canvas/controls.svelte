@@ -3,6 +3,7 @@
   import type { GlyphKind } from '../../parts/glyph.svelte';
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
   import { layersOf } from './layers.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import Segments from './segments.svelte';
@@ -22,8 +23,7 @@
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
     const elects = lab.view?.databases.some(hasVotes) !== false;
-    const copies = lab.view?.databases.some((one) => !hasVotes(one)) === true;
-    const streams = copies && lab.view?.databases.every(({ protocol }) => protocol === 'postgres-stream') === true;
+    const copies = lab.view?.databases.find((one) => !hasVotes(one))?.traits.words;
     return [
       ...(elects
         ? ([
@@ -31,8 +31,8 @@
             ['voter', 'votes'],
           ] as const)
         : []),
-      ...(copies ? ([['active', streams ? 'primary' : 'active']] as const) : []),
-      ['standby', streams ? 'standby' : copies ? 'backup' : 'stand-by'],
+      ...(copies ? ([['active', copies.leader]] as const) : []),
+      ['standby', copies?.follower ?? 'stand-by'],
       ...(kinds.has('spare') ? ([['spare', 'spare']] as const) : []),
       ['unknown', 'unknown'],
     ];
@@ -57,10 +57,16 @@
     {/each}
   </Segments>
 </div>
-<div class="float right legend" aria-hidden="true">
-  {#each legend as [kind, word] (kind)}
-    <span><Glyph {kind} size={14} />{word}</span>
-  {/each}
+<div class="float right legend" class:crowded={layers.length > 3} aria-hidden="true">
+  {#if canvas.layout.links?.shape === 'tree'}
+    {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}
+      <span><i class={kind}></i>{word}</span>
+    {/each}
+  {:else}
+    {#each legend as [kind, word] (kind)}
+      <span><Glyph {kind} size={14} />{word}</span>
+    {/each}
+  {/if}
 </div>
 
 <style>
@@ -106,9 +112,26 @@
     gap: 5px;
     align-items: center;
   }
+  i {
+    width: 20px;
+    border-top: 1.5px solid var(--edge);
+  }
+  i.sync {
+    border-top: 3px solid var(--ink-2);
+  }
+  i.down {
+    border-top: 1.5px dashed var(--danger-line);
+  }
   /* Next to the steps of a run, there is no room for both in one row. */
   @container canvas (max-width: 800px) {
     .legend {
+      top: 8px;
+      right: 40px;
+      bottom: auto;
+    }
+  }
+  @container canvas (max-width: 1040px) {
+    .crowded {
       top: 8px;
       right: 40px;
       bottom: auto;

@@ -1,14 +1,13 @@
 <script lang="ts">
   import { isUnformed } from '../../lib/members.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import BeneathBar from './beneath-bar.svelte';
   import BeneathNote from './beneath-note.svelte';
-  import BeneathPill from './logical/port-pill.svelte';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { entityDrawing } from './entities.ts';
-  import Lines from './lines.svelte';
-  import Unbroken from '../../parts/unbroken.svelte';
+  import { chipSize, countKinds, leastInStack, type Chip } from './entities.ts';
+  import EntityChip from './entity-chip.svelte';
+  import { tabStop } from './roving.ts';
 
   const lab = getLab();
   const canvas = getCanvas();
@@ -16,40 +15,104 @@
 
   /** Null as long as there is no cluster that could be asked. */
   const entities = $derived(lab.view?.entities ?? { source: '', observedAt: null, answers: false, entities: [] });
-  const drawing = $derived(
-    canvas.places.size === 0 ? null : entityDrawing(canvas.layout, canvas.places, entities.entities, canvas.mostBars),
-  );
   const old = $derived(!entities.answers);
-  const isEmpty = $derived(drawing !== null && drawing.bars.length + drawing.pills.length === 0);
   /** The product's command that creates a cluster. */
   const forms = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
   const unformed = $derived(lab.view !== null && isUnformed(lab.view));
+  const caption = $derived(
+    [
+      ...(old && entities.observedAt !== null ? [words.asOf(entities.observedAt)] : []),
+      countKinds(entities.entities),
+    ].join(' · '),
+  );
+  const keys = $derived(
+    [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.shared ?? [])].map(({ key }) => key),
+  );
+  const stop = $derived(tabStop(keys, lab.entity));
 </script>
 
-{#if drawing}
-  <Lines dotted>
-    {#each drawing.lines as line (line.node)}<path d={line.path} />{/each}
-    {#each drawing.pills as pill (pill.key)}<path d={pill.path} />{/each}
-  </Lines>
-  {#each drawing.bars as { key, ...bar } (key)}<BeneathBar {...bar} {old} />{/each}
-  {#each drawing.pills as { key, name, state, place, room, pending, failed } (key)}
-    <BeneathPill {name} {state} {place} {room} {pending} {failed} {old} />
-  {/each}
-  {#if isEmpty}
-    <BeneathNote x={canvas.center} y={canvas.floor + 32}>
-      {#if unformed}
-        <b>{words.unformed}</b>
-        {#if forms !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
-          <code><Unbroken text={forms} /></code>{/if}
-      {:else if entities.source === ''}{words.unasked}
-      {:else if entities.observedAt === null}{words.noResponseYet(entities.source)}
-      {:else if old}{words.silent(entities.source)}
-      {:else}<b>{words.none}</b> {words.noneText}{/if}
-    </BeneathNote>
-  {:else}
-    {@const notes = [drawing.more, old && entities.observedAt !== null ? words.asOf(entities.observedAt) : '']}
-    <BeneathNote x={canvas.center} y={canvas.floor + drawing.height - 10} plain
-      >{notes.filter((part) => part !== '').join(' · ')}</BeneathNote
+{#snippet grid(chips: readonly Chip[], least: number)}
+  <div class="chips" style="--least:{least}px">
+    {#each chips as chip (chip.key)}<EntityChip {chip} {old} isStop={chip.key === stop} />{/each}
+  </div>
+{/snippet}
+
+{#if canvas.board !== null && keys.length > 0}
+  {@const { stacks, shared, isAligned, left, width, bottom } = canvas.board}
+  {@const { inverse, layout } = canvas}
+  {@const top = canvas.floor + (canvas.box.height * inverse - layout.box.height) / 2 + 8 * inverse}
+  <div
+    class="board nopan nowheel"
+    role="group"
+    aria-label={words.title}
+    style="left:{left}px;top:{top}px;width:{width / inverse}px;height:{Math.max(0, bottom - top) / inverse}px"
+    style:--gap="{chipSize.gap}px"
+  >
+    <div
+      class="own part"
+      class:tray={!isAligned}
+      style:column-gap="{(layout.pitch.width - layout.box.width) / inverse}px"
     >
-  {/if}
+      {#each stacks as chips, index (index)}{@render grid(chips, leastInStack(stacks))}{/each}
+    </div>
+    <div class="tray part">{@render grid(shared, chipSize.shared)}</div>
+    <span class="caption cut" title={caption}>{caption}</span>
+  </div>
+{:else if canvas.places.size > 0}
+  <BeneathNote x={canvas.center} y={canvas.floor + 32}>
+    {#if unformed}
+      <b>{words.unformed}</b>
+      {#if forms !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
+        <code><Unbroken text={forms} /></code>{/if}
+    {:else if entities.source === ''}{words.unasked}
+    {:else if entities.observedAt === null}{words.noResponseYet(entities.source)}
+    {:else if old}{words.silent(entities.source)}
+    {:else}<b>{words.none}</b> {words.noneText}{/if}
+  </BeneathNote>
 {/if}
+
+<style>
+  /* Both parts scroll on their own, so that many instances do not push the pools out of sight. */
+  .board {
+    position: absolute;
+    transform: scale(var(--inverse));
+    transform-origin: 0 0;
+    display: grid;
+    grid-template: minmax(0, auto) minmax(0, auto) 18px / minmax(0, 1fr);
+    align-content: start;
+    min-height: 96px;
+    pointer-events: none;
+  }
+  .part {
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
+  .part:has(:global(button)) {
+    margin-bottom: calc(2 * var(--gap));
+    pointer-events: auto;
+  }
+  /* So that its objects do not seem to belong to the nodes above them. */
+  .tray:has(:global(button)) {
+    padding: var(--gap);
+    border: 1px solid var(--line-2);
+    border-radius: 16px;
+    background: var(--hover);
+  }
+  .own {
+    display: grid;
+    grid-auto-columns: minmax(0, 1fr);
+    grid-auto-flow: column;
+    align-items: start;
+  }
+  .chips {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(var(--least), 100%), 1fr));
+    gap: var(--gap);
+  }
+  .caption {
+    color: var(--ink-3);
+    font-size: 12px;
+    line-height: 18px;
+    text-align: center;
+  }
+</style>

@@ -1,9 +1,6 @@
 import type { EntityView } from '../../../shared/model/lab.ts';
 
-/**
- * Whether a state means a failure. LXD has `Error` for instances (shared/api/status_code.go), `Errored` and `Unavailable` for storage pools and
- * networks (shared/api/storage_pool.go, network.go).
- */
+/** Whether a state, as a product prints it, means a failure. */
 const failedWord = (state: string | null): boolean => /^(error|errored|unavailable|failed|broken)$/i.test(state ?? '');
 
 /** Whether an object has failed on any node, or on this one. */

@@ -6,14 +6,16 @@
   import { CanvasKeys, noKey } from './canvas-keys.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import { flowNodes, type CardNode } from './flow-nodes.ts';
-  import { formBox } from './form.ts';
   import { gridStep } from './layout.ts';
   import Controls from './controls.svelte';
   import Entities from './entities.svelte';
   import Hosts from './hosts.svelte';
-  import { hasLogical } from './layers.ts';
+  import { drawsEntities } from './layers.ts';
+  import { hasLogical } from './logical/logical.ts';
   import Logical from './logical/logical.svelte';
   import NodeView from './node.svelte';
+  import ArrowLabels from './replication/arrow-labels.svelte';
+  import ArrowLines from './replication/arrow-lines.svelte';
   import Wires from './wires.svelte';
 
   interface Props {
@@ -27,6 +29,9 @@
   const flow = useSvelteFlow();
   const nodeTypes = { card: NodeView };
 
+  /** The view, if the layer below the nodes is shown. */
+  const beneath = $derived(lab.layers.logical && canvas.layout.beneath ? lab.view : null);
+
   let nodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
   let touched = false;
@@ -37,8 +42,8 @@
 
   $effect(() => {
     const { cards, nodes: selected } = lab;
-    const { places, layout } = canvas;
-    const box = formBox[layout.base];
+    const { places } = canvas;
+    const { box } = canvas.layout;
     nodes = flowNodes(
       { cards, places, selected, box },
       untrack(() => nodes),
@@ -127,6 +132,18 @@
     fit,
   });
 
+  /** Pans to a link or an object that the keyboard has reached. */
+  function onfocusin({ target }: FocusEvent): void {
+    if (!(target instanceof Element) || !target.matches('.svelte-flow__viewport-front :focus-visible')) return;
+    // A list scrolls to its own entries.
+    const box = (target.closest('.board') ?? target).getBoundingClientRect();
+    const { left, top } = element?.getBoundingClientRect() ?? box;
+    const way = (start: number, end: number, size: number) => (start < -1 ? -start : end > size + 1 ? size - end : 0);
+    const x = way(box.left - left, box.right - left, canvas.screen.width);
+    const y = way(box.top - top, box.bottom - top, canvas.screen.height);
+    if (x !== 0 || y !== 0) panBy(x, y);
+  }
+
   function ondblclick({ target }: MouseEvent): void {
     const node = target instanceof Element ? target.closest<HTMLElement>('[data-node]')?.dataset['node'] : undefined;
     if (node !== undefined) onOpenShell(node);
@@ -141,6 +158,7 @@
   bind:this={element}
   onkeydown={(event) => keys.onkeydown(event)}
   {ondblclick}
+  {onfocusin}
   style="--inverse:{canvas.inverse};--node-width:{canvas.box.width}px;--node-height:{canvas.box.height}px"
   role="group"
   aria-label="Nodes and networks"
@@ -188,9 +206,13 @@
     <ViewportPortal target="back">
       <Hosts />
       <Wires />
-      {#if lab.layers.logical && canvas.layout.beneath}
-        {#if lab.view !== null && !hasLogical(lab.view)}<Entities />{:else}<Logical />{/if}
-      {/if}
+      <ArrowLines />
+      {#if beneath !== null && hasLogical(beneath)}<Logical />{/if}
+    </ViewportPortal>
+    <!-- After the nodes, as Tab reaches them. -->
+    <ViewportPortal target="front">
+      <ArrowLabels />
+      {#if beneath !== null && drawsEntities(beneath)}<Entities />{/if}
     </ViewportPortal>
   </SvelteFlow>
   <Controls zoom={viewport.zoom} {zoomBy} {fit} />

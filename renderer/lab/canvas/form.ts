@@ -34,6 +34,11 @@ const least: Readonly<Record<Form, Size>> = {
 };
 
 const gap: Readonly<Record<Form, number>> = { card: 16, small: 14, tile: 8, cell: 4 };
+
+/** The least width of a form, and the least distance to its neighbours, in CSS pixels. */
+export const narrowest = (form: Form): number => least[form].width;
+export const spaceBeside = (form: Form): number => gap[form];
+
 /** The part of `sideMargin` that always stays free, in CSS pixels. */
 const edgeGap = 24;
 const forms = ['card', 'small', 'tile', 'cell'] as const;

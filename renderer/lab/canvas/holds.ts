@@ -22,7 +22,7 @@ export interface CardHolds {
 export function holdsOf(kept: EntitiesView | null, node: string, nodes: number): CardHolds | null {
   const here = (kept?.entities ?? []).filter(({ on }) => on.some((one) => one.node === node));
   const own = here.filter((one) => one.on.length < nodes || nodes === 1 || one.pending || hasFailed(one, node));
-  if (own.length === 0 || kept === null) return null;
+  if (own.length === 0 || kept === null || kept.replicated === true) return null;
   const odd = own.filter((one) => one.pending || hasFailed(one, node));
   const problems = odd.map((one) => {
     const state = one.on.find((at) => at.node === node)?.state ?? one.state ?? '';

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { layersOf } from './layers.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
+import { dqlite } from '../../../test/fakes/shared/traits.ts';
+import { defaultLayers, layersOf } from './layers.ts';
 
 const view = (roles: readonly string[], database: string) =>
   ({
-    databases: [{ id: database }],
+    databases: [{ id: database, ...dqlite }],
     networks: roles.map((role) => ({ role, title: role })),
     tunnels: [],
   }) as unknown as LabView;
@@ -15,4 +17,11 @@ test('offers only the layers that a lab has, with names that fit the lab', () =>
   expect(titles(view(['mgmt', 'underlay'], 'nb'))).toEqual(['mgmt', 'Tunnels', 'Logical']);
   expect(titles(view(['mgmt'], 'dqlite'))).toEqual(['mgmt', 'Objects']);
   expect(titles(view(['api', 'mgmt'], 'dqlite'))).toEqual(['Networks', 'Objects']);
+});
+
+test('a lab that only replicates has no layer for the contents of its database, and hides its network at first', () => {
+  const databases = [activeBackup(['active', 'backup'], 1, { id: 'own' })];
+  const lab = { ...view(['mgmt'], ''), databases, entities: { replicated: true } } as unknown as LabView;
+  expect(titles(lab)).toEqual(['Replication', 'mgmt']);
+  expect([lab, view(['mgmt'], 'dqlite')].map((one) => defaultLayers(one).management)).toEqual([false, true]);
 });

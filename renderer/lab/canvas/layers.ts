@@ -1,23 +1,31 @@
+import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Layer } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
+import { hasLogical } from './logical/logical.ts';
 import { busNetworks } from './wires.ts';
 
 const words = labWords.layers;
 
-/** Whether the lab has a logical network, described by OVN's Northbound database. For other products, this layer shows their objects. */
-export function hasLogical(view: LabView): boolean {
-  return view.databases.some(({ id }) => id === 'nb');
-}
+/** Whether the layer below the nodes shows the objects of the product. The contents of a replicated database are only in the side panel. */
+export const drawsEntities = (view: LabView): boolean => !hasLogical(view) && view.entities?.replicated !== true;
 
 /** The layers of a lab, with their titles. Before the first view, the most common ones. */
 export function layersOf(view: LabView | null): readonly (readonly [Layer, string])[] {
   const networks = view?.networks ?? [];
   const buses = busNetworks(networks);
   const hasTunnels = view === null || view.tunnels.length > 0 || networks.length > buses.length;
+  const replicates = view?.databases.some((database) => !hasVotes(database)) === true;
   return [
+    ...(replicates ? ([['replication', labWords.replication.layer]] as const) : []),
     ['management', buses.length > 1 ? words.networks : (buses[0]?.title ?? words.management)],
     ...(hasTunnels ? ([['tunnels', words.tunnels]] as const) : []),
-    ['logical', view === null || hasLogical(view) ? words.logical : labWords.entities.layer],
+    ...(view === null || hasLogical(view) ? ([['logical', words.logical]] as const) : []),
+    ...(view !== null && drawsEntities(view) ? ([['logical', labWords.entities.layer]] as const) : []),
   ];
+}
+
+/** What is shown until the user chooses. A lab that only replicates is drawn as a tree, which has no room for a network. */
+export function defaultLayers(view: LabView | null): Readonly<Record<Layer, boolean>> {
+  return { replication: true, management: view?.entities?.replicated !== true, tunnels: true, logical: true };
 }

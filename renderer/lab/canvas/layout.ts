@@ -17,10 +17,29 @@ export interface Around {
 }
 const oneBus: Around = { buses: 1, arcs: true };
 
+/** How replication links pass the nodes. Distances are in world units. */
+export interface Linked {
+  /** `tree`: each source is left of its copies. `row`: the links are above the nodes. */
+  readonly shape: 'tree' | 'row';
+  /** What stays free between a row and its labels. */
+  readonly clear: number;
+  /** How much higher the networks are than without links. */
+  readonly lift: number;
+  /** Where links and the line to the first network leave a node, from its centre. */
+  readonly outAt: number;
+  readonly dropAt: number;
+}
+
 export interface Layout {
   /** The form that the spacing is for. */
   readonly base: Form;
+  /** Size of a node at a zoom of 100 %. */
+  readonly box: Size;
   readonly pitch: Size;
+  /** The part of the pitch that a node may fill. */
+  readonly room: Size;
+  /** Missing if no replication is drawn. */
+  readonly links?: Linked;
   /** Whether there are tunnels below the nodes. */
   readonly arcs: boolean;
   /** Whether there is room for the layer below them. */
@@ -33,19 +52,16 @@ export interface Layout {
   readonly bounds: { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 }
 
-/** Margins in world units: above the nodes for the bus and its label, below the nodes, and below the logical layer. */
-const margin = { above: 68, below: 24, belowLogical: 8 };
+/** Margins in world units: above the nodes for the bus and its label, for each further bus, below the nodes, and below the logical layer. */
+export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
 
 /** Room at both sides for the trunk that connects the buses of several rows, in world units. */
 const trunkRoom = (rows: number): number => (rows > 1 ? 12 : 0);
 
 /** Distance from the centre of a row to a bus above it. Buses are closer to each other between rows. */
 export function busRise(base: Form, bus = 0, row = 0): number {
-  return formBox[base].height / 2 + (base === 'card' ? 34 : 22) + bus * (row === 0 ? busGap : 10);
+  return formBox[base].height / 2 + (base === 'card' ? 34 : 22) + bus * (row === 0 ? margin.bus : 10);
 }
-
-/** Distance between two buses above the first row, with room for the label of the lower one. */
-const busGap = 28;
 
 /**
  * Arranges the nodes in rows, in the given order, with as much detail as the screen allows: it takes the first form, and the best number of
@@ -54,7 +70,7 @@ const busGap = 28;
  * @param below height of the logical layer in world units, without the arcs
  */
 export function layoutNodes(names: readonly string[], screen: Size, below = 0, around: Around = oneBus): Layout {
-  const above = margin.above + Math.max(0, around.buses - 1) * busGap;
+  const above = margin.above + Math.max(0, around.buses - 1) * margin.bus;
   const allowed = formsForCount(names.length);
   for (const base of allowed.filter((form) => form === 'card' || form === 'small')) {
     const rooms = { above, below, arcs: around.arcs };
@@ -122,7 +138,9 @@ function place(names: readonly string[], base: Form, columns: number, rooms: Roo
   const box = formBox[base];
   return {
     base,
+    box,
     pitch,
+    room: pitch,
     arcs: rooms.arcs,
     beneath: base === 'card' || base === 'small' || rooms.below > 0,
     columns,
@@ -150,6 +168,7 @@ export function arcsBelow(layout: Layout): number {
   return layout.arcs ? arcRoom(layout.base, Math.min(layout.columns, layout.places.size)) : 0;
 }
 
-function arcRoom(base: Form, columns: number): number {
+/** The same for a row of this many nodes. */
+export function arcRoom(base: Form, columns: number): number {
   return columns < 3 ? 0 : arcDepth(base, columns - 1);
 }

@@ -7,7 +7,7 @@
     /** `button` if it can be clicked. */
     as?: 'button' | 'div';
     /** What it shows, used as its class. */
-    of: 'role' | 'route' | 'member';
+    of: 'role' | 'route' | 'member' | 'history';
     tone: Tone;
     /** The small first line. */
     name: string;

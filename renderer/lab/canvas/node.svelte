@@ -5,6 +5,7 @@
   import { getCanvas } from './canvas-state.svelte.ts';
   import type { Card } from './card.ts';
   import NodeHead from './node-head.svelte';
+  import NodeHistory from './node-history.svelte';
   import NodeHolds from './node-holds.svelte';
   import NodeMember from './node-member.svelte';
   import NodeRole from './node-role.svelte';
@@ -22,6 +23,13 @@
 
   const card = $derived(data.card);
   const form = $derived(canvas.form);
+  /** The middle row has room for one cell beside the role. */
+  const history = $derived(card.member === null ? card.history : null);
+  const footer = $derived(
+    card.history === null || history !== null
+      ? card.footer
+      : `${card.history.name} ${card.history.term} · ${card.footer}`,
+  );
   const selected = $derived(lab.nodes.includes(id));
   const focusable = $derived(canvas.focused === id);
 </script>
@@ -51,17 +59,18 @@
     {#if card.holds !== null && lab.layers.logical}<NodeHolds holds={card.holds} />{/if}
   {:else}
     <NodeHead {card} whole={form === 'card'} />
-    <div class="roles" class:beside={card.member !== null}>
+    <div class="roles" class:beside={card.member !== null} class:counted={history !== null}>
       {#each card.roles as role (role.id)}<NodeRole
           node={id}
           {role}
           worded={form === 'card' || card.roles.length === 1}
         />{/each}
       {#each card.routes as route (route.short)}<NodeRoute {route} />{/each}
+      {#if history !== null}<NodeHistory {history} whole={form === 'card'} />{/if}
       {#if card.member !== null}<NodeMember member={card.member} whole={form === 'card'} />{/if}
     </div>
     {#if form === 'card'}
-      <footer><span class="cut" title={card.footer}>{card.footer}</span><span>{card.footerEnd}</span></footer>
+      <footer><span class="cut" title={footer}>{footer}</span><span>{card.footerEnd}</span></footer>
     {/if}
   {/if}
 </article>
@@ -101,6 +110,9 @@
   /* Roles need more room than the status. */
   .beside {
     grid-template-columns: minmax(0, 1.3fr) minmax(0, 1fr);
+  }
+  .small .counted {
+    grid-template-columns: minmax(0, 1fr) 56px;
   }
   footer {
     display: flex;

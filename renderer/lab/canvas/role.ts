@@ -15,9 +15,9 @@ export interface CardRole {
   /** As the software prints it. If it does not respond, a word of our own, e.g. `unknown`. */
   readonly word: string;
   readonly tone: Tone;
-  /** `OVN NB on node-2: follower, term 3` */
+  /** `Store on node-2: follower, term 3` */
   readonly label: string;
-  /** The same for screen readers, beginning with the visible words: `OVN NB follower on node-2, term 3`. */
+  /** The same for screen readers, beginning with the visible words: `Store follower on node-2, term 3`. */
   readonly spoken: string;
 }
 
@@ -69,7 +69,7 @@ export function roleOf(
   const isOff = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
   const isOdd = kind === 'candidate' || disagrees || isAstray;
   const tone: Tone = isOff ? 'off' : isOdd ? 'warn' : kind === 'leader' || kind === 'active' ? 'lead' : 'plain';
-  const counter = database.protocol === 'postgres-stream' ? 'timeline' : 'term';
+  const counter = database.traits.words.term;
   const term = replica === undefined || isOff || replica.term === null ? '' : `, ${counter} ${String(replica.term)}`;
   const why = isAstray ? `: ${following.why}` : '';
   return {

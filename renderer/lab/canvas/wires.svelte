@@ -1,11 +1,12 @@
 <script lang="ts">
   import type { TunnelView } from '../../../shared/model/lab.ts';
-  import { count } from '../../lib/format.ts';
+  import { capitalised, count } from '../../lib/format.ts';
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { movingAddresses } from './addresses.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
+  import { formPitch } from './form.ts';
   import Lines from './lines.svelte';
   import { busNetworks, busOf, maxTunnels, tunnelWires, type TunnelWire } from './wires.ts';
 
@@ -46,17 +47,20 @@
     return [count(states.length, 'node'), ...parts].join(', ');
   });
   const down = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
+  const hasGaps = $derived(
+    canvas.form === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= formPitch.card.width,
+  );
   // Whether there is room for a label next to every line.
-  const roomy = $derived(canvas.form === 'card' && canvas.layout.rows.length === 1 && canvas.zoom > 0.97);
+  const roomy = $derived(hasGaps && canvas.layout.rows.length === 1);
   /** Whether there is room for a label next to this line. */
-  const hasRoom = (wire: TunnelWire): boolean =>
-    wire.path.includes('C') ? canvas.zoom > 0.85 : canvas.form === 'card' && canvas.zoom > 0.97;
+  const hasRoom = (wire: TunnelWire): boolean => (wire.path.includes('C') ? canvas.zoom > 0.85 : hasGaps);
   const labels = $derived(canvas.form === 'card' || canvas.form === 'small');
   const dimmed = (wire: TunnelWire): boolean =>
     canvas.hovered !== null && wire.from !== canvas.hovered && wire.to !== canvas.hovered;
   const stateOf = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
+  const type = $derived(capitalised(tunnels[0]?.type ?? ''));
   const wordOf = (wire: TunnelWire): string =>
-    wire.state === 'up' ? 'Geneve' : wire.state === 'half' ? 'one end' : wire.state === 'down' ? 'down' : 'unknown';
+    wire.state === 'up' ? type : wire.state === 'half' ? 'one end' : wire.state === 'down' ? 'down' : 'unknown';
 </script>
 
 <Lines>
@@ -113,7 +117,7 @@
     class="label end"
     style="left:{canvas.layout.bounds.x + canvas.layout.bounds.width - 16}px;top:{buses[0].start.y}px"
   >
-    Geneve, {count(tunnels.length, 'tunnel')}{#if down > 0}, <b class="c-danger">{down} down</b>{/if}
+    {type}, {count(tunnels.length, 'tunnel')}{#if down > 0}, <b class="c-danger">{down} down</b>{/if}
   </span>
 {/if}
 {#if labels}

@@ -1,5 +1,5 @@
 import type { NetworkView, TunnelView } from '../../../shared/model/lab.ts';
-import { formBox, sideMargin } from './form.ts';
+import { sideMargin } from './form.ts';
 import { arcDepth, busRise, type Layout, type Point } from './layout.ts';
 
 /** Lines go from centre to centre. The cards are drawn on top and hide their ends. */
@@ -23,7 +23,7 @@ export interface Bus {
 }
 
 /** Distance between the lines of two networks to the same node. */
-const dropGap = 20;
+export const dropGap = 20;
 
 /** The networks that are drawn as lines, beginning with the lowest, the management network. The network of the tunnels is not one of them. */
 export function busNetworks(networks: readonly NetworkView[]): readonly NetworkView[] {
@@ -42,10 +42,10 @@ export function busNetworks(networks: readonly NetworkView[]): readonly NetworkV
 export function busOf(layout: Layout, places: ReadonlyMap<string, Point>, index = 0, of = 1): Bus {
   const detailed = layout.base === 'card' || layout.base === 'small';
   const heights = (detailed ? layout.rows : layout.rows.slice(0, 1)).map(
-    (y, row) => y - busRise(layout.base, index, row),
+    (y, row) => y - busRise(layout.base, index, row) - (layout.links?.lift ?? 0),
   );
   const xs = [...places.values()].map((at) => at.x);
-  const half = formBox[layout.base].width / 2;
+  const half = layout.box.width / 2;
   const inner = (of - 1 - index) * 8;
   const edge = layout.bounds.x + (heights.length > 1 ? 4 + inner : sideMargin);
   const left = Math.min(edge, ...xs.map((x) => x - half));
@@ -57,11 +57,16 @@ export function busOf(layout: Layout, places: ReadonlyMap<string, Point>, index 
     ? []
     : [...places].map(([node, at]) => {
         const y = heights.filter((height) => height < at.y).at(-1) ?? top;
-        const x = at.x + index * dropGap;
+        const x = at.x + (layout.links?.dropAt ?? 0) + index * dropGap;
         return { node, ring: { x, y }, path: `M${n(x)} ${n(y)}V${n(at.y)}` };
       });
   const first = [...places.values()][0] ?? { x: left, y: top };
-  return { path, start: { x: left, y: top }, between: { x: first.x + dropGap + 10, y: top }, drops };
+  return {
+    path,
+    start: { x: left, y: top },
+    between: { x: first.x + (layout.links?.dropAt ?? 0) + dropGap + 10, y: top },
+    drops,
+  };
 }
 
 export interface TunnelWire {
@@ -110,7 +115,7 @@ function route(layout: Layout, from: Point, to: Point): { path: string; label: P
   if (isDense || Math.abs(from.y - to.y) > 8 || span < 1.5) {
     return { path: `M${n(from.x)} ${n(from.y)}L${n(to.x)} ${n(to.y)}`, label: middle };
   }
-  const box = formBox[layout.base];
+  const { box } = layout;
   const floor = from.y + box.height / 2;
   const depth = floor + arcDepth(layout.base, Math.round(span));
   const lean = Math.min(108, (to.x - from.x) / 4);

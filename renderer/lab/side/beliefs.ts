@@ -57,7 +57,7 @@ function nameOf(named: string, replica: Replica): string | null {
 export function beliefs(database: DatabaseView): readonly Belief[] {
   const votes = hasVotes(database);
   const { leaders, leader: quorumLeader } = quorumOf(database);
-  // Terms do not always decide, e.g. between Corosync's DCs on both sides of a cut. Then the reachable one counts.
+  // Terms do not always decide, e.g. between the coordinators on both sides of a cut. Then the reachable one counts.
   const leader =
     database.replicas.find((replica) => replica.node === quorumLeader && answering(replica)) ?? claimant(database);
   return database.replicas.map((replica) => {

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { EntitiesView, EntityView } from '../../../shared/model/lab.ts';
+  import { entitiesByKey } from '../canvas/entities.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Age from './age.svelte';
@@ -25,7 +26,8 @@
   /** A long list on a node has no facts. They are also in the panel of the lab. */
   const isCompact = $derived(node !== undefined && shown.length > 4);
   const isOld = $derived(!entities.answers && entities.observedAt !== null);
-  const keyOf = ({ name }: EntityView, index: number): string => `${name} ${String(index)}`;
+  const keys = $derived(new Map([...entitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])));
+  const keyOf = (entity: EntityView): string => keys.get(entity) ?? '';
   const stateOf = ({ on, state }: EntityView): string | null => on.find((one) => one.node === node)?.state ?? state;
   const differs = ({ on, state }: EntityView): boolean => on.some((one) => one.state !== null && one.state !== state);
 </script>
@@ -35,7 +37,8 @@
   <li class:pending={entity.pending}>
     <span class="line">
       <span class="name"
-        ><b>{entity.name}</b>{#if node !== undefined && kind === undefined}&nbsp;<i>{entity.kind}</i>{/if}</span
+        ><button onclick={() => lab.selectEntity(keyOf(entity))}><b>{entity.name}</b></button
+        >{#if node !== undefined && kind === undefined}&nbsp;<i>{entity.kind}</i>{/if}</span
       >
       {#if state !== null}<span class="state">{state}</span>{/if}
     </span>
@@ -70,15 +73,15 @@
     {:else if shown.length === 0}<p class="sub">{words.none}</p>{/if}
     {#if kind !== undefined || node !== undefined}
       <ul>
-        {#each shown as entity, index (keyOf(entity, index))}{@render row(entity)}{/each}
+        {#each shown as entity (keyOf(entity))}{@render row(entity)}{/each}
       </ul>
     {:else}
       {#each kinds as each (each)}
         {@const all = shown.filter((one) => one.kind === each)}
-        <details open={all.some(({ pending }) => pending)}>
+        <details open={entities.replicated === true || all.some(({ pending }) => pending)}>
           <summary>{each}<span class="count">{all.length}</span></summary>
           <ul>
-            {#each all as entity, index (keyOf(entity, index))}{@render row(entity)}{/each}
+            {#each all as entity (keyOf(entity))}{@render row(entity)}{/each}
           </ul>
         </details>
       {/each}
@@ -140,6 +143,7 @@
     border: 0;
     background: none;
     font: inherit;
+    text-align: left;
     cursor: pointer;
   }
   button:hover {

@@ -31,18 +31,18 @@
 {:else if made.isOpen}
   <Section title={words.after} note={words.kept}>
     <ol>
-      {#each made.followUps as flow, index (index)}
-        {@const title = titleOf(flow)}
+      {#each made.followUps as action, index (index)}
+        {@const title = titleOf(action)}
         <li>
-          <Mark kind={marks[flow.state]} size={14} />
+          <Mark kind={marks[action.state]} size={14} />
           <span class="what">
-            <b class:over={!isOpen(flow)}>{title}</b>
-            <span class="state" class:open={flow.state === 'begun' || flow.state === 'unknown'}
-              >{words.states[flow.state]}</span
+            <b class:over={!isOpen(action)}>{title}</b>
+            <span class="state" class:open={action.state === 'begun' || action.state === 'unknown'}
+              >{words.states[action.state]}</span
             >
           </span>
-          {#if isOpen(flow) && onContinue !== null}
-            {@const begun = flow.state === 'begun'}
+          {#if isOpen(action) && onContinue !== null}
+            {@const begun = action.state === 'begun'}
             <Button
               small
               title={(begun ? words.againName : words.fromName)(title)}

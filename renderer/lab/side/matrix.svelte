@@ -61,11 +61,7 @@
                 <td class:warn={cell.disagrees}>
                   <b>{cell.names}</b>
                   <span class="named-leader">
-                    {#if cell.term !== null}<span
-                        >{databases[index]?.protocol === 'postgres-stream'
-                          ? words.timeline(cell.term)
-                          : words.term(cell.term)}</span
-                      >{/if}
+                    {#if cell.term !== null}<span>{databases[index]?.traits.words.term} {cell.term}</span>{/if}
                     {#if cell.asks}<span>{words.votesItself}</span>{/if}
                     <Age at={cell.observedAt} dot={cell.term !== null || cell.asks} />
                   </span>

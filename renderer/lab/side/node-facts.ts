@@ -1,7 +1,7 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { LabView, MemberView, NodeView } from '../../../shared/model/lab.ts';
 import type { Card } from '../canvas/card.ts';
-import { roleWord } from '../canvas/role.ts';
+import { networkService } from '../canvas/logical/services.ts';
 import { labWords } from '../words.ts';
 import { beliefs } from './beliefs.ts';
 import type { Fact } from './facts.svelte';
@@ -35,22 +35,14 @@ export function before(card: Card | undefined): string | null {
 
 /** The state of each service on a node. */
 export function serviceFacts(view: LabView, node: NodeView, rows: readonly ReplicaRow[]): readonly Fact[] {
-  return node.services.map((name) => ({ name, value: serviceOf(name, view, node, rows), plain: true }));
+  return node.services.map((name) => ({
+    name,
+    value: networkService(name, view, node.name) ?? serviceOf(node, rows),
+    plain: true,
+  }));
 }
 
-function serviceOf(name: string, view: LabView, node: NodeView, rows: readonly ReplicaRow[]): string {
-  if (name === 'chassis') {
-    const chassis = view.logical.chassis.find((one) => one.hostname === node.name || one.name === node.name);
-    const bound = view.logical.ports.filter((port) => port.node === node.name).length;
-    if (chassis !== undefined) return words.service.chassis(chassis.encapType, chassis.encapIp, bound);
-  }
-  if (name === 'switch') {
-    const tunnels = view.tunnels.filter((one) => one.from === node.name || one.to === node.name);
-    return words.service.tunnels(tunnels.filter((one) => one.state === 'up').length, tunnels.length);
-  }
-  const held = rows.filter((row) => row.replica.kind !== 'none' && row.database.id !== 'cluster');
-  if (name === 'central' && held.length > 0)
-    return held.map((row) => `${row.database.short} ${roleWord(row.replica, row.database)}`).join(', ');
+function serviceOf(node: NodeView, rows: readonly ReplicaRow[]): string {
   if (node.state !== 'running') return words.service.notRunning;
   // The product lists its services whether they run or not. Only a response shows that one does.
   return rows.some(({ replica }) => replica.answers && replica.kind !== 'none')

@@ -17,11 +17,11 @@
   interface Props {
     node: NodeView;
     tasks: NodeTasks;
-    flows: ActionTasks;
+    actions: ActionTasks;
     breaks: BreakList;
     onOpenShell: (node: string) => void;
   }
-  let { node, tasks, flows, breaks, onOpenShell }: Props = $props();
+  let { node, tasks, actions, breaks, onOpenShell }: Props = $props();
 
   const lab = getLab();
   const words = labWords.node;
@@ -63,9 +63,9 @@
           {#snippet trigger()}<Icon icon={Zap} size={14} /><span class="t12">{labWords.break.item}</span>{/snippet}
         </Menu>
       {/if}
-      {#if flows.has('node', node.name)}
-        {@const head = flows.head(node.name)}
-        <Menu items={flows.items(node.name)} {head} name={head.title} kind="plain" align="start">
+      {#if actions.has('node', node.name)}
+        {@const head = actions.head(node.name)}
+        <Menu items={actions.items(node.name)} {head} name={head.title} kind="plain" align="start">
           {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">{labWords.flows.item}</span
             >{/snippet}
         </Menu>

@@ -1,27 +1,12 @@
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { behindWords } from '../../../shared/verdict/copy-words.ts';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import { capitalised } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
 import type { Fact } from './facts.svelte';
 
 const words = labWords.replica;
 const yesNo = (value: boolean | null): string | null => (value === null ? null : value ? words.yes : words.no);
-
-/** The product's name for the id of a member. */
-export function idWord(protocol: DatabaseView['protocol']): string {
-  if (protocol === 'dqlite') return words.raftId;
-  return protocol === 'corosync' ? words.nodeId : words.serverId;
-}
-
-/** The heading for the node that leads. Without votes, it is the active one. */
-export function leaderWord(protocol: DatabaseView['protocol']): string {
-  if (protocol === 'postgres-stream') return labWords.postgres.primary;
-  return protocol === 'ovsdb-sync' ? labWords.sync.active : words.leader;
-}
-
-/** PostgreSQL counts promotions in timelines. */
-const termWord = (protocol: DatabaseView['protocol']): string =>
-  protocol === 'postgres-stream' ? words.timeline : words.term;
 
 /**
  * All known fields of a replica, with the names that the product uses. Unknown fields are left out, so that the known ones are easy to find.
@@ -36,12 +21,13 @@ export function replicaFacts(
   const fact = (name: string, value: string | number | null, more: Partial<Fact> = {}): readonly Fact[] =>
     value === null || value === '' ? [] : [{ name, value: String(value), ...more }];
   const voted = nodeOf(replica.vote);
-  const leads = leaderWord(database.protocol);
+  const own = database.traits.words;
+  const leads = capitalised(own.leader);
   return {
     main: [
       ...fact(words.status, replica.status, { plain: true }),
       ...syncFacts(replica, database),
-      ...fact(idWord(database.protocol), replica.serverId),
+      ...fact(own.id, replica.serverId),
       ...fact(words.address, replica.address),
       ...fact(words.vote, replica.vote, voted === undefined ? {} : { aside: voted }),
       ...fact(words.log, replica.log),
@@ -52,7 +38,7 @@ export function replicaFacts(
       ...fact(words.role, replica.role, { plain: true }),
       ...fact(words.connected, yesNo(replica.connected), { plain: true }),
       ...fact(words.votes, yesNo(replica.votes), { plain: true }),
-      ...fact(termWord(database.protocol), replica.term),
+      ...fact(capitalised(own.term), replica.term),
       ...fact(leads, replica.leader === replica.node ? labWords.beliefs.itself : replica.leader, { plain: true }),
       ...fact(words.clusterId, replica.clusterId),
       ...fact(words.index, replica.index),

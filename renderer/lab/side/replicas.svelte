@@ -1,10 +1,10 @@
 <script lang="ts">
+  import { capitalised } from '../../lib/format.ts';
   import Glyph from '../../parts/glyph.svelte';
   import { glyphOf, roleWord } from '../canvas/role.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import type { ReplicaRow } from './node-facts.ts';
-  import { idWord, leaderWord } from './replica-facts.ts';
 
   interface Props {
     node: string;
@@ -19,14 +19,11 @@
   /** There is no column for values that no replica has. Without terms, there is a column for ids. */
   const hasTerm = $derived(rows.some(({ replica }) => replica.term !== null));
   const withId = $derived(hasTerm ? undefined : rows.find(({ replica }) => replica.serverId !== null));
-  /** Without votes there is no leader, but an active replica. */
-  const leads = $derived.by(() => {
-    const own = new Set(rows.map(({ database }) => leaderWord(database.protocol)));
-    return own.size === 1 ? ([...own][0] ?? words.leader) : words.leader;
-  });
-  const term = $derived(
-    rows.every(({ database }) => database.protocol === 'postgres-stream') ? labWords.replica.timeline : words.term,
-  );
+  /** The word of the product as a heading, if all databases have the same. */
+  function heading(of: 'leader' | 'term'): string {
+    const [first, ...others] = new Set(rows.map(({ database }) => database.traits.words[of]));
+    return first === undefined || others.length > 0 ? words[of] : capitalised(first);
+  }
   const hasIndex = $derived(rows.some(({ replica }) => replica.index !== null));
 </script>
 
@@ -34,10 +31,10 @@
   <thead>
     <tr>
       <th scope="col">{words.database}</th><th scope="col">{words.role}</th>
-      {#if hasTerm}<th scope="col" class="n">{term}</th>{:else if withId}<th scope="col" class="n"
-          >{idWord(withId.database.protocol)}</th
+      {#if hasTerm}<th scope="col" class="n">{heading('term')}</th>{:else if withId}<th scope="col" class="n"
+          >{withId.database.traits.words.id}</th
         >{/if}
-      {#if hasIndex}<th scope="col" class="n">{words.index}</th>{/if}<th scope="col">{leads}</th>
+      {#if hasIndex}<th scope="col" class="n">{words.index}</th>{/if}<th scope="col">{heading('leader')}</th>
     </tr>
   </thead>
   <tbody>

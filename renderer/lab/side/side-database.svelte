@@ -6,12 +6,12 @@
   import type { LabView } from '../../../shared/model/lab.ts';
   import { quorumOf } from '../../../shared/verdict/quorum.ts';
   import { databaseWords } from '../../../shared/verdict/strip-cell.ts';
+  import { capitalised } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Facts, { type Fact } from './facts.svelte';
   import Matrix from './matrix.svelte';
   import PanelHead from './panel-head.svelte';
-  import { leaderWord } from './replica-facts.ts';
   import Section from './section.svelte';
   import Warnings from './warnings.svelte';
 
@@ -38,7 +38,7 @@
   ]);
   const sync = labWords.sync;
   const activity = $derived.by((): readonly Fact[] => [
-    { name: leaderWord(database.protocol), value: quorum.leaders.join(', ') || words.nobody, plain: true },
+    { name: capitalised(database.traits.words.leader), value: quorum.leaders.join(', ') || words.nobody, plain: true },
     { name: sync.backups, value: followers(database).join(', ') || words.nobody, plain: true },
     { name: sync.promotion, value: promotionOf(database).replace(/^promotion /, ''), plain: true },
   ]);
@@ -63,9 +63,7 @@
 {#if quorum.votes}
   <Section title={words.votes}><Facts facts={votes} /></Section>
 {:else}
-  <Section
-    title={sync.title}
-    note={database.protocol === 'postgres-stream' ? labWords.postgres.reported : sync.measured}
+  <Section title={sync.title} note={database.traits.lagSource ?? ''}
     ><Facts facts={[...activity, ...replication]} /></Section
   >
 {/if}

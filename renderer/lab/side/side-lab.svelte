@@ -3,6 +3,7 @@
   import { isUnformed } from '../../lib/members.ts';
   import Button from '../../parts/button.svelte';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
+  import { logicalWords } from '../canvas/logical/words.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import type { Made } from '../made.svelte.ts';
   import { labWords } from '../words.ts';
@@ -12,6 +13,8 @@
   import Entities from './entities.svelte';
   import Members from './members.svelte';
   import PanelHead from './panel-head.svelte';
+  import ReplicationLinks from './replication-links.svelte';
+  import Rows from './rows.svelte';
   import Section from './section.svelte';
   import Settings from './settings.svelte';
   import Tunnels from './tunnels.svelte';
@@ -31,6 +34,14 @@
   const words = labWords.lab;
   const isFree = $derived(view.runId === null && lab.past.shown === null);
   const canRemove = $derived(lab.recipe?.canResize === true && isFree);
+  const nodes = $derived(
+    [...lab.cards.values()].map(({ name, address, incident }) => ({
+      key: name,
+      title: name,
+      code: address,
+      note: incident?.words ?? words.running,
+    })),
+  );
   const networks = $derived(
     view.networks.map((network): Fact => ({ name: network.title, value: network.subnet, aside: network.name })),
   );
@@ -63,17 +74,11 @@
   </Section>
 {:else}
   <Section title={words.nodes}>
-    <ul>
-      {#each lab.cards.values() as card (card.name)}
-        <li>
-          <button onclick={() => lab.selectNode(card.name)}>{card.name}</button>
-          <code>{card.address}</code>
-          <span class="dim">{card.incident?.words ?? words.running}</span>
-        </li>
-      {/each}
-    </ul>
+    <Rows rows={nodes} onSelect={(name) => lab.selectNode(name)} />
   </Section>
 {/if}
+
+<ReplicationLinks />
 
 {#if view.entities !== null && !isUnformed(view)}<Entities entities={view.entities} />{/if}
 
@@ -82,7 +87,7 @@
 {#if view.tunnels.length > 0}<Tunnels tunnels={view.tunnels} />{/if}
 
 {#if chassis.length > 0}
-  <Section title={words.chassis} note={words.inSouthbound} folded><Facts facts={chassis} /></Section>
+  <Section title={words.chassis} note={logicalWords.chassisSource} folded><Facts facts={chassis} /></Section>
 {/if}
 
 {#if made.documents.length > 0}
@@ -94,31 +99,5 @@
 <style>
   .actions {
     margin-top: 8px;
-  }
-  button {
-    padding: 0;
-    border: 0;
-    background: none;
-    font: var(--strong) var(--t-12) var(--sans);
-    text-align: left;
-    cursor: pointer;
-  }
-  button:hover {
-    text-decoration: underline;
-  }
-  li {
-    display: flex;
-    gap: 12px;
-    align-items: baseline;
-    min-height: 26px;
-    padding: 4px 0;
-    font-size: 12px;
-    line-height: 16px;
-  }
-  li > :last-child {
-    margin-left: auto;
-  }
-  li + li {
-    border-top: 1px solid var(--line);
   }
 </style>

@@ -14,6 +14,7 @@
   import NodeHead from './node-head.svelte';
   import { replicaFacts } from './replica-facts.ts';
   import Replicas from './replicas.svelte';
+  import ReplicationLinks from './replication-links.svelte';
   import Section from './section.svelte';
   import TryCommands from './try-commands.svelte';
   import Warnings from './warnings.svelte';
@@ -21,14 +22,14 @@
   interface Props {
     node: NodeView;
     tasks: NodeTasks;
-    flows: ActionTasks;
+    actions: ActionTasks;
     breaks: BreakList;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
     made: Made;
     onDocument: (name: string) => void;
   }
-  let { node, tasks, flows, made, breaks, onOpenShell, onTry, onDocument }: Props = $props();
+  let { node, tasks, actions, made, breaks, onOpenShell, onTry, onDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.node;
@@ -54,7 +55,7 @@
   );
 </script>
 
-<NodeHead {node} {tasks} {flows} {breaks} {onOpenShell} />
+<NodeHead {node} {tasks} {actions} {breaks} {onOpenShell} />
 <Warnings
   warnings={(lab.view?.warnings ?? []).filter((warning) => warning.node === node.name || isAboutAll(warning))}
 />
@@ -64,6 +65,8 @@
     <Replicas node={node.name} {rows} chosen={chosen?.database.id} />
   </Section>
 {/if}
+
+<ReplicationLinks node={node.name} />
 
 {#if chosen !== undefined}
   <Section title={words.on(chosen.database.short, node.name)} old={lastKnown !== null}>

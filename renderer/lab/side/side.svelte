@@ -2,6 +2,7 @@
   import type { BreakList } from '../breaking/break-list.svelte.ts';
   import { forecast } from '../breaking/expect.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
+  import { entitiesByKey } from '../canvas/entities.ts';
   import { tunnelKey } from '../canvas/wires.ts';
   import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
@@ -11,9 +12,11 @@
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
   import SideDatabase from './side-database.svelte';
+  import SideEntity from './side-entity.svelte';
   import SideLab from './side-lab.svelte';
   import SideLink from './side-link.svelte';
   import SideNode from './side-node.svelte';
+  import SideReplication from './side-replication.svelte';
 
   interface Props {
     tasks: NodeTasks;
@@ -35,6 +38,10 @@
   const node = $derived(view?.nodes.find((one) => one.name === lab.node));
   const database = $derived(view?.databases.find((one) => one.id === lab.database));
   const link = $derived(view?.tunnels.find((one) => tunnelKey(one) === lab.link));
+  const replication = $derived(lab.links.find(({ key }) => key === lab.link));
+  const entity = $derived(
+    lab.entity === null ? undefined : entitiesByKey(view?.entities?.entities ?? []).get(lab.entity),
+  );
 </script>
 
 <aside class="side" data-region="side" aria-label={node?.name ?? database?.title ?? words.lab}>
@@ -44,7 +51,7 @@
   {:else if lab.object !== null}
     {#key lab.object}<ObjectPanel id={lab.object} {flows} {onTry} {onBreak} />{/key}
   {:else if node !== undefined}
-    <SideNode {node} {tasks} {flows} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
+    <SideNode {node} {tasks} actions={flows} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
   {:else if at !== null && lab.node !== null}
     <p class="wait">{labWords.past.notThere(lab.node, at)}</p>
   {:else if lab.nodes.length > 1}
@@ -64,6 +71,10 @@
     <SideDatabase {view} {database} />
   {:else if link !== undefined}
     <SideLink {view} {link} />
+  {:else if replication !== undefined}
+    <SideReplication link={replication} {onTry} />
+  {:else if entity !== undefined && view.entities !== null}
+    <SideEntity entities={view.entities} {entity} {onTry} />
   {:else}
     <SideLab {view} {tasks} {made} {onFinish} {onDocument} />
   {/if}

@@ -4,6 +4,7 @@
   import { tunnelKey } from '../canvas/wires.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import Rows from './rows.svelte';
   import Section from './section.svelte';
 
   interface Props {
@@ -17,6 +18,14 @@
   const most = 24;
   const bad = $derived(tunnels.filter(({ state }) => state !== 'up'));
   const shown = $derived(bad.length > 0 ? bad : tunnels);
+  const rows = $derived(
+    shown.slice(0, most).map((tunnel) => ({
+      key: tunnelKey(tunnel),
+      title: words.tunnelEnds(tunnel.from, tunnel.to),
+      note: `${tunnel.type} ${tunnel.state}`,
+      isDown: tunnel.state === 'down',
+    })),
+  );
 </script>
 
 <Section
@@ -24,42 +33,6 @@
   note={labWords.node.service.tunnels(tunnels.length - bad.length, tunnels.length)}
   folded={bad.length === 0}
 >
-  <ul>
-    {#each shown.slice(0, most) as tunnel (tunnelKey(tunnel))}
-      <li>
-        <button onclick={() => lab.selectLink(tunnelKey(tunnel))}>{words.tunnelEnds(tunnel.from, tunnel.to)}</button>
-        <span class:c-danger={tunnel.state === 'down'} class:dim={tunnel.state !== 'down'}
-          >{tunnel.type} {tunnel.state}</span
-        >
-      </li>
-    {/each}
-  </ul>
+  <Rows {rows} onSelect={(key) => lab.selectLink(key)} />
   {#if shown.length > most}<p class="dim t12">{pageWords.common.numberMore(shown.length - most)}</p>{/if}
 </Section>
-
-<style>
-  li {
-    display: flex;
-    gap: 12px;
-    align-items: baseline;
-    justify-content: space-between;
-    min-height: 26px;
-    padding: 4px 0;
-    font-size: 12px;
-    line-height: 16px;
-  }
-  li + li {
-    border-top: 1px solid var(--line);
-  }
-  button {
-    padding: 0;
-    border: 0;
-    background: none;
-    font: var(--strong) var(--t-12) var(--sans);
-    text-align: left;
-    cursor: pointer;
-  }
-  button:hover {
-    text-decoration: underline;
-  }
-</style>

@@ -3,6 +3,8 @@ import {
   readReplicas,
   type ServerFacts,
 } from '../../../electron/products/postgres/observe/database-view.ts';
+import { readEntities } from '../../../electron/products/postgres/observe/entities.ts';
+import { linkCommands } from '../../../electron/products/postgres/observe/stream.ts';
 import { place } from '../../fakes/products/postgres-servers.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from './views.ts';
@@ -13,8 +15,10 @@ export function postgresView(all: readonly ServerFacts[], facts: Partial<LabView
   const base = labView({ nodes: all.length });
   const subject = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;
   const replicas = readReplicas(all, place).map((one) => ({ ...one, observedAt: base.at }));
-  const databases = [{ ...subject, electionTimer: null, ...readCommits(all, place), replicas }];
+  const databases = [{ ...subject, electionTimer: null, linkCommands, ...readCommits(all, place), replicas }];
   const nodes = base.nodes.map((node) => ({ ...node, services: ['postgresql'] }));
   const more = { recipeTitle: 'PostgreSQL', members: [], tunnels: [], warnings: [], nodes, databases };
-  return { ...base, ...more, ...facts };
+  const entities = { ...readEntities(all), observedAt: base.at };
+  const networks = base.networks.filter(({ role }) => role === 'mgmt');
+  return { ...base, ...more, entities, networks, ...facts };
 }

@@ -5,15 +5,15 @@
   import { networkWords } from '../../network/words.ts';
   import { labWords } from '../../words.ts';
   import BeneathNote from '../beneath-note.svelte';
-  import BeneathPill from './port-pill.svelte';
+  import PortPill from './port-pill.svelte';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
   import { pillPitch, portPills, summaryAt, summaryOf } from './logical.ts';
+  import { logicalWords } from './words.ts';
 
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.entities;
-  const northbound = 'OVN Northbound';
 
   const logical = $derived(canvas.places.size === 0 ? undefined : lab.view?.logical);
   const pills = $derived.by(() => {
@@ -33,7 +33,7 @@
     {#each pills as { key, isOff, path } (key)}<path class:off={isOff} d={path} />{/each}
   </Lines>
   {#each pills as { key, name, detail, place, isOff } (key)}
-    <BeneathPill {name} state={detail} {place} room={pillPitch - 6} mono off={isOff} {old} />
+    <PortPill {name} state={detail} {place} room={pillPitch(canvas.layout) - 6} off={isOff} {old} />
   {/each}
   {#if summary !== ''}
     <BeneathNote x={canvas.center} y={summaryAt(canvas.floor)} plain>
@@ -46,11 +46,11 @@
   {:else if lab.view?.runId === null || old}
     <BeneathNote x={canvas.center} y={canvas.floor + 36}>
       {#if logical.nb.observedAt === null}
-        {words.noResponseYet(northbound)}
+        {words.noResponseYet(logicalWords.source)}
       {:else if old}
-        {words.silent(northbound)}
+        {words.silent(logicalWords.source)}
       {:else}
-        <b>{words.noSwitch}</b> {words.emptyNorthbound} <code><Unbroken text={firstCommand(lab.recipe)} /></code>
+        <b>{logicalWords.noSwitch}</b> {logicalWords.isEmpty} <code><Unbroken text={firstCommand(lab.recipe)} /></code>
       {/if}
     </BeneathNote>
   {/if}

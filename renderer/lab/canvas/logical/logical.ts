@@ -1,7 +1,10 @@
-import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import type { LabView, LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
 import { count } from '../../../lib/format.ts';
 import { networkWords } from '../../network/words.ts';
 import type { Layout, Point } from '../layout.ts';
+
+/** Whether the lab has a logical network, described by OVN's Northbound database. */
+export const hasLogical = (view: LabView): boolean => view.databases.some(({ id }) => id === 'nb');
 
 /** One workload port below its node, or several. */
 export interface PortPill {
@@ -56,14 +59,14 @@ export function portPills({ layout, places, floor, runs }: Ground, logical: Logi
             isOff: isOff(port),
           }));
     return pills.map((pill, index): PortPill => {
-      const x = at.x + (index - (pills.length - 1) / 2) * pillPitch;
+      const x = at.x + (index - (pills.length - 1) / 2) * pillPitch(layout);
       return { ...pill, key: `${node} ${pill.name}`, place: { x, y }, path: `M${x} ${at.y}V${y}` };
     });
   });
 }
 
 /** Distance between two ports of a node, in world units. */
-export const pillPitch = 180;
+export const pillPitch = ({ base, pitch }: Layout): number => Math.min(180, pitch.width / (base === 'card' ? 2 : 1));
 
 /** E.g. `2 switches: ls0, web · 1 router: edge`. Names are left out if they do not fit into `room` characters. */
 export function summaryOf({ switches, routers }: LogicalView, room: number): string {

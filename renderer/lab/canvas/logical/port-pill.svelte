@@ -1,5 +1,4 @@
 <script lang="ts">
-  import Mark from '../../../parts/mark.svelte';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import type { Point } from '../layout.ts';
 
@@ -11,42 +10,23 @@
     place: Point;
     /** Maximum width in world units. */
     room: number;
-    /** In a monospace font, e.g. for a port. */
-    mono?: boolean;
-    pending?: boolean;
-    /** It has failed. */
-    failed?: boolean;
     /** It has no connection. */
     off?: boolean;
     /** These are the last known values. */
     old?: boolean;
   }
-  let {
-    name,
-    state,
-    place,
-    room,
-    mono = false,
-    pending = false,
-    failed = false,
-    off = false,
-    old = false,
-  }: Props = $props();
+  let { name, state, place, room, off = false, old = false }: Props = $props();
   const canvas = getCanvas();
   const widest = $derived(room / canvas.inverse);
 </script>
 
 <span
   class="pill"
-  class:mono
-  class:pending
-  class:failed
   class:off
   class:old
   style="left:{place.x}px;top:{place.y}px;max-width:{widest}px"
   title="{name} {state}"
 >
-  {#if failed}<Mark kind="warn" size={14} />{/if}
   {#if state === ''}<span class="cut">{name}</span>{:else}<b class="cut">{name}</b><span class="cut">{state}</span>{/if}
 </span>
 
@@ -62,15 +42,9 @@
     border: 1px solid var(--edge);
     border-radius: 11px;
     background: var(--surface);
-    font: 12px/16px var(--sans);
+    font: 12px/16px var(--mono);
     white-space: nowrap;
     pointer-events: none;
-  }
-  .mono {
-    font-family: var(--mono);
-  }
-  .pill > :global(svg) {
-    flex: none;
   }
   /* If there is little room, the name is more important than the state. */
   b {
@@ -79,17 +53,6 @@
   }
   span > span {
     color: var(--ink-3);
-  }
-  .pending {
-    border-style: dashed;
-    background: var(--sunken);
-  }
-  .pending span,
-  .failed span {
-    color: var(--ink);
-  }
-  .failed {
-    border-color: var(--warn-line);
   }
   .off {
     border-style: dashed;

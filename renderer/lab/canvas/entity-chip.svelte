@@ -1,0 +1,84 @@
+<script lang="ts">
+  import Mark from '../../parts/mark.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import type { Chip } from './entities.ts';
+  import { rove } from './roving.ts';
+
+  interface Props {
+    chip: Chip;
+    /** These are the last known values. */
+    old: boolean;
+    /** Whether Tab reaches it. */
+    isStop: boolean;
+  }
+  let { chip, old, isStop }: Props = $props();
+  const lab = getLab();
+</script>
+
+<button
+  class={['entity', { pending: chip.pending, failed: chip.failed, old }]}
+  title="{chip.name} {chip.detail}"
+  aria-label={chip.label}
+  aria-pressed={lab.entity === chip.key}
+  tabindex={isStop ? 0 : -1}
+  onkeydown={rove}
+  onclick={(event) => {
+    event.stopPropagation();
+    lab.selectEntity(chip.key);
+  }}
+>
+  {#if chip.failed}<Mark kind="warn" size={14} />{/if}
+  <b class="cut">{chip.name}</b>
+  <span class="cut">{chip.detail}</span>
+</button>
+
+<style>
+  .entity {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    height: 24px;
+    padding: 0 10px;
+    border: 1px solid var(--edge);
+    border-radius: 12px;
+    background: var(--surface);
+    font: 12px/16px var(--sans);
+    cursor: pointer;
+    outline-offset: -2px;
+  }
+  .entity > :global(svg) {
+    flex: none;
+  }
+  /* If there is little room, the name is more important than the state. */
+  b {
+    flex: none;
+    max-width: 70%;
+  }
+  span {
+    color: var(--ink-3);
+  }
+  .pending {
+    border-style: dashed;
+    background: var(--sunken);
+  }
+  .failed {
+    border-color: var(--warn-line);
+  }
+  :is(.pending, .failed) span {
+    color: var(--ink);
+  }
+  .old {
+    background: repeating-linear-gradient(135deg, var(--surface) 0 7px, var(--hover) 7px 8px);
+  }
+  .old b {
+    color: var(--ink-3);
+    font-weight: var(--regular);
+  }
+  .entity:hover {
+    background: var(--hover);
+  }
+  .entity[aria-pressed='true'] {
+    border-color: var(--accent);
+    background: var(--accent-soft);
+  }
+</style>

@@ -1,0 +1,23 @@
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { labWords } from '../../words.ts';
+import { roleWord } from '../role.ts';
+
+const words = labWords.node.service;
+
+/** The state of one of OVN's services on a node. Null for other services, and if nothing is known. */
+export function networkService(name: string, view: LabView, node: string): string | null {
+  if (name === 'chassis') {
+    const chassis = view.logical.chassis.find((one) => one.hostname === node || one.name === node);
+    const bound = view.logical.ports.filter((port) => port.node === node).length;
+    return chassis === undefined ? null : words.chassis(chassis.encapType, chassis.encapIp, bound);
+  }
+  if (name === 'switch') {
+    const tunnels = view.tunnels.filter((one) => one.from === node || one.to === node);
+    return words.tunnels(tunnels.filter((one) => one.state === 'up').length, tunnels.length);
+  }
+  const roles = (name === 'central' ? view.databases : []).flatMap((database) => {
+    const replica = database.replicas.find((one) => one.node === node && one.kind !== 'none');
+    return replica === undefined || database.id === 'cluster' ? [] : `${database.short} ${roleWord(replica, database)}`;
+  });
+  return roles.length === 0 ? null : roles.join(', ');
+}

@@ -1,0 +1,143 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { formAt, type Size } from '../form.ts';
+import type { Point } from '../layout.ts';
+import { busOf } from '../wires.ts';
+import { layoutLinked, leastZoom, type Others } from './arrange.ts';
+import { arrowsOf, labelHeight } from './arrows.ts';
+import type { Ends } from './links.ts';
+
+interface Box {
+  readonly left: number;
+  readonly right: number;
+  readonly top: number;
+  readonly bottom: number;
+}
+
+const wide = { width: 1096, height: 430 };
+const narrow = { width: 728, height: 327 };
+const alone: Others = { buses: 0, arcs: false, below: 0, belowTiles: 0, frames: false };
+const nameOf = (index: number) => `node-${index + 1}`;
+
+/** @param sources of each node, by number from 1; 0 for none */
+function lab(...sources: readonly number[]): { names: string[]; links: Ends[] } {
+  const links = sources.flatMap((source, index) =>
+    source === 0 ? [] : { from: nameOf(source - 1), to: nameOf(index) },
+  );
+  return { names: sources.map((_, index) => nameOf(index)), links };
+}
+
+/** Chains, stars, splits and other trees, then any sources for two databases: circles, two sources of a node, and none. */
+const labs = fc.integer({ min: 2, max: 9 }).chain((count) => {
+  const all = Array.from({ length: count }, (_, index) => index);
+  const anySources = fc.array(fc.integer({ min: -1, max: count }), { minLength: count, maxLength: 2 * count });
+  return fc.oneof(
+    fc.constant(lab(...all)),
+    fc.constant(lab(...all.map((index) => Math.min(index, 1)))),
+    fc
+      .tuple(...all.map((index) => fc.integer({ min: index === 1 ? 1 : 0, max: index })))
+      .map((sources) => lab(...sources)),
+    anySources.map((sources) => {
+      const links = sources.map((source, index): Ends => {
+        const to = nameOf(index % count);
+        return { from: source < 1 || nameOf(source - 1) === to ? null : nameOf(source - 1), to };
+      });
+      return {
+        names: all.map(nameOf),
+        links: [...new Map(links.map((one) => [`${one.from} ${one.to}`, one])).values()],
+      };
+    }),
+  );
+});
+const others = fc.oneof(
+  fc.constant(alone),
+  fc.record({
+    buses: fc.integer({ min: 0, max: 2 }),
+    arcs: fc.boolean(),
+    below: fc.constantFrom(0, 70, 124),
+    belowTiles: fc.constantFrom(0, 96),
+    frames: fc.boolean(),
+  }),
+);
+const screens = fc.oneof(
+  fc.constantFrom(wide, narrow),
+  fc.record({ width: fc.integer({ min: 400, max: 2400 }), height: fc.integer({ min: 160, max: 1000 }) }),
+);
+
+const around = ({ x, y }: Point, { width, height }: Size): Box => ({
+  left: x - width / 2,
+  right: x + width / 2,
+  top: y - height / 2,
+  bottom: y + height / 2,
+});
+const between = (a: Point, b: Point): Box =>
+  around({ x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }, { width: Math.abs(a.x - b.x), height: Math.abs(a.y - b.y) });
+/** Touching does not count. */
+const meets = (a: Box, b: Box) =>
+  a.left < b.right - 0.01 && b.left < a.right - 0.01 && a.top < b.bottom - 0.01 && b.top < a.bottom - 0.01;
+const grown = (box: Box): Box => ({
+  left: box.left - 1,
+  right: box.right + 1,
+  top: box.top - 1,
+  bottom: box.bottom + 1,
+});
+const partsOf = (points: readonly Point[]) => points.slice(1).map((end, index) => between(points[index] ?? end, end));
+
+test('every node and link is drawn once, nothing overlaps, and no line passes behind a node or a label', () => {
+  const property = fc.property(labs, screens, others, ({ names, links }, screen, other) => {
+    const layout = layoutLinked(names, links, screen, other);
+    const { places, box, bounds } = layout;
+    const arrows = layout.links === undefined ? [] : arrowsOf(links, places, box, layout.links);
+    expect([...places.keys()].toSorted()).toEqual(names);
+    expect(arrows.map(({ link }) => link)).toEqual(links);
+    expect(formAt(layout.room, 1)).toBe(layout.base);
+
+    const nodes = new Map([...places].map(([name, at]) => [name, around(at, box)]));
+    const labels = arrows.map(({ label: { x, y, width } }) =>
+      around({ x: x + width / 2, y }, { width, height: labelHeight / leastZoom }),
+    );
+    const boxes = [...nodes.values(), ...labels];
+    expect(boxes.filter((one) => boxes.some((next) => next !== one && meets(one, next)))).toEqual([]);
+    const whole = between(bounds, { x: bounds.x + bounds.width, y: bounds.y + bounds.height });
+    const buses = Array.from({ length: other.buses }, (_, index) => busOf(layout, places, index, other.buses));
+    const drops = buses.flatMap((bus) => bus.drops.map(({ ring }) => between(ring, { x: ring.x, y: -box.height / 2 })));
+    expect(drops.filter((drop) => boxes.some((one) => meets(drop, one)))).toEqual([]);
+
+    for (const [index, { link, points, label }] of arrows.entries()) {
+      const touches = (at: Point | undefined) =>
+        [...nodes].flatMap(([name, node]) => (at !== undefined && meets(between(at, at), grown(node)) ? name : []));
+      expect([touches(points[0]), touches(points.at(-1))]).toEqual([link.from === null ? [] : [link.from], [link.to]]);
+      const foreign = boxes.filter((one) => label.is === 'beside' || one !== labels[index]);
+      const strangers = arrows.filter((one) => one.link.from !== link.from).flatMap((one) => partsOf(one.points));
+      for (const part of partsOf(points)) {
+        expect(foreign.filter((one) => meets(part, one))).toEqual([]);
+        expect(meets(part, whole) && buses.every(({ start }) => start.y < part.top)).toBe(true);
+        // Links of different sources may cross, but never run along each other.
+        const isLevel = (one: Box) => one.right - one.left > one.bottom - one.top;
+        expect(strangers.filter((one) => isLevel(one) === isLevel(part) && meets(grown(one), grown(part)))).toEqual([]);
+      }
+    }
+  });
+  fc.assert(property, { seed: 26, numRuns: 200 });
+});
+
+test('a cascade is a tree if it has a wide canvas to itself, and a row if not', () => {
+  const { names, links } = lab(0, 1, 1, 3);
+  const tree = layoutLinked(names, links, wide, alone);
+  const cells = names
+    .map((name) => tree.places.get(name))
+    .map((at) => [(at?.x ?? 0) / tree.pitch.width, (at?.y ?? 0) / tree.pitch.height]);
+  expect([tree.base, ...cells]).toEqual(['card', [0, 0.5], [1, 0], [1, 1], [2, 1]]);
+  expect(layoutLinked(names, links, narrow, alone)).toMatchObject({ base: 'small', links: { shape: 'row' } });
+  expect(layoutLinked(names, links, wide, { ...alone, buses: 1 })).toMatchObject({
+    rows: [0],
+    links: { shape: 'row' },
+  });
+});
+
+test('a primary with eight standbys keeps its names and labels in the smallest window', () => {
+  const { names, links } = lab(0, 1, 1, 1, 1, 1, 1, 1, 1);
+  const { base, bounds } = layoutLinked(names, links, narrow, alone);
+  expect(base).toBe('tile');
+  expect(Math.min(narrow.width / bounds.width, narrow.height / bounds.height)).toBeGreaterThanOrEqual(leastZoom);
+});

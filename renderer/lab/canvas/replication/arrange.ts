@@ -1,0 +1,135 @@
+import { formBox, formPitch, narrowest, sideMargin, spaceBeside, type Form, type Size } from '../form.ts';
+import { arcRoom, margin, type Layout, type Point } from '../layout.ts';
+import { dropGap } from '../wires.ts';
+import { labelRoom, laneGap, lanesOf, treeGap } from './arrows.ts';
+import type { Ends } from './links.ts';
+
+/** What is drawn apart from the nodes and their links. */
+export interface Others {
+  /** Number of networks above the nodes. */
+  readonly buses: number;
+  /** Whether there are tunnels below the nodes. */
+  readonly arcs: boolean;
+  /** Heights of the layer below cards, and below tiles, in world units. */
+  readonly below: number;
+  readonly belowTiles: number;
+  /** Whether hosts are framed. */
+  readonly frames: boolean;
+}
+
+/** Labels keep their size when the canvas shrinks. They have room down to this zoom. */
+export const leastZoom = 0.9;
+
+const bases = ['card', 'small', 'tile'] as const;
+type Base = (typeof bases)[number];
+
+/** Distance between the rows of a tree, in world units. */
+const treePitch: Readonly<Record<Base, number>> = { card: 148, small: 104, tile: 36 };
+
+/** Room for the name of a host above its nodes, in world units. */
+const frameRoom = 18;
+
+/**
+ * Arranges nodes that replicate, with as much detail as the screen allows. If nothing else is drawn, each source stands left of its copies.
+ * Otherwise, and if the links form no tree, the nodes are in one row with the links above them, so that each has its network above and its
+ * tunnels and objects below.
+ */
+export function layoutLinked(names: readonly string[], links: readonly Ends[], screen: Size, others: Others): Layout {
+  const isAlone = others.buses === 0 && !others.arcs && others.below === 0 && !others.frames;
+  const cells = isAlone ? treeCells(names, links) : null;
+  const layouts = bases.flatMap((base) => [
+    ...(cells === null ? [] : [tree(cells, base, screen)]),
+    row(names, links, base, screen, others),
+  ]);
+  const zoomOf = ({ bounds }: Layout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
+  const fits = (layout: Layout) =>
+    zoomOf(layout) >= leastZoom && layout.room.width * Math.min(1, zoomOf(layout)) >= leastPitch(layout.base) - 1e-6;
+  return layouts.find(fits) ?? layouts.reduce((best, next) => (zoomOf(next) > zoomOf(best) ? next : best));
+}
+
+const leastPitch = (base: Form): number => narrowest(base) + spaceBeside(base);
+
+/** The width of a node if `columns` of them share the screen. */
+function widthOf(base: Base, columns: number, gap: number, screen: Size): number {
+  const share = Math.floor((screen.width - 2 * sideMargin - (columns - 1) * gap) / columns);
+  return Math.max(narrowest(base), Math.min(formBox[base].width, share));
+}
+
+/** The column and row of each node; a source is in the middle of its copies. Null if the links are not those of trees. */
+function treeCells(names: readonly string[], links: readonly Ends[]): ReadonlyMap<string, Point> | null {
+  const sources = new Map(links.map(({ from, to }) => [to, from]));
+  if (sources.size < links.length || links.some(({ from }) => from === null)) return null;
+  const cells = new Map<string, Point>();
+  let leaves = 0;
+  const place = (name: string, x: number): number => {
+    const ys = names.filter((other) => sources.get(other) === name).map((copy) => place(copy, x + 1));
+    const y = ys.length === 0 ? leaves++ : (Math.min(...ys) + Math.max(...ys)) / 2;
+    cells.set(name, { x, y });
+    return y;
+  };
+  for (const name of names) if (!sources.has(name)) place(name, 0);
+  // No root leads to the nodes of a circle.
+  return cells.size < names.length ? null : cells;
+}
+
+function tree(cells: ReadonlyMap<string, Point>, base: Base, screen: Size): Layout {
+  const columns = Math.max(...[...cells.values()].map(({ x }) => x)) + 1;
+  const box = { width: widthOf(base, columns, treeGap, screen), height: formBox[base].height };
+  const pitch = { width: box.width + treeGap, height: treePitch[base] };
+  const places = new Map([...cells].map(([name, { x, y }]) => [name, { x: x * pitch.width, y: y * pitch.height }]));
+  const rows = [...new Set([...places.values()].map(({ y }) => y))].toSorted((a, b) => a - b);
+  return {
+    base,
+    box,
+    pitch,
+    room: { width: box.width + spaceBeside(base), height: pitch.height },
+    arcs: false,
+    beneath: false,
+    columns,
+    rows,
+    places,
+    links: { shape: 'tree', clear: 0, lift: 0, outAt: box.width / 2 - 12, dropAt: 0 },
+    bounds: {
+      x: -box.width / 2 - sideMargin,
+      y: -box.height / 2 - margin.below,
+      width: (columns - 1) * pitch.width + box.width + 2 * sideMargin,
+      height: (rows.at(-1) ?? 0) + box.height + 2 * margin.below,
+    },
+  };
+}
+
+function row(names: readonly string[], links: readonly Ends[], base: Base, screen: Size, others: Others): Layout {
+  const columns = names.length;
+  const box = { width: widthOf(base, columns, spaceBeside(base), screen), height: formBox[base].height };
+  const spread = Math.floor((screen.width - 2 * sideMargin - box.width) / Math.max(1, columns - 1));
+  const width = Math.max(box.width + spaceBeside(base), Math.min(formPitch[base].width, spread));
+  const pitch = { width, height: formPitch[base].height };
+  const places = new Map(names.map((name, index) => [name, { x: index * width, y: 0 }]));
+  const clear = others.frames ? frameRoom : 0;
+  const lift = clear + labelRoom - 8 + Math.max(0, ...lanesOf(links, places).values()) * laneGap;
+  const above = lift + (others.buses === 0 ? margin.below : margin.above + (others.buses - 1) * margin.bus);
+  const below = base === 'tile' ? others.belowTiles : others.below;
+  const arcs = others.arcs ? arcRoom(base, columns) : 0;
+  const beneath = below === 0 ? Math.max(arcs + margin.belowLogical, margin.below) : arcs + below + margin.belowLogical;
+  // The labels take the left of a node's upper edge, so the other lines leave at its right.
+  const drops = base === 'tile' ? 0 : others.buses;
+  const outAt = box.width / 2 - 10 - drops * dropGap;
+  return {
+    base,
+    box,
+    pitch,
+    room: pitch,
+    arcs: others.arcs,
+    beneath: base !== 'tile' || below > 0,
+    columns,
+    rows: [0],
+    places,
+    links: { shape: 'row', clear, lift, outAt, dropAt: outAt + dropGap },
+    bounds: {
+      x: -box.width / 2 - sideMargin,
+      y: -box.height / 2 - above,
+      width: (columns - 1) * width + box.width + 2 * sideMargin,
+      height: above + box.height + beneath,
+    },
+  };
+}

@@ -1,0 +1,85 @@
+<script lang="ts">
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { labWords } from '../../words.ts';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import { rove, tabStop } from '../roving.ts';
+  import { leastZoom } from './arrange.ts';
+  import { labelHeight } from './arrows.ts';
+
+  const lab = getLab();
+  const canvas = getCanvas();
+  const stop = $derived(
+    tabStop(
+      canvas.arrows.map(({ link }) => link.key),
+      lab.link,
+    ),
+  );
+</script>
+
+<!-- Without room for labels, the links are still listed in the side panel. -->
+{#if canvas.arrows.length > 0 && canvas.zoom >= leastZoom}
+  <div role="group" aria-label={labWords.replication.links}>
+    {#each canvas.arrows as { link, label } (link.key)}
+      <button
+        class={['link nopan', label.is, link.state, { odd: link.isOdd }]}
+        style="left:{label.x}px;top:{label.y}px;width:{label.width / canvas.inverse}px;height:{labelHeight}px"
+        title={link.label}
+        aria-label={link.label}
+        aria-pressed={lab.link === link.key}
+        tabindex={stop === link.key ? 0 : -1}
+        onkeydown={rove}
+        onclick={(event) => {
+          event.stopPropagation();
+          lab.selectLink(link.key);
+        }}
+      >
+        <b class="cut">{link.head}</b>
+        <span class="cut">{link.detail}</span>
+      </button>
+    {/each}
+  </div>
+{/if}
+
+<style>
+  .link {
+    position: absolute;
+    transform: scale(var(--inverse)) translateY(-50%);
+    transform-origin: 0 0;
+    display: grid;
+    grid-template: 14px 14px / minmax(0, 1fr);
+    align-content: center;
+    padding: 0 2px;
+    border: 0;
+    border-radius: var(--r-4);
+    background: none;
+    color: var(--ink-3);
+    font: 11px/14px var(--sans);
+    text-align: left;
+    pointer-events: auto;
+    cursor: pointer;
+  }
+  .across {
+    align-content: space-between;
+    text-align: right;
+  }
+  b {
+    color: var(--ink);
+  }
+  .unknown b {
+    color: var(--ink-3);
+  }
+  :is(.down, .ignored) b {
+    color: var(--danger);
+  }
+  .odd span {
+    color: var(--warn);
+    font-weight: var(--strong);
+  }
+  .link:hover b,
+  .link[aria-pressed='true'] b {
+    text-decoration: underline;
+  }
+  .link[aria-pressed='true'] {
+    box-shadow: 0 0 0 1px var(--accent);
+  }
+</style>

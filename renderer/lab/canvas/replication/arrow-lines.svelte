@@ -1,0 +1,86 @@
+<script lang="ts">
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import Lines from '../lines.svelte';
+  import { pathsOf } from './arrows.ts';
+  import type { ReplicationLink } from './links.ts';
+
+  const lab = getLab();
+  const canvas = getCanvas();
+  /** The links of a source share their beginning. It shows the best of them, because that much works. */
+  const rank = ({ key, state, synchronous }: ReplicationLink): number =>
+    key === lab.link ? 3 : synchronous ? 2 : state === 'up' ? 1 : 0;
+  const arrows = $derived(canvas.arrows.toSorted((a, b) => rank(a.link) - rank(b.link)));
+  const isFaded = ({ from, to }: ReplicationLink): boolean =>
+    canvas.hovered !== null && from !== canvas.hovered && to !== canvas.hovered;
+</script>
+
+<Lines>
+  {#each arrows as arrow (arrow.link.key)}
+    {@const { link } = arrow}
+    {@const { line, head } = pathsOf(arrow, 9 * canvas.inverse)}
+    <!-- Its label is a button, for the keyboard. -->
+    <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
+    <g
+      class={['arrow', link.state, { synchronous: link.synchronous, selected: lab.link === link.key }]}
+      class:faded={isFaded(link)}
+      onclick={(event) => {
+        event.stopPropagation();
+        lab.selectLink(link.key);
+      }}
+    >
+      <path class="hit" d={line} />
+      <path class="ground" d={line} />
+      <path class="line" d={line} />
+      <path class="head" d={head} />
+    </g>
+  {/each}
+</Lines>
+
+<style>
+  .arrow {
+    pointer-events: stroke;
+    cursor: pointer;
+    stroke: currentColor;
+    stroke-linejoin: round;
+    color: var(--edge);
+  }
+  .hit {
+    stroke: transparent;
+    stroke-width: 12;
+  }
+  /* Hides the dashes of a link that runs along this one. */
+  .ground {
+    stroke: var(--sunken);
+    stroke-width: 2;
+  }
+  .head {
+    fill: var(--sunken);
+  }
+  .synchronous {
+    color: var(--ink-2);
+  }
+  .synchronous .line {
+    stroke-width: 3;
+  }
+  .synchronous .head {
+    fill: currentColor;
+  }
+  .unknown .line {
+    stroke-dasharray: 6 4;
+  }
+  .down,
+  .ignored {
+    color: var(--danger-line);
+  }
+  :is(.down, .ignored) .line {
+    stroke-dasharray: 4 4;
+  }
+  .arrow:hover,
+  .arrow.selected {
+    color: var(--accent);
+  }
+  .faded {
+    opacity: 0.4;
+  }
+</style>

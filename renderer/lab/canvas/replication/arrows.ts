@@ -1,0 +1,81 @@
+import type { Size } from '../form.ts';
+import type { Linked, Point } from '../layout.ts';
+import type { Ends } from './links.ts';
+
+/** In world units: between the columns of a tree, between a row and its lowest lane, and between two lanes. */
+export const treeGap = 136;
+export const labelRoom = 44;
+export const laneGap = 8;
+
+/** Height of a label's two lines in CSS pixels. */
+export const labelHeight = 32;
+
+/** The line of a link and the place of its label, in world units. */
+export interface Arrow<Link> {
+  readonly link: Link;
+  /** From the source to the tip, which touches the copy. Each part is level or upright. */
+  readonly points: readonly Point[];
+  /** `across`: the line runs between the two lines of the label. `beside`: it runs down its left side. */
+  readonly label: Point & { readonly width: number; readonly is: 'across' | 'beside' };
+}
+
+/** The lane of each source above a row, from 0 for the lowest. Sources share a lane if their links stay apart. */
+export function lanesOf(links: readonly Ends[], places: ReadonlyMap<string, Point>): ReadonlyMap<string, number> {
+  const spans = [...new Set(links.flatMap(({ from }) => from ?? []))].map((source) => {
+    const ends = [source, ...links.filter(({ from }) => from === source).map(({ to }) => to)];
+    const xs = ends.map((name) => places.get(name)?.x ?? 0);
+    return { source, left: Math.min(...xs), right: Math.max(...xs), lane: -1 };
+  });
+  for (const span of spans.toSorted((a, b) => a.right - a.left - (b.right - b.left))) {
+    const taken = spans.filter(({ left, right }) => left <= span.right && span.left <= right).map(({ lane }) => lane);
+    span.lane = 0;
+    while (taken.includes(span.lane)) span.lane += 1;
+  }
+  return new Map(spans.map(({ source, lane }) => [source, lane]));
+}
+
+/**
+ * The arrows of all links. In a tree they go from left to right, unless the user has moved a copy away from there.
+ * @param box size of a node as it is drawn now, in world units
+ */
+export function arrowsOf<Link extends Ends>(
+  links: readonly Link[],
+  places: ReadonlyMap<string, Point>,
+  box: Size,
+  { shape, clear, outAt }: Linked,
+): readonly Arrow<Link>[] {
+  const lanes = lanesOf(links, places);
+  const half = { x: box.width / 2, y: box.height / 2 };
+  const out = Math.min(outAt, half.x - 4);
+  return links.flatMap((link): Arrow<Link>[] => {
+    const from = link.from === null ? undefined : places.get(link.from);
+    const to = places.get(link.to);
+    if (to === undefined) return [];
+    if (shape === 'tree' && from !== undefined && to.x - from.x >= box.width + treeGap / 2) {
+      const tip = { x: to.x - half.x, y: to.y };
+      const trunk = Math.max(from.x + half.x + 16, tip.x - treeGap + 16);
+      const points = [{ x: from.x + half.x, y: from.y }, { x: trunk, y: from.y }, { x: trunk, y: to.y }, tip];
+      return [{ link, points, label: { x: trunk + 4, y: to.y, width: tip.x - trunk - 16, is: 'across' } }];
+    }
+    // The databases of a node can have different sources.
+    const incoming = links.filter((other) => other.to === link.to);
+    const width = (out + half.x - 10) / incoming.length;
+    const tip = { x: to.x - half.x + 10 + incoming.indexOf(link) * width, y: to.y - half.y };
+    const label = { x: tip.x + 6, y: tip.y - clear - labelRoom / 2 + 2, width: width - 9, is: 'beside' } as const;
+    if (from === undefined) return [{ link, points: [{ x: tip.x, y: tip.y - clear - labelHeight }, tip], label }];
+    const start = { x: from.x + out, y: from.y - half.y };
+    const y = Math.min(start.y, tip.y) - clear - labelRoom - (lanes.get(link.from ?? '') ?? 0) * laneGap;
+    return [{ link, points: [start, { x: start.x, y }, { x: tip.x, y }, tip], label }];
+  });
+}
+
+/** The line and the head of an arrow as paths of SVG. @param size of the head in world units */
+export function pathsOf({ points, label }: Arrow<unknown>, size: number): { line: string; head: string } {
+  const { x, y } = points.at(-1) ?? { x: 0, y: 0 };
+  const [dx, dy] = label.is === 'across' ? [size, 0] : [0, size];
+  const end = { x: x - dx, y: y - dy };
+  return {
+    line: `M${[...points.slice(0, -1), end].map((at) => `${at.x} ${at.y}`).join('L')}`,
+    head: `M${x} ${y}L${end.x - dy / 2} ${end.y - dx / 2}L${end.x + dy / 2} ${end.y + dx / 2}Z`,
+  };
+}

@@ -1,0 +1,28 @@
+<script lang="ts">
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import Rows from './rows.svelte';
+  import Section from './section.svelte';
+
+  interface Props {
+    /** Only lists the links of this node. */
+    node?: string;
+  }
+  let { node }: Props = $props();
+
+  const lab = getLab();
+  const rows = $derived(
+    lab.links
+      .filter(({ from, to }) => node === undefined || from === node || to === node)
+      .map(({ key, head, detail, state }) => ({
+        key,
+        title: key,
+        note: detail === '' ? head : `${head} · ${detail}`,
+        isDown: state === 'down' || state === 'ignored',
+      })),
+  );
+</script>
+
+{#if rows.length > 0}
+  <Section title={labWords.replication.layer}><Rows {rows} onSelect={(key) => lab.selectLink(key)} /></Section>
+{/if}

@@ -1,0 +1,55 @@
+<script lang="ts">
+  import type { EntitiesView, EntityView } from '../../../shared/model/lab.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import Age from './age.svelte';
+  import Facts from './facts.svelte';
+  import PanelHead from './panel-head.svelte';
+  import Rows from './rows.svelte';
+  import Section from './section.svelte';
+  import TryCommands from './try-commands.svelte';
+
+  interface Props {
+    entities: EntitiesView;
+    entity: EntityView;
+    onTry: (node: string, command: string) => void;
+  }
+  let { entities, entity, onTry }: Props = $props();
+
+  const lab = getLab();
+  const words = labWords.entities;
+  const lastKnown = $derived(
+    entities.answers || entities.observedAt === null ? null : labWords.past.lastKnown(entities.observedAt, null),
+  );
+  const facts = $derived([
+    ...(entity.state === null ? [] : [{ name: labWords.side.state, value: entity.state, plain: true }]),
+    ...entity.facts.map(({ label, value }) => ({ name: label, value, plain: true })),
+  ]);
+  /** The product may still list an object on a node that has ended. */
+  const places = $derived(
+    entity.on.map(({ node, state }) => {
+      const incident = lab.cards.get(node)?.incident;
+      const silent = lab.cards.get(node)?.state === 'silent' ? labWords.side.unknown : undefined;
+      return { key: node, title: node, note: silent ?? incident?.words ?? state ?? '' };
+    }),
+  );
+  /** Where to type the command: on a node that has the object, if one runs. */
+  const node = $derived(
+    [...entity.on.map((one) => one.node), ...lab.cards.keys()].find((name) => lab.cards.get(name)?.state === 'running'),
+  );
+</script>
+
+<PanelHead title={entity.name} note={entity.kind} onClose={() => lab.deselect()} />
+<Section title={words.details} old={lastKnown !== null}>
+  {#snippet note()}
+    {#if lastKnown !== null}{lastKnown}{:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
+  {/snippet}
+  <Facts {facts} />
+</Section>
+<Section title={labWords.side.nodes} old={lastKnown !== null}>
+  <Rows rows={places} onSelect={(name) => lab.selectNode(name)} />
+  {#if places.length === 0}<p class="sub">{words.onNone}</p>{/if}
+</Section>
+{#if entity.command !== undefined && node !== undefined && lab.past.shown === null}
+  <TryCommands {node} commands={[entity.command]} {onTry} />
+{/if}

@@ -1,0 +1,88 @@
+<script lang="ts">
+  import { logSize } from '../../../shared/verdict/copy-words.ts';
+  import type { ReplicationLink } from '../canvas/replication/links.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import Age from './age.svelte';
+  import Facts from './facts.svelte';
+  import LinkQuality from './link-quality.svelte';
+  import PanelHead from './panel-head.svelte';
+  import Section from './section.svelte';
+  import { streamFacts } from './stream-facts.ts';
+  import TryCommands from './try-commands.svelte';
+
+  interface Props {
+    link: ReplicationLink;
+    onTry: (node: string, command: string) => void;
+  }
+  let { link, onTry }: Props = $props();
+
+  const lab = getLab();
+  const words = labWords.replication;
+  const isPast = $derived(lab.past.shown !== null);
+  const ends = $derived(
+    (
+      [
+        [link.from, 'source'],
+        [link.to, 'standby'],
+      ] as const
+    ).flatMap(([node, end]) => {
+      const commands = link.streams.flatMap(({ database }) => database.linkCommands?.[end] ?? []);
+      const runs = lab.view?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
+      return node === null || isPast || !runs || commands.length === 0 ? [] : [{ node, commands }];
+    }),
+  );
+</script>
+
+<PanelHead title={link.key} note={words.layer} onClose={() => lab.deselect()} />
+{#each link.streams as stream (stream.database.id)}
+  {@const stages = stream.state === 'up' ? (stream.sync.lag?.stages ?? []) : []}
+  <Section title={stream.database.title}>
+    {#snippet note()}<Age at={stream.replica.observedAt} />{/snippet}
+    <Facts facts={streamFacts(stream, isPast)} />
+    {#if stages.length > 0}
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">{words.stages.stage}</th>
+            <th scope="col">{words.stages.position}</th>
+            <th scope="col">{words.stages.behind(link.from ?? stream.sync.from)}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {#each stages as { name, position, bytes } (name)}
+            <tr><td>{name}</td><td><code>{position}</code></td><td>{logSize(bytes)}</td></tr>
+          {/each}
+        </tbody>
+      </table>
+    {/if}
+  </Section>
+{/each}
+{#each ends as { node, commands } (node)}<TryCommands {node} {commands} {onTry} />{/each}
+<!-- Only virtual machines have links that can be degraded. -->
+{#if lab.view?.request.on === 'vm' && link.from !== null}
+  <LinkQuality view={lab.view} ends={{ from: link.from, to: link.to }} />
+{/if}
+
+<style>
+  table {
+    width: 100%;
+    margin-top: 8px;
+    border-collapse: collapse;
+    font-size: 12px;
+    line-height: 16px;
+  }
+  th {
+    padding: 2px 0 4px;
+    color: var(--ink-3);
+    font: var(--regular) var(--t-11) var(--sans);
+    text-align: left;
+  }
+  td {
+    padding: 5px 0;
+    border-top: 1px solid var(--line);
+  }
+  tr > :last-child {
+    text-align: right;
+  }
+</style>

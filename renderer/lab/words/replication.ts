@@ -1,0 +1,44 @@
+import type { Impairment } from '../../../shared/model/database.ts';
+import { logSize } from '../../../shared/verdict/copy-words.ts';
+
+/** Replication links: their labels on the canvas, and their panel. */
+export const replicationWords = {
+  replication: {
+    layer: 'Replication',
+    links: 'Replication links',
+    ends: (from: string | null, to: string) => `${from ?? 'no source'} → ${to}`,
+    spoken: (from: string | null, to: string, how: string) =>
+      `Replication ${from === null ? '' : `from ${from} `}to ${to}: ${how}`,
+    states: { up: 'connected', down: 'down', ignored: 'not in sync', unknown: 'unknown' },
+    was: (mode: string) => `was ${mode}`,
+    noLag: 'no lag',
+    behind: (how: string) => `${how} behind`,
+    impaired: {
+      unreachable: 'unreachable',
+      behind: 'stalled',
+      'cannot-write': 'cannot write',
+      offline: 'offline',
+      blocked: 'blocked',
+      damaged: 'damaged',
+    } satisfies Record<Impairment['cause'], string>,
+    ended: (node: string) => `the server on ${node} is not running`,
+    silent: (node: string) => `${node} does not respond`,
+    rank: (lacks: number) => (lacks === 0 ? 'most up to date' : `${logSize(lacks)} behind`),
+    amongCopies: 'Among copies',
+    compared: 'Compared with the other copies that respond',
+    legend: { sync: 'commits wait', async: 'async', down: 'down' },
+    state: 'State',
+    mode: 'Mode',
+    commits: {
+      needed: (node: string) => `commits wait for ${node}`,
+      group: (node: string) => `commits wait for ${node} or another synchronous copy`,
+      not: (node: string) => `commits do not wait for ${node}`,
+    },
+    replay: 'Replay',
+    paused: 'paused: it receives changes, but applies none',
+    notRecorded: 'not recorded',
+    passesOn: (nodes: string) => `passes changes on to ${nodes}`,
+    cascade: 'Cascade',
+    stages: { stage: 'Stage', position: 'Position', behind: (node: string) => `Behind ${node}` },
+  },
+} as const;
