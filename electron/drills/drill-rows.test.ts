@@ -22,6 +22,17 @@ test('fails if the writes stop before the fault, and removes its rows', async ()
   expect(rowsOf(servers, 'node-2')).toEqual([]);
 });
 
+test('removes the marks that a slow server has committed after the drill gave up', async () => {
+  const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
+  const { drill, task } = openDrill(servers, clusterView('up', 'up', 'up'));
+  servers.of('node-1').hold();
+  await expect(finish(drill.baseline(task))).rejects.toThrow('The canary could not start');
+  servers.of('node-1').release();
+  expect(rowsOf(servers, 'node-1')).not.toEqual([]);
+  await finish(drill.remove(task));
+  expect(rowsOf(servers, 'node-1')).toEqual([]);
+});
+
 test('brings the node back once and removes the rows if it is cancelled', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
   const { drill, task, abort, repair, release } = openDrill(servers, clusterView('up', 'up', 'up'));

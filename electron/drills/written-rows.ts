@@ -16,6 +16,8 @@ const limit = 20_000;
  */
 export class WrittenRows {
   #marked = false;
+  /** Whether writing the mark has begun, and not succeeded. */
+  #isUncertain = false;
   #found: ReadonlySet<number> | null = null;
   #lost: readonly LostWrite[] | null = null;
   #checkedAt: Millis | null = null;
@@ -44,9 +46,11 @@ export class WrittenRows {
    * @throws LabError 'lab/busy' while another drill is running
    */
   async begin(): Promise<void> {
+    this.#isUncertain = true;
     await removeLeftovers(this.canary, this.names.lab);
     await this.canary.mark();
     this.#marked = true;
+    this.#isUncertain = false;
   }
 
   /** @throws LabError 'lab/busy' if another drill has started at the same time */
@@ -89,6 +93,9 @@ export class WrittenRows {
   /** Removes the rows. If that fails, {@link left} has the reason. */
   async remove(task: Pick<Task, 'signal'>): Promise<void> {
     this.canary.stop();
+    // A slow server can commit a mark that it has not acknowledged. If this fails, too, the next drill removes it.
+    if (this.#isUncertain) await Promise.allSettled([this.canary.remove([this.names.drill])]);
+    this.#isUncertain = false;
     if (!this.#marked) return;
     try {
       await this.changes.retry(task, limit, () => this.canary.remove([this.names.drill]));

@@ -1,5 +1,7 @@
+import pLimit from 'p-limit';
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
 import {
   bySeries,
   clientTimeouts,
@@ -12,6 +14,9 @@ import { askDaemon, type Question } from './observe/ask-daemon.ts';
 /** A series is a project with this prefix, and each write is an empty profile in it, named by its number. */
 const prefix = 'quorate-canary-';
 
+/** In ms. The daemon tries a transaction for 10 s, and then once more. */
+const daemonGivesUp = 25_000;
+
 type Ask = (question: Omit<Question, 'timeout'>) => Promise<unknown>;
 
 /**
@@ -22,6 +27,7 @@ type Ask = (question: Omit<Question, 'timeout'>) => Promise<unknown>;
  * @param socket path of the daemon's unix socket
  */
 export function apiClient({ node, sockets }: ClientNode, socket: string): TestClient {
+  const ask = oneAtATime((question) => askDaemon(sockets, socket, { ...question, timeout: daemonGivesUp }));
   return {
     remotes: [{ address: `unix:${socket}`, node }],
     connect: (_remote, events) => {
@@ -30,9 +36,33 @@ export function apiClient({ node, sockets }: ClientNode, socket: string): TestCl
         () => events.serves('forwarder'),
         events.ended,
       );
-      return connectionOf((question) => askDaemon(sockets, socket, { ...question, timeout: clientTimeouts.request }));
+      return connectionOf(ask);
     },
   };
+}
+
+/**
+ * The daemon has one connection to its database, and works on a request even after its client has left. A new request
+ * every 200 ms would pile up there during an election, and delay the recovery that is measured. So a request waits for
+ * the one before, and is not sent if that takes too long.
+ */
+function oneAtATime(ask: Ask): Ask {
+  const inTurn = pLimit(1);
+  const { request: limit } = clientTimeouts;
+  return (question) =>
+    new Promise((resolve, reject) => {
+      let isLate = false;
+      const giveUp = () => {
+        isLate = true;
+        reject(new LabError('source/silent', `The daemon did not respond within ${limit / 1000} s.`));
+      };
+      const stopWaiting = nodeTimers.after(limit, giveUp);
+      void inTurn(async () => {
+        if (isLate) return;
+        stopWaiting();
+        await ask(question).then(resolve, reject).finally(nodeTimers.after(limit, giveUp));
+      });
+    });
 }
 
 function connectionOf(ask: Ask): Connection {
@@ -45,8 +75,8 @@ function connectionOf(ask: Ask): Connection {
       // A leader that loses its role during a commit causes such an error, and the next one can still commit it.
       throw error.detail?.startsWith('5') ? new LabError('source/silent', error.message, { cause: error }) : error;
     });
-  const names = async (path: string) => namesIn((await unless(404, { path })) ?? []);
-  const numbers = async (series: string) => (await names(profiles(series))).filter((name) => name !== 'default');
+  /** Listing the profiles themselves takes the daemon several queries for each. */
+  const list = async () => bySeries(recordsIn(await unless(404, { path: '/1.0/projects?recursion=1' })));
   return {
     mark: async (series) => {
       const body = { name: prefix + series, description: 'Writes of a drill', config: { 'features.profiles': 'true' } };
@@ -54,19 +84,12 @@ function connectionOf(ask: Ask): Connection {
     },
     write: async (series, n) => (await unless(404, { path: profiles(series), body: { name: `${n}` } })) !== undefined,
     read: async (series, n) => (await unless(404, { path: profiles(series, `/${n}`) })) !== undefined,
-    list: async () => {
-      const records: [string, string][] = [];
-      for (const project of await names('/1.0/projects')) {
-        if (!project.startsWith(prefix)) continue;
-        const series = project.slice(prefix.length);
-        for (const name of await names(profiles(series))) records.push([series, name]);
-      }
-      return bySeries(records);
-    },
+    list,
     cleanUp: async (all) => {
-      for (const series of all) {
+      for (const [series, numbers] of await list()) {
+        if (!all.includes(series)) continue;
         // Only an empty project can be deleted.
-        for (const n of await numbers(series)) await unless(404, { method: 'DELETE', path: profiles(series, `/${n}`) });
+        for (const n of numbers) await unless(404, { method: 'DELETE', path: profiles(series, `/${n}`) });
         await unless(404, { method: 'DELETE', path: `/1.0/projects/${encodeURIComponent(prefix + series)}` });
       }
     },
@@ -75,9 +98,14 @@ function connectionOf(ask: Ask): Connection {
   };
 }
 
-/** The names in a list of URLs, e.g. `7` of `/1.0/profiles/7?project=a`. They stay encoded. */
-function namesIn(metadata: unknown): readonly string[] {
-  if (!v.is(v.array(v.string()), metadata))
+const projects = v.array(v.object({ name: v.string(), used_by: v.nullable(v.array(v.string())) }));
+
+/** The marks and writes in a list of projects. `used_by` has URLs such as `/1.0/profiles/7?project=NAME`. */
+function recordsIn(metadata: unknown): readonly (readonly [string, string])[] {
+  if (!v.is(projects, metadata))
     throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.');
-  return metadata.map((url) => url.replace(/\?.*/, '').replace(/.*\//, ''));
+  return metadata.flatMap(({ name, used_by: urls }) => {
+    const numbers = (urls ?? []).flatMap((url) => /^\/1\.0\/profiles\/(\d+)\?/.exec(url)?.[1] ?? []);
+    return name.startsWith(prefix) ? ['mark', ...numbers].map((n) => [name.slice(prefix.length), n] as const) : [];
+  });
 }

@@ -75,6 +75,8 @@ export class ClusterSource {
 
   /** @param action of a lifecycle event; null if some may have been missed */
   event(action: string | null): void {
+    // Profiles are not shown, and a drill creates five a second.
+    if (action?.startsWith('profile-') === true) return;
     this.#membersToo ||= action === null || action.startsWith('cluster-');
     // Events often come together, and each of them from every member: the join of a seventh member would be seven reasons to ask.
     this.#stopTimer ??= nodeTimers.after(together, () => {
