@@ -7,7 +7,8 @@ const room = (files, ...patterns) => ({
   rules: { 'no-restricted-imports': ['error', { patterns: patterns.map(([group, message]) => ({ group, message })) }] },
 });
 const noNode = [['node:*', 'electron', 'dockerode', 'ws'], 'This room runs in a page, too.'];
-const noBench = [['dockerode'], 'Only the benchmark has it: what ships does not.'];
+const noDocker = [['dockerode', 'docker-modem'], 'Only engines/docker/ imports dockerode. Use an Engine.'];
+const noElectron = [['electron'], 'Only the shell imports electron.'];
 
 /** `if (…) return;` directly in the function of `it(…)`, `test(…)` or their `each` and `for`. */
 const earlyReturn = [
@@ -47,6 +48,7 @@ export default tseslint.config(
   },
   room(['shared/**/*.ts'], noNode),
   { ...room(['renderer/**/*.{ts,svelte}'], noNode), ignores: ['renderer/**/*.test.ts', 'renderer/vite.config.ts'] },
-  room(['electron/**/*.ts'], noBench, [['electron'], 'Only the shell imports electron.']),
-  room(['electron/shell/**/*.ts'], noBench),
+  room(['electron/**/*.ts'], noDocker, noElectron),
+  room(['electron/engines/docker/*.ts'], [['docker-modem'], 'It is not in package.json.'], noElectron),
+  room(['electron/shell/**/*.ts'], noDocker),
 );

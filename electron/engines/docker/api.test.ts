@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -44,6 +45,25 @@ it('encodes the query and the body, and parses the response', async () => {
     type: 'application/json',
     body: '{"Name":"ü"}',
   });
+});
+
+it("sends the options of dockerode's calls once, and gives a deadline to those that take no signal", async () => {
+  const requests: string[] = [];
+  answer = async (request, response) => {
+    requests.push(`${request.method} ${request.url} ${await text(request)}`);
+    response.end('{"Id":"c"}');
+  };
+  await api.ask(call, (docker) => docker.createContainer({ name: 'a', Image: 'i' }));
+  await api.ask(call, (docker) => docker.getContainer('c').stop({ t: 3 }));
+  await api.ask(call, (docker) => docker.getNetwork('n').disconnect({ Container: 'c' }));
+  expect(requests).toEqual([
+    'POST /containers/create?name=a {"Image":"i"}',
+    'POST /containers/c/stop?t=3 ',
+    'POST /networks/n/disconnect {"Container":"c"}',
+  ]);
+  answer = () => undefined;
+  const history = api.ask({ what: 'do it', timeout: 50 }, (docker) => docker.getImage('i').history());
+  await expect(history).rejects.toMatchObject({ code: 'engine/unreachable' });
 });
 
 it('does not depend on DOCKER_HOST, which may name another engine', async () => {

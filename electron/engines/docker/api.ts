@@ -2,21 +2,16 @@ import { Agent, type IncomingMessage } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
 import { Socket } from 'node:net';
 import { inspect } from 'node:util';
-import type Modem from 'docker-modem';
+import type Docker from 'dockerode';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from './address.ts';
 import { EngineFailure, EngineTimeout, toEngineError } from './errors.ts';
 
-/** One request to the engine's HTTP API. */
-export interface EngineCall {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  /** Without version and query, e.g. `/containers/json`. */
-  readonly path: string;
-  /** Objects are encoded as JSON, as the API expects for `filters`. */
-  readonly query?: Readonly<Record<string, unknown>>;
-  readonly body?: object;
-  /** A tar to send instead of a JSON body. */
-  readonly file?: NodeJS.ReadableStream | Buffer;
+type Modem = Docker['modem'];
+type DialOptions = Parameters<Modem['dial']>[0];
+
+/** What Quorate adds to a request. */
+export interface CallOptions {
   /** What the call does, for error messages, e.g. `start the node`. */
   readonly what: string;
   /** Further HTTP statuses that count as success, beside 200, 201 and 204. */
@@ -26,6 +21,18 @@ export interface EngineCall {
   readonly signal?: AbortSignal;
   /** For the error message if the subnet is already used. */
   readonly subnet?: string;
+}
+
+/** One request to the engine's HTTP API. */
+export interface EngineCall extends CallOptions {
+  readonly method: string;
+  /** Without version and query, e.g. `/containers/json`. */
+  readonly path: string;
+  /** Objects are encoded as JSON, as the API expects for `filters`. */
+  readonly query?: Readonly<Record<string, unknown>>;
+  readonly body?: object;
+  /** A tar to send instead of a JSON body. */
+  readonly file?: NodeJS.ReadableStream | Buffer;
 }
 
 /** What a client of an engine has to know about it. */
@@ -66,7 +73,25 @@ export class DockerApi {
     hide(this.#agent);
   }
 
-  /** The parsed response. An empty object if there is no JSON in it: on some calls Docker sends no body, and Podman sends `OK`. */
+  /**
+   * Makes one of dockerode's calls. Some of them take no signal, and each insists on the statuses of Docker, so they get
+   * a modem that adds the options. Its types are those of a recent Docker: an empty list or map can also be null, and
+   * the response with a status in `accept` has none of the fields.
+   */
+  async ask<T>(options: CallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
+    const dial: Modem['dial'] = (request, done) => {
+      const call = { ...options, ...callOf(request) };
+      const answer = request.isStream === true ? this.stream(call) : this.json<object>(call);
+      answer.then(
+        (value) => done?.(null, value),
+        (error: Error) => done?.(error, null),
+      );
+    };
+    const Client = await loadDockerode();
+    return use(new Client({ modem: { dial } } as Docker.DockerOptions));
+  }
+
+  /** For requests that dockerode has no call for. The parsed response. An empty object if there is no JSON in it: on some calls Docker sends no body, and Podman sends `OK`. */
   async json<T>(call: EngineCall): Promise<T> {
     const answer = await this.#call(call, {});
     return (Buffer.isBuffer(answer) ? {} : answer) as T;
@@ -138,7 +163,7 @@ export class DockerApi {
     }
   }
 
-  #request({ method, path, query, body, file, accept = [] }: EngineCall): Modem.DialOptions {
+  #request({ method, path, query, body, file, accept = [] }: EngineCall): DialOptions {
     // Some calls have a version in their path, e.g. those of Podman's own API.
     const { version } = this.service;
     const versioned = version === undefined || /^\/v\d/.test(path) ? path : `/v${version}${path}`;
@@ -161,9 +186,22 @@ function canRepeat({ method }: EngineCall, error: unknown): boolean {
   return code === 'ECONNREFUSED' || code === 'ENOENT' || (code === 'ECONNRESET' && method === 'GET');
 }
 
+/** dockerode would send the options of a POST twice: as the body, and in the URL, which has a limit. */
+function callOf({ method = 'GET', path, options = {}, file }: DialOptions): Omit<EngineCall, 'what'> {
+  const call = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
+  if (Object.keys(options).length === 0) return call;
+  if (path.endsWith('?') && !/^\/(containers|networks|volumes)\/create/.test(path)) return { ...call, query: options };
+  const { name, ...body } = options;
+  return { ...call, body, ...(name === undefined ? {} : { query: { name } }) };
+}
+
+let loading: Promise<typeof Docker> | undefined;
+
 /** Loaded with the first call, because it takes some time. */
+const loadDockerode = () => (loading ??= import('dockerode').then((loaded) => loaded.default));
+
 async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
-  const { default: Docker } = await import('dockerode');
+  const Client = await loadDockerode();
   const protocol: 'http' | 'https' = 'tls' in address && address.tls !== undefined ? 'https' : 'http';
   // The agent has the certificates.
   const place =
@@ -173,7 +211,7 @@ async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
   const { DOCKER_HOST: chosen } = process.env;
   delete process.env['DOCKER_HOST'];
   try {
-    return new Docker(options).modem as Modem;
+    return new Client(options).modem;
   } finally {
     if (chosen !== undefined) process.env['DOCKER_HOST'] = chosen;
   }

@@ -24,15 +24,13 @@ export interface VolumeCopy {
 export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: AbortSignal): Promise<void> {
   const what = `copy the volume ${copy.from}`;
   const mount = (name: string, path: string, isReadOnly: boolean) => ({
-    Type: 'volume',
+    Type: 'volume' as const,
     Source: name,
     Target: path,
     ReadOnly: isReadOnly,
   });
-  const { Id: id } = await api.json<{ readonly Id: string }>({
-    method: 'POST',
-    path: '/containers/create',
-    body: {
+  const { id } = await api.ask({ what, signal }, (docker) =>
+    docker.createContainer({
       Image: copy.image,
       Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
       Cmd: [],
@@ -45,34 +43,23 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         Ulimits: [limit('nofile'), limit('nproc')],
         Mounts: [mount(copy.from, '/from', true), mount(copy.to, '/to', false)],
       },
-    },
-    what,
-    signal,
-  });
+    }),
+  );
   try {
-    await api.json({ method: 'POST', path: `/containers/${id}/start`, what, signal });
-    const { StatusCode: code } = await api.json<{ readonly StatusCode: number }>({
-      method: 'POST',
-      path: `/containers/${id}/wait`,
-      what,
-      timeout: copyTimeout,
-      signal,
-    });
+    await api.ask({ what, signal }, (docker) => docker.getContainer(id).start());
+    const { StatusCode: code } = await api.ask({ what, timeout: copyTimeout, signal }, (docker) =>
+      docker.getContainer(id).wait(),
+    );
     if (code !== 0)
       throw new LabError('engine/refused', `The data in ${copy.from} could not be copied.`, {
         detail: await logsOf(api, id),
       });
   } finally {
-    await api.json({
-      method: 'DELETE',
-      path: `/containers/${id}`,
-      query: { force: true },
-      accept: [404],
-      what,
-    });
+    await api.ask({ what, accept: [404] }, (docker) => docker.getContainer(id).remove({ force: true }));
   }
 }
 
+/** dockerode's `logs` would try to parse the frames as JSON. */
 async function logsOf(api: DockerApi, id: string): Promise<string> {
   const stream = await api.stream({
     method: 'GET',

@@ -89,6 +89,7 @@ async function followEvents(
   onEnd: () => void,
   signal: AbortSignal,
 ): Promise<void> {
+  // dockerode's `getEvents` has no type for the names of Podman's actions.
   const stream = await api.stream({
     method: 'GET',
     path: '/events',

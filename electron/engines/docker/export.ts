@@ -12,11 +12,7 @@ export async function imageFiles(api: DockerApi, tag: string): Promise<ImageFile
     Id: id,
     Architecture: architecture,
     Config: config,
-  } = await api.json<{ readonly Id: string; readonly Architecture: string; readonly Config: object }>({
-    method: 'GET',
-    path: `/images/${tag}/json`,
-    what: `inspect the image ${tag}`,
-  });
+  } = await api.ask({ what: `inspect the image ${tag}` }, (docker) => docker.getImage(tag).inspect());
   return { id, architecture, config, writeTo: (target, signal) => exportTo(api, tag, target, signal) };
 }
 
@@ -29,29 +25,27 @@ async function exportTo(
 ): Promise<void> {
   const what = `export the image ${tag}`;
   await removeLeftovers(api);
-  const { Id: id } = await api.json<{ readonly Id: string }>({
-    method: 'POST',
-    path: '/containers/create',
-    what,
-    signal,
-    body: { Image: tag, Cmd: ['true'], Labels: { [label.exported]: tag }, HostConfig: { NetworkMode: 'none' } },
-  });
+  const { id } = await api.ask({ what, signal }, (docker) =>
+    docker.createContainer({
+      Image: tag,
+      Cmd: ['true'],
+      Labels: { [label.exported]: tag },
+      HostConfig: { NetworkMode: 'none' },
+    }),
+  );
   try {
-    await pipeline(await api.stream({ method: 'GET', path: `/containers/${id}/export`, what, signal }), target);
+    await pipeline(await api.ask({ what, signal }, (docker) => docker.getContainer(id).export()), target);
   } finally {
-    await api.json({ method: 'DELETE', path: `/containers/${id}`, accept: [404], what });
+    await api.ask({ what, accept: [404] }, (docker) => docker.getContainer(id).remove());
   }
 }
 
 async function removeLeftovers(api: DockerApi): Promise<void> {
   const what = 'remove a container that was left behind';
-  const found = await api.json<readonly { readonly Id: string; readonly Created: number }[]>({
-    method: 'GET',
-    path: '/containers/json',
-    query: { all: true, filters: { label: [label.exported] } },
-    what,
-  });
+  const found = await api.ask({ what }, (docker) =>
+    docker.listContainers({ all: true, filters: { label: [label.exported] } }),
+  );
   for (const { Id: id, Created: created } of found)
     if (Date.now() - created * 1000 > leftBehind)
-      await api.json({ method: 'DELETE', path: `/containers/${id}`, accept: [404, 409], what });
+      await api.ask({ what, accept: [404, 409] }, (docker) => docker.getContainer(id).remove());
 }

@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { firstTarFile, packTar } from '../../lib/tar.ts';
@@ -24,27 +25,18 @@ export async function copyInto(
       mode,
     })),
   );
-  await api.json({
-    method: 'PUT',
-    path: `/containers/${id}/archive`,
-    query: { path: '/' },
-    file: archive,
-    what: 'write files into the node',
-  });
+  await api.ask({ what: 'write files into the node' }, (docker) =>
+    docker.getContainer(id).putArchive(archive, { path: '/' }),
+  );
 }
 
 /** Contents of one file; null if there is no regular file at that path. */
 export async function copyFrom(api: DockerApi, id: string, path: string): Promise<Uint8Array | null> {
   try {
-    const stream = await api.stream({
-      method: 'GET',
-      path: `/containers/${id}/archive`,
-      query: { path },
-      what: 'read a file of the node',
-    });
-    const chunks: Buffer[] = [];
-    for await (const chunk of stream) chunks.push(chunk as Buffer);
-    return await firstTarFile(Buffer.concat(chunks));
+    const stream = await api.ask({ what: 'read a file of the node' }, (docker) =>
+      docker.getContainer(id).getArchive({ path }),
+    );
+    return await firstTarFile(await buffer(stream));
   } catch (error) {
     if (
       error instanceof LabError &&

@@ -62,6 +62,7 @@ export async function readEngine(
   api: Pick<DockerApi, 'json'>,
   { tried, isLocal }: { readonly tried: readonly string[]; readonly isLocal: boolean },
 ): Promise<EngineFacts> {
+  // dockerode's `version` and `info` cannot choose the version of the API, and their types lack Podman's fields.
   const version = await api.json<VersionAnswer>({
     method: 'GET',
     path: '/version',

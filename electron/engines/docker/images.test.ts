@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
+import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { allImages } from './images.ts';
 import { createDockerEngine } from './docker.ts';
@@ -12,10 +13,9 @@ import { createDockerEngine } from './docker.ts';
 /** An engine that fails to list images so many times. */
 function engine(failures: number, code: LabError['code'] = 'image/unavailable') {
   let left = failures;
-  return {
-    json: <T>(): Promise<T> =>
-      left-- > 0 ? Promise.reject(new LabError(code, 'No such image: sha256:e1fe')) : Promise.resolve(['ovn'] as T),
-  };
+  return scriptedDocker(() =>
+    left-- > 0 ? Promise.reject(new LabError(code, 'No such image: sha256:e1fe')) : Promise.resolve(['ovn']),
+  );
 }
 
 test('lists images again if one was removed meanwhile, and gives up in the end', async () => {

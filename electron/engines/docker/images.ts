@@ -1,9 +1,10 @@
+import type { Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
+import type { ImageInfo } from 'dockerode';
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundImage, ImageSource } from '../engine.ts';
 import type { DockerApi } from './api.ts';
 import { label } from '../labels.ts';
-import type { IncomingMessage } from 'node:http';
 
 /** One JSON line of the response to a pull, import or build. */
 interface ProgressLine {
@@ -19,12 +20,9 @@ interface ProgressLine {
 const logLines = 40;
 
 export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
-  const answer = await api.json<{ readonly Id?: string }>({
-    method: 'GET',
-    path: `/images/${tag}/json`,
-    what: `inspect the image ${tag}`,
-    accept: [404],
-  });
+  const answer = await api.ask({ what: `inspect the image ${tag}`, accept: [404] }, (docker) =>
+    docker.getImage(tag).inspect(),
+  );
   return answer.Id !== undefined;
 }
 
@@ -37,14 +35,9 @@ export async function pullImage(
 ): Promise<void> {
   const [fromImage, version] = splitTag(tag);
   try {
-    const stream = await api.stream({
-      method: 'POST',
-      path: '/images/create',
-      query: { fromImage, tag: version },
-      what: `pull the image ${tag}`,
-      timeout: 30_000,
-      signal,
-    });
+    const stream = await api.ask({ what: `pull the image ${tag}`, signal }, (docker) =>
+      docker.createImage({ fromImage, tag: version }),
+    );
     await follow(stream, signal, (line) => {
       // Progress bars would be hundreds of lines, so only the stages of a layer are passed on.
       if (line.status !== undefined && !/^(Downloading|Extracting|Waiting|Verifying)/.test(line.status)) {
@@ -62,16 +55,10 @@ export async function pullImage(
 
 /** Creates an image with one layer from the tar of a root file system. */
 export async function importImage(api: DockerApi, source: ImageSource, signal: AbortSignal): Promise<void> {
-  const stream = await api.stream({
-    method: 'POST',
-    path: '/images/create',
-    // Podman 4.3 ignores the parameter `tag` and uses `latest`. Both engines accept the tag as part of the name.
-    query: { fromSrc: '-', repo: source.tag },
-    file: source.tar,
-    what: `import the image ${source.tag}`,
-    timeout: 600_000,
-    signal,
-  });
+  // Podman 4.3 ignores the parameter `tag` and uses `latest`. Both engines accept the tag as part of the name.
+  const stream = await api.ask({ what: `import the image ${source.tag}`, timeout: 600_000, signal }, (docker) =>
+    docker.importImage(source.tar, { repo: source.tag }),
+  );
   await follow(stream, signal, () => undefined);
 }
 
@@ -94,15 +81,14 @@ export async function buildImage(
     onLine(line);
   };
   try {
-    const stream = await api.stream({
-      method: 'POST',
-      path: '/build',
-      query: { t: source.tag, rm: true, forcerm: true, ...(Object.keys(buildargs).length === 0 ? {} : { buildargs }) },
-      file: source.tar,
-      what: `build the image ${source.tag}`,
-      timeout: 120_000,
-      signal,
-    });
+    const stream = await api.ask({ what: `build the image ${source.tag}`, timeout: 120_000, signal }, (docker) =>
+      docker.buildImage(source.tar, {
+        t: source.tag,
+        rm: true,
+        forcerm: true,
+        ...(Object.keys(buildargs).length === 0 ? {} : { buildargs }),
+      }),
+    );
     await follow(stream, signal, (line) => {
       // The engine colours the stderr of a build step red.
       const text = stripVTControlCharacters(line.stream ?? '');
@@ -119,21 +105,22 @@ export async function buildImage(
 
 /** Succeeds if there is no such image. @throws LabError 'engine/conflict' while a node uses it */
 export async function removeImage(api: DockerApi, tag: string): Promise<void> {
-  await api.json({ method: 'DELETE', path: `/images/${tag}`, what: `remove the image ${tag}`, accept: [404] });
+  await api.ask({ what: `remove the image ${tag}`, accept: [404] }, (docker) => docker.getImage(tag).remove());
 }
 
 /** Tries of a list of images. */
 const tries = 5;
 
 /** Lists images. Docker 20.10 fails with `No such image` if one is removed while it lists them. */
-export async function allImages<T>(
-  api: Pick<DockerApi, 'json'>,
-  filters?: Readonly<Record<string, readonly string[]>>,
-): Promise<readonly T[]> {
-  const query = filters === undefined ? {} : { query: { filters } };
+export async function allImages(
+  api: Pick<DockerApi, 'ask'>,
+  filters?: Record<string, string[]>,
+): Promise<readonly ImageInfo[]> {
   for (let left = tries - 1; ; left--) {
     try {
-      return await api.json<readonly T[]>({ method: 'GET', path: '/images/json', ...query, what: 'list images' });
+      return await api.ask({ what: 'list images' }, (docker) =>
+        docker.listImages(filters === undefined ? {} : { filters }),
+      );
     } catch (error) {
       if (left === 0 || !(error instanceof LabError) || error.code !== 'image/unavailable') throw error;
     }
@@ -142,15 +129,9 @@ export async function allImages<T>(
 
 /** All images named `quorate/…`, with the containers and snapshots based on them. Podman adds a registry to image names. */
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
-  type Labels = Readonly<Record<string, string>> | null;
   const [images, containers] = await Promise.all([
-    allImages<{ readonly Id: string; readonly RepoTags: readonly string[] | null; readonly Labels: Labels }>(api),
-    api.json<readonly { readonly ImageID: string; readonly Names: readonly string[]; readonly Labels: Labels }[]>({
-      method: 'GET',
-      path: '/containers/json',
-      query: { all: true },
-      what: 'list containers',
-    }),
+    allImages(api),
+    api.ask({ what: 'list containers' }, (docker) => docker.listContainers({ all: true })),
   ]);
   const bare = (id: string) => id.replace(/^sha256:/, '');
   const nodeImage = (tag: string | undefined) =>
@@ -181,13 +162,16 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
     .toSorted((a, b) => a.tag.localeCompare(b.tag, 'en'));
 }
 
-/** Reads JSON lines to the end. @throws LabError 'engine/refused' if a line reports an error, 'cancelled' */
+/**
+ * Reads JSON lines to the end. dockerode's `followProgress` would keep them all, and takes no signal.
+ * @throws LabError 'engine/refused' if a line reports an error, 'cancelled'
+ */
 async function follow(
-  stream: IncomingMessage,
+  stream: NodeJS.ReadableStream,
   signal: AbortSignal,
   onLine: (line: ProgressLine) => void,
 ): Promise<void> {
-  const stop = () => stream.destroy();
+  const stop = () => (stream as Readable).destroy();
   signal.addEventListener('abort', stop, { once: true });
   let rest = '';
   try {

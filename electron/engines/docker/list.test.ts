@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { DockerApi, EngineCall } from './api.ts';
+import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
+import type { EngineCall } from './api.ts';
 import { EngineTimeout } from './errors.ts';
 import { list } from './list.ts';
 import { label } from '../labels.ts';
@@ -11,7 +12,7 @@ it('lists a node as unreachable if Docker hangs for its container', async () => 
     const listed = { Id: 'hung', Names: ['/a-node-1'], Created: 5, Labels, NetworkSettings: { Networks: {} } };
     return path === '/containers/json' ? [listed] : [];
   };
-  expect(await list({ json } as unknown as DockerApi, 'docker')).toMatchObject({
+  expect(await list(scriptedDocker(json), 'docker')).toMatchObject({
     nodes: [{ name: 'a-node-1', lab: 'a', node: 'node-1', state: 'unreachable', createdAt: 5000 }],
     missing: [],
   });

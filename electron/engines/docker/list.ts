@@ -1,3 +1,4 @@
+import type { ContainerInfo, ContainerInspectInfo, NetworkInfo } from 'dockerode';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeState } from '../../../shared/model/lab.ts';
@@ -7,30 +8,13 @@ import { EngineTimeout } from './errors.ts';
 import { listNetworks } from './networks.ts';
 import { label } from '../labels.ts';
 
-/** Response to `GET /containers/{id}/json` (Engine API v1.41 ContainerInspect). */
-export interface ContainerAnswer {
-  readonly Id: string;
-  /** With a leading slash, e.g. `/microovn-1-node-1`. */
-  readonly Name: string;
-  readonly Created: string;
-  readonly State: {
-    readonly Status: string;
-    readonly ExitCode: number;
-    /** `0001-01-01T00:00:00Z` if it was never started. */
-    readonly StartedAt: string;
-    readonly FinishedAt: string;
-  };
-  readonly Config: { readonly Labels: Readonly<Record<string, string>> | null };
-  /** In bytes. */
-  readonly HostConfig: { readonly Memory: number };
-  readonly NetworkSettings: {
-    readonly Networks: Readonly<
-      Record<
-        string,
-        { readonly IPAddress: string; readonly IPAMConfig: { readonly IPv4Address?: string } | null } | undefined
-      >
-    > | null;
-  };
+/** What is read of a container. */
+interface ContainerAnswer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
+  /** The times are `0001-01-01T00:00:00Z` if it was never started. */
+  readonly State: Pick<ContainerInspectInfo['State'], 'Status' | 'ExitCode' | 'StartedAt' | 'FinishedAt'>;
+  readonly Config: Pick<ContainerInspectInfo['Config'], 'Labels'>;
+  readonly HostConfig: Pick<ContainerInspectInfo['HostConfig'], 'Memory'>;
+  readonly NetworkSettings: { readonly Networks: Record<string, Pick<NetworkInfo, 'IPAddress' | 'IPAMConfig'>> };
 }
 
 /** Nodes in any state and networks, of one lab or of all. An engine that fails is named in `missing`. */
@@ -44,27 +28,15 @@ export async function list(api: DockerApi, engine: string, lab?: string): Promis
   }
 }
 
-/** Part of an entry of `GET /containers/json` (Engine API v1.41 ContainerList). */
-interface ListedContainer extends Pick<ContainerAnswer, 'Id' | 'NetworkSettings'> {
-  readonly Names: readonly string[];
-  /** Seconds since 1970. */
-  readonly Created: number;
-  readonly Labels: ContainerAnswer['Config']['Labels'];
-}
-
 async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
-  const listed = await api.json<readonly ListedContainer[]>({
-    method: 'GET',
-    path: '/containers/json',
-    query: { all: true, filters: { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] } },
-    what: 'list nodes',
-  });
+  const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
+  const listed = await api.ask({ what: 'list nodes' }, (docker) => docker.listContainers({ all: true, filters }));
   const nodes = await Promise.all(listed.map((one) => inspectListed(api, one)));
   return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
 }
 
 /** Docker can hang for a single container. That node is unreachable then, and does not hide all others. */
-async function inspectListed(api: DockerApi, listed: ListedContainer): Promise<FoundNode | null> {
+async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<FoundNode | null> {
   try {
     return await inspectNode(api, listed.Id);
   } catch (error) {
@@ -83,9 +55,7 @@ async function inspectListed(api: DockerApi, listed: ListedContainer): Promise<F
 /** One node; null if it is gone or is not a node of Quorate. */
 export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode | null> {
   try {
-    return readNode(
-      await api.json<ContainerAnswer>({ method: 'GET', path: `/containers/${id}/json`, what: 'inspect the node' }),
-    );
+    return readNode(await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()));
   } catch (error) {
     if (error instanceof LabError && error.code === 'engine/not-found') return null;
     throw error;
@@ -113,7 +83,7 @@ function readNode(answer: ContainerAnswer): FoundNode | null {
     since: now === 'created' || now === 'running' || now === 'stopped' ? time(since[now]) : null,
     exitCode: now === 'stopped' ? answer.State.ExitCode : null,
     createdAt: time(answer.Created) ?? 0,
-    memoryMiB: Math.round(answer.HostConfig.Memory / (1024 * 1024)),
+    memoryMiB: Math.round((answer.HostConfig.Memory ?? 0) / (1024 * 1024)),
     labels,
     attached: networks
       .filter(([network]) => network !== 'none')

@@ -1,3 +1,4 @@
+import type { HostConfig } from 'dockerode';
 import type { Need } from '../engine.ts';
 
 /** What an engine grants a node for one need. */
@@ -58,7 +59,7 @@ const hostFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 
  * The part of `HostConfig` that results from the needs. Podman 4.3 ignores `ReadonlyPaths` and has its own options. It cannot make
  * /proc/sys writable and a part of it read-only, so there the folders of the host are hidden.
  */
-export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): object {
+export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): HostConfig {
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = combine(needs);
   const security = ['no-new-privileges', ...unconfined];
   return {

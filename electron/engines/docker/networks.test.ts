@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { DockerApi } from './api.ts';
 import { connect } from './networks.ts';
 
 /** A message of Docker 20.10. */
@@ -13,7 +13,7 @@ function refusing(detail: string, count: number) {
     asked++ < count
       ? Promise.reject(new LabError('engine/refused', 'The engine could not attach the node.', { detail }))
       : Promise.resolve({});
-  return { api: { json } as unknown as DockerApi, asked: () => asked };
+  return { api: scriptedDocker(json), asked: () => asked };
 }
 
 it('retries to attach a node while it still has a route to the network, and fails at any other error', async () => {

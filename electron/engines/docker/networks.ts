@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import type { NetworkInspectInfo } from 'dockerode';
 import type { LinkState } from '../../../shared/model/lab.ts';
 import type { FoundNetwork, NetworkSpec } from '../engine.ts';
 import type { DockerApi } from './api.ts';
@@ -7,15 +8,8 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { networkOptions } from './network-options.ts';
 import { label } from '../labels.ts';
 
-/** A network in the response to `GET /networks` (Engine API v1.41 NetworkList). */
-interface NetworkAnswer {
-  readonly Id: string;
-  readonly Name: string;
-  readonly Labels: Readonly<Record<string, string>> | null;
-  readonly IPAM: { readonly Config: readonly { readonly Subnet?: string }[] | null } | null;
-  /** Only for virtual machines. */
-  readonly Links?: readonly LinkState[];
-}
+/** Only networks of virtual machines have links. */
+type NetworkAnswer = NetworkInspectInfo & { readonly Links?: readonly LinkState[] };
 
 /** Milliseconds to wait until a duplicate network is removed by the process that created it. */
 const duplicateTimeout = 3_000;
@@ -34,10 +28,8 @@ export async function createNetwork(
   signal: AbortSignal,
 ): Promise<FoundNetwork> {
   const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
-  const answer = await api.json<{ readonly Id: string }>({
-    method: 'POST',
-    path: '/networks/create',
-    body: {
+  const answer = await api.ask({ what: `create the network ${spec.name}`, subnet: spec.subnet, signal }, (docker) =>
+    docker.createNetwork({
       Name: spec.name,
       // Without this, Docker 20.10 creates a second network with the same name.
       CheckDuplicate: true,
@@ -46,12 +38,9 @@ export async function createNetwork(
       IPAM: { Driver: 'default', Config: [{ Subnet: spec.subnet }] },
       Options: networkOptions(spec, kind),
       Labels: labels,
-    },
-    what: `create the network ${spec.name}`,
-    subnet: spec.subnet,
-    signal,
-  });
-  const made = { id: answer.Id, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
+    }),
+  );
+  const made = { id: answer.id, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
   await removeIfDuplicate(api, made);
   return made;
 }
@@ -104,12 +93,9 @@ export async function removeNetwork(api: DockerApi, name: string): Promise<void>
 
 async function remove(api: DockerApi, name: string): Promise<void> {
   try {
-    await api.json({
-      method: 'DELETE',
-      path: `/networks/${encodeURIComponent(name)}`,
-      what: `remove the network ${name}`,
-      accept: [404],
-    });
+    await api.ask({ what: `remove the network ${name}`, accept: [404] }, (docker) =>
+      docker.getNetwork(encodeURIComponent(name)).remove(),
+    );
   } catch (error) {
     // For a network with endpoints, Docker responds with 403 and Podman with 500.
     if (error instanceof LabError && /active endpoints|being used|in use/i.test(error.detail ?? '')) {
@@ -126,7 +112,7 @@ async function remove(api: DockerApi, name: string): Promise<void> {
 
 /** All subnets of all networks, IPv4 and IPv6. */
 export async function subnets(api: DockerApi): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
-  const networks = await api.json<NetworkAnswer[]>({ method: 'GET', path: '/networks', what: 'list networks' });
+  const networks = await api.ask({ what: 'list networks' }, (docker) => docker.listNetworks());
   return networks.flatMap((network) =>
     (network.IPAM?.Config ?? []).flatMap(({ Subnet: subnet }) =>
       subnet === undefined || subnet === '' ? [] : [{ subnet, name: network.Name }],
@@ -136,12 +122,10 @@ export async function subnets(api: DockerApi): Promise<readonly { readonly subne
 
 /** Networks with Quorate's label, sorted by name, of one lab or of all. */
 export async function listNetworks(api: DockerApi, lab?: string): Promise<readonly FoundNetwork[]> {
-  const networks = await api.json<NetworkAnswer[]>({
-    method: 'GET',
-    path: '/networks',
-    query: { filters: { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] } },
-    what: 'list networks',
-  });
+  const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
+  const networks: readonly NetworkAnswer[] = await api.ask({ what: 'list networks' }, (docker) =>
+    docker.listNetworks({ filters }),
+  );
   // Docker returns them in random order.
   return networks
     .map((network) => ({
@@ -162,12 +146,11 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
 export async function connect(api: DockerApi, id: string, network: string, address: string): Promise<void> {
   try {
     const attach = () =>
-      api.json({
-        method: 'POST',
-        path: `/networks/${encodeURIComponent(network)}/connect`,
-        body: { Container: id, EndpointConfig: { IPAMConfig: { IPv4Address: address } } },
-        what: `attach the node to ${network}`,
-      });
+      api.ask({ what: `attach the node to ${network}` }, (docker) =>
+        docker
+          .getNetwork(encodeURIComponent(network))
+          .connect({ Container: id, EndpointConfig: { IPAMConfig: { IPv4Address: address } } }),
+      );
     await retryWhile(/conflicts with existing route/i, routeTimeout, () => retryWhileAmbiguous(attach));
   } catch (error) {
     if (!hasDetail(error, /already exists in network|already (connected|attached)|is already/i)) throw error;
@@ -177,12 +160,9 @@ export async function connect(api: DockerApi, id: string, network: string, addre
 /** Detaches a node. Succeeds if it is not attached. */
 export async function disconnect(api: DockerApi, id: string, network: string): Promise<void> {
   try {
-    await api.json({
-      method: 'POST',
-      path: `/networks/${encodeURIComponent(network)}/disconnect`,
-      body: { Container: id, Force: false },
-      what: `detach the node from ${network}`,
-    });
+    await api.ask({ what: `detach the node from ${network}` }, (docker) =>
+      docker.getNetwork(encodeURIComponent(network)).disconnect({ Container: id, Force: false }),
+    );
   } catch (error) {
     if (!hasDetail(error, /is not connected to/i)) throw error;
   }

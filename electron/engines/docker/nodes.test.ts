@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import type { NodeSpec } from '../engine.ts';
-import type { DockerApi } from './api.ts';
 import { nodeBody, pause } from './nodes.ts';
 import { LabError } from '../../../shared/errors.ts';
 
@@ -64,7 +64,7 @@ it.each([
         throw new LabError('engine/refused', 'The engine did not pause the node.', { detail: words });
       return {};
     };
-    return { api: { json } as unknown as DockerApi, asked: () => asked };
+    return { api: scriptedDocker(json), asked: () => asked };
   };
   const twice = refusals(busy, 2);
   await pause(twice.api, 'x');

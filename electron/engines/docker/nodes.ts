@@ -1,3 +1,4 @@
+import type { ContainerCreateOptions } from 'dockerode';
 import type { NodeSpec } from '../engine.ts';
 import type { DockerApi } from './api.ts';
 import { limit, lockLimits, namesRoot, needsConfig } from './needs.ts';
@@ -10,10 +11,10 @@ import { LabError } from '../../../shared/errors.ts';
 
 /**
  * The body of `POST /containers/create` for a node: only the capabilities it needs, no new privileges, an init process that reaps zombies,
- * and limits on memory (without swap), processes, open files and log size. ovn-ctl trusts stale pid files, so `/run` is empty at each start.
+ * and limits on memory (without swap), processes, open files and log size. Start scripts trust stale pid files, so `/run` is empty at each start.
  * A limit of 0 is none.
  */
-export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): object {
+export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCreateOptions {
   const first = spec.networks[0];
   const memory = spec.memoryMiB * 1024 * 1024;
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
@@ -69,15 +70,10 @@ export async function createNode(
   let id: string | undefined;
   try {
     if (spec.snapshot !== undefined) await fillVolumes(api, spec, signal);
-    ({ Id: id } = await api.json<{ readonly Id: string }>({
-      method: 'POST',
-      path: '/containers/create',
-      query: { name: spec.name },
-      body: nodeBody({ ...spec, labels: { ...spec.labels, ...labels } }, kind),
-      what: `create the node ${spec.name}`,
-      timeout: 60_000,
-      signal,
-    }));
+    const body = nodeBody({ ...spec, labels: { ...spec.labels, ...labels } }, kind);
+    ({ id } = await api.ask({ what: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
+      docker.createContainer({ ...body, name: spec.name }),
+    ));
     // One at a time: API 1.41 accepts one network at creation, and Podman names several in random order.
     for (const network of spec.networks.slice(1)) await connect(api, id, network.name, network.address);
     return id;
@@ -92,21 +88,16 @@ export async function createNode(
 /** Succeeds if the node is already running. */
 export async function start(api: DockerApi, id: string): Promise<void> {
   await retryWhileAmbiguous(() =>
-    api.json({ method: 'POST', path: `/containers/${id}/start`, what: 'start the node', accept: [304] }),
+    api.ask({ what: 'start the node', accept: [304] }, (docker) => docker.getContainer(id).start()),
   );
 }
 
 /** SIGTERM, then SIGKILL after the grace period. Succeeds if the node is not running. */
 export async function stop(api: DockerApi, id: string, graceSeconds: number): Promise<void> {
   await evenIfPaused(api, id, () =>
-    api.json({
-      method: 'POST',
-      path: `/containers/${id}/stop`,
-      query: { t: graceSeconds },
-      what: 'stop the node',
-      accept: [304],
-      timeout: graceSeconds * 1000 + 30_000,
-    }),
+    api.ask({ what: 'stop the node', accept: [304], timeout: graceSeconds * 1000 + 30_000 }, (docker) =>
+      docker.getContainer(id).stop({ t: graceSeconds }),
+    ),
   );
 }
 
@@ -114,7 +105,7 @@ export async function stop(api: DockerApi, id: string, graceSeconds: number): Pr
 export async function kill(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
-      api.json({ method: 'POST', path: `/containers/${id}/kill`, query: { signal: 'SIGKILL' }, what: 'kill the node' }),
+      api.ask({ what: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal: 'SIGKILL' })),
     );
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'node/not-running')) throw error;
@@ -130,7 +121,7 @@ const cannotFreeze = /unable to freeze|waiting for the cgroup to freeze/i;
  * @throws LabError 'node/not-running'
  */
 export async function pause(api: DockerApi, id: string): Promise<void> {
-  const ask = () => api.json({ method: 'POST', path: `/containers/${id}/pause`, what: 'pause the node' });
+  const ask = () => api.ask({ what: 'pause the node' }, (docker) => docker.getContainer(id).pause());
   const again = async (left: number): Promise<unknown> => {
     try {
       return await ask();
@@ -146,7 +137,7 @@ export async function pause(api: DockerApi, id: string): Promise<void> {
 /** Succeeds if the node is already running. @throws LabError 'node/not-running' */
 export async function unpause(api: DockerApi, id: string): Promise<void> {
   await toState(api, id, 'running', () =>
-    api.json({ method: 'POST', path: `/containers/${id}/unpause`, what: 'resume the node' }),
+    api.ask({ what: 'resume the node' }, (docker) => docker.getContainer(id).unpause()),
   );
 }
 
@@ -165,10 +156,9 @@ export async function removeNode(
 
 /** Id of the saved disk that a restored node runs on; null for other nodes. */
 async function restoredDisk(api: DockerApi, id: string): Promise<string | null> {
-  const answer = await api.json<{
-    readonly Image?: string;
-    readonly Config?: { readonly Labels: Readonly<Record<string, string>> | null };
-  }>({ method: 'GET', path: `/containers/${id}/json`, what: 'inspect the node', accept: [404] });
+  const answer = await api.ask({ what: 'inspect the node', accept: [404] }, (docker) =>
+    docker.getContainer(id).inspect(),
+  );
   return answer.Config?.Labels?.[label.snapshot] === undefined ? null : (answer.Image ?? null);
 }
 
@@ -179,36 +169,21 @@ async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<
 async function removeContainer(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
-      api.json({
-        method: 'DELETE',
-        path: `/containers/${id}`,
-        query: { force: true, v: true },
-        what: 'remove the node',
-        accept: [404],
-        timeout: 60_000,
-      }),
+      api.ask({ what: 'remove the node', accept: [404], timeout: 60_000 }, (docker) =>
+        docker.getContainer(id).remove({ force: true, v: true }),
+      ),
     );
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'engine/conflict')) throw error;
     // Another process is removing it: wait until that is done.
-    await api.json({
-      method: 'POST',
-      path: `/containers/${id}/wait`,
-      query: { condition: 'removed' },
-      what: 'wait for the removal of the node',
-      accept: [404],
-      timeout: 60_000,
-    });
+    await api.ask({ what: 'wait for the removal of the node', accept: [404], timeout: 60_000 }, (docker) =>
+      docker.getContainer(id).wait({ condition: 'removed' }),
+    );
   }
 }
 
 async function engineState(api: DockerApi, id: string): Promise<string> {
-  const what = 'inspect the node';
-  const answer = await api.json<{ readonly State: { readonly Status: string } }>({
-    method: 'GET',
-    path: `/containers/${id}/json`,
-    what,
-  });
+  const answer = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect());
   return answer.State.Status;
 }
 

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import { deferred } from '../../lib/deferred.ts';
 import { Pauses } from './pauses.ts';
 
@@ -8,11 +9,11 @@ const running = { ...starting, Pid: 7 };
 
 /** A node with one command. Each look at the command uses up one of its states, except the last. */
 function nodeWith(states: object[], limits = {}): Pauses {
-  const json = <T>({ path }: { readonly path: string }) => {
-    if (path.startsWith('/containers')) return Promise.resolve({ ExecIDs: ['one'] } as T);
-    return Promise.resolve((states.length > 1 ? states.shift() : states[0]) as T);
+  const json = ({ path }: { readonly path: string }) => {
+    if (path.startsWith('/containers')) return Promise.resolve({ ExecIDs: ['one'] });
+    return Promise.resolve(states.length > 1 ? states.shift() : states[0]);
   };
-  return new Pauses({ json }, { all: 30_000, unstarted: 30_000, poll: 1, ...limits });
+  return new Pauses(scriptedDocker(json), { all: 30_000, unstarted: 30_000, poll: 1, ...limits });
 }
 
 it('pauses a node only after the command of another program has started', async () => {

@@ -5,13 +5,8 @@ import type { DockerApi } from './api.ts';
 /** Milliseconds. `unstarted`: after this long, a command that was created but not started counts as left behind by its client. */
 const usualLimits = { all: 30_000, unstarted: 500, poll: 10 };
 
-/** Part of the response to `GET /exec/{id}/json` (Engine API v1.41 ExecInspect). Empty if the command is gone. */
-interface ExecAnswer {
-  readonly Running?: boolean;
-  readonly ExitCode?: number | null;
-  /** 0 until runc has started the command. */
-  readonly Pid?: number;
-}
+/** A node or a command that is gone has no fields. */
+const reading = { what: 'pause the node', accept: [404] };
 
 /**
  * Keeps pauses apart from the starts of commands. If a node is paused during a start, `runc init` is frozen while `runc exec` waits for it.
@@ -22,7 +17,7 @@ export class Pauses {
   readonly #pauses = new Map<string, Promise<void>>();
 
   constructor(
-    private readonly api: Pick<DockerApi, 'json'>,
+    private readonly api: Pick<DockerApi, 'ask'>,
     private readonly limits = usualLimits,
   ) {}
 
@@ -54,7 +49,7 @@ export class Pauses {
     const started = new Set<string>();
     // The list is read last, so that other programs have no time to create and start a command before the pause.
     for (;;) {
-      const { ExecIDs: all } = await this.#read<{ readonly ExecIDs?: readonly string[] | null }>(`/containers/${id}`);
+      const { ExecIDs: all } = await this.api.ask(reading, (docker) => docker.getContainer(id).inspect());
       const others = (all ?? []).filter((exec) => !started.has(exec));
       if (others.length === 0) return;
       await Promise.all(others.map((exec) => this.#untilRunning(exec, deadline)));
@@ -65,7 +60,12 @@ export class Pauses {
   async #untilRunning(exec: string, deadline: number): Promise<void> {
     const leftBehindAt = Date.now() + this.limits.unstarted;
     while (Date.now() < deadline) {
-      const { Running: runs, ExitCode: code, Pid: pid } = await this.#read<ExecAnswer>(`/exec/${exec}`);
+      const {
+        Running: runs,
+        ExitCode: code,
+        Pid: pid,
+      } = await this.api.ask(reading, (docker) => docker.getExec(exec).inspect());
+      // Its process id is 0 until runc has started it.
       const isStarting = runs === true ? pid === 0 : code === null && Date.now() < leftBehindAt;
       if (!isStarting) return;
       await setTimeout(this.limits.poll);
@@ -75,9 +75,5 @@ export class Pauses {
       `The node was not paused, because commands were still being started in it after ${this.limits.all / 1000} s.`,
       { fix: 'Stop the programs that run `docker exec` on this node, then try again.' },
     );
-  }
-
-  #read<T>(path: string): Promise<T> {
-    return this.api.json<T>({ method: 'GET', path: `${path}/json`, what: 'pause the node', accept: [404] });
   }
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import { startSession } from './sessions.ts';
 
 let server: Server;
@@ -13,12 +14,13 @@ afterEach(() => server.close());
 
 it('ends the output of a command on a named pipe of Windows, where the engine never closes the connection', async () => {
   let isRunning = true;
-  const json = <T>({ path }: { readonly path: string }) =>
-    Promise.resolve((path.endsWith('/json') ? { Running: isRunning, ExitCode: 0 } : { Id: 'exec' }) as T);
+  const json = ({ path }: { readonly path: string }) =>
+    Promise.resolve(path.endsWith('/json') ? { Running: isRunning, ExitCode: 0 } : { Id: 'exec' });
+  const api = scriptedDocker(json);
   const accepted = once(server, 'connection') as Promise<[Socket]>;
   const hijack = () => Promise.resolve(connect((server.address() as AddressInfo).port, '127.0.0.1'));
   const options = { tty: true, stdin: false };
-  const { stream } = await startSession({ json, hijack, isPipe: true }, 'x', ['ls'], options);
+  const { stream } = await startSession({ ask: api.ask.bind(api), hijack, isPipe: true }, 'x', ['ls'], options);
   const [engine] = await accepted;
   let printed = '';
   stream.on('data', (bytes: Buffer) => {

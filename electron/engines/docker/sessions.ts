@@ -19,7 +19,7 @@ export const dockerSessions = (api: DockerApi, pauses: Pauses): NodeSessions => 
 const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 
 /** The part of the API that sessions need. */
-type SessionApi = Pick<DockerApi, 'json' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
+type SessionApi = Pick<DockerApi, 'ask' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
 
 /** Starts a command through the engine. @throws LabError 'node/not-running' when the node is stopped or paused */
 export async function startSession(
@@ -32,21 +32,18 @@ export async function startSession(
   const mark = randomUUID();
   const what = 'run a command in the node';
   const cancelling = signal === undefined ? {} : { signal };
-  const { Id: execId } = await api.json<{ readonly Id: string }>({
-    method: 'POST',
-    path: `/containers/${id}/exec`,
-    body: {
-      Cmd: command,
+  const { id: execId } = await api.ask({ what, ...cancelling }, (docker) =>
+    docker.getContainer(id).exec({
+      Cmd: [...command],
       Tty: tty,
       DetachKeys: detachKeys,
       AttachStdin: stdin,
       AttachStdout: true,
       AttachStderr: true,
       Env: Object.entries({ ...environment, [markName]: mark }).map(([name, value]) => `${name}=${value}`),
-    },
-    what,
-    ...cancelling,
-  });
+    }),
+  );
+  // dockerode's `start` would send its own option `hijack` to the engine.
   const stream = await api.hijack({
     method: 'POST',
     path: `/exec/${execId}/start`,
@@ -60,7 +57,7 @@ export async function startSession(
     stream,
     exitCode: () => exitCode(api, execId),
     resize: async (w, h) => {
-      await api.json({ method: 'POST', path: `/exec/${execId}/resize`, query: { w, h }, what: 'resize a terminal' });
+      await api.ask({ what: 'resize a terminal' }, (docker) => docker.getExec(execId).resize({ w, h }));
     },
   };
 }
@@ -81,13 +78,11 @@ async function endWithCommand(stream: Socket, ask: Session['exitCode']): Promise
 }
 
 async function exitCode(
-  api: Pick<SessionApi, 'json'>,
+  api: Pick<SessionApi, 'ask'>,
   execId: string,
 ): Promise<{ running: boolean; code: number | null }> {
-  const answer = await api.json<{ readonly Running: boolean; readonly ExitCode: number | null }>({
-    method: 'GET',
-    path: `/exec/${execId}/json`,
-    what: 'read the exit code of a command',
-  });
+  const answer = await api.ask({ what: 'read the exit code of a command' }, (docker) =>
+    docker.getExec(execId).inspect(),
+  );
   return { running: answer.Running, code: answer.Running ? null : answer.ExitCode };
 }

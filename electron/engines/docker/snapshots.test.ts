@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import type { DockerApi, EngineCall } from './api.ts';
 import { EngineTimeout } from './errors.ts';
 import { listSnapshots } from './snapshots.ts';
@@ -15,7 +16,7 @@ function engineThat(measures: (call: EngineCall) => object): DockerApi {
     if (call.path.endsWith('/history')) return [{ Size: 10 }];
     return [{ Id: 'disk', RepoTags: ['quorate-snapshot/a/node-1:first'], Labels: labels }];
   };
-  return { json } as unknown as DockerApi;
+  return scriptedDocker(json);
 }
 
 const unmeasured = [{ saved: [{ node: 'node-1', bytes: 10, unmeasured: true }] }];

@@ -1,9 +1,10 @@
+import type { ImageInfo, VolumeInspectInfo } from 'dockerode';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { copyVolume } from './copy-volume.ts';
 import { allImages } from './images.ts';
 import { volumeSizes } from './volume-sizes.ts';
-import { removeVolume, volumes, volumesOf } from './volumes.ts';
+import { createVolume, removeVolume, volumes, volumesOf } from './volumes.ts';
 import type { FoundSnapshot, NodeSpec, SnapshotId, SnapshotWork } from '../engine.ts';
 import { label } from '../labels.ts';
 import { recordVolume, savedImage, savedVolume, snapshotNote } from '../snapshot-names.ts';
@@ -17,17 +18,6 @@ import { recordVolume, savedImage, savedVolume, snapshotNote } from '../snapshot
 const commitTimeout = 120_000;
 
 const labelsOf = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
-
-interface VolumeAnswer {
-  readonly Name: string;
-  readonly Labels: Readonly<Record<string, string>> | null;
-}
-
-interface ImageAnswer {
-  readonly Id: string;
-  readonly RepoTags: readonly string[] | null;
-  readonly Labels: Readonly<Record<string, string>> | null;
-}
 
 /** @throws LabError 'engine/conflict' if the lab already has a snapshot with that name */
 export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record: string): Promise<void> {
@@ -55,9 +45,9 @@ async function imageOf(
   id: string,
   signal: AbortSignal,
 ): Promise<{ readonly node: string; readonly image: string }> {
-  const { Config: config } = await api.json<{
-    readonly Config: { readonly Image: string; readonly Labels: Readonly<Record<string, string>> | null };
-  }>({ method: 'GET', path: `/containers/${id}/json`, what: 'inspect the node', signal });
+  const { Config: config } = await api.ask({ what: 'inspect the node', signal }, (docker) =>
+    docker.getContainer(id).inspect(),
+  );
   return { node: config.Labels?.[label.node] ?? '', image: config.Labels?.[label.image] ?? config.Image };
 }
 
@@ -83,7 +73,7 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
         .map(([key, value]) => `LABEL ${key}="${value}"`)
         .join('\n'),
     },
-    // Podman refuses a call without a body.
+    // Podman refuses a call without a body, and dockerode's `commit` sends no empty one.
     body: {},
     what: `save the disk of ${node}`,
     timeout: commitTimeout,
@@ -96,7 +86,7 @@ export async function listSnapshots(
   { measure = false }: { readonly measure?: boolean } = {},
 ): Promise<readonly FoundSnapshot[]> {
   const { volumes: ownVolumes, images } = await partsOf(api, lab);
-  const isCopy = ({ Labels: labels }: VolumeAnswer) => labels?.[label.copyOf] !== undefined;
+  const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[label.copyOf] !== undefined;
   const sizes = measure && ownVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
   const snapshots = new Map(
     [...ownVolumes, ...images].map((part) => [JSON.stringify(snapshotOf(part)), snapshotOf(part)]),
@@ -139,27 +129,21 @@ export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', 
 async function partsOf(
   api: DockerApi,
   lab?: string,
-): Promise<{ readonly volumes: readonly VolumeAnswer[]; readonly images: readonly ImageAnswer[] }> {
+): Promise<{ readonly volumes: readonly VolumeInspectInfo[]; readonly images: readonly ImageInfo[] }> {
   const filters = { label: [lab === undefined ? label.snapshotOf : `${label.snapshotOf}=${lab}`] };
-  const query = { filters };
   const [{ Volumes: found }, images] = await Promise.all([
-    api.json<{ readonly Volumes: readonly VolumeAnswer[] | null }>({
-      method: 'GET',
-      path: '/volumes',
-      query,
-      what: 'list snapshots',
-    }),
-    allImages<ImageAnswer>(api, filters),
+    api.ask({ what: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
+    allImages(api, filters),
   ]);
   return { volumes: found ?? [], images: images.filter((image) => nodeOf(image) !== null) };
 }
 
-const snapshotOf = ({ Labels: labels }: Pick<VolumeAnswer, 'Labels'>): SnapshotId => ({
+const snapshotOf = ({ Labels: labels }: Pick<VolumeInspectInfo, 'Labels'>): SnapshotId => ({
   lab: labels?.[label.snapshotOf] ?? '',
   name: labels?.[label.snapshot] ?? '',
 });
 
-function isPart(part: Pick<VolumeAnswer, 'Labels'>, { lab, name }: SnapshotId): boolean {
+function isPart(part: Pick<VolumeInspectInfo, 'Labels'>, { lab, name }: SnapshotId): boolean {
   const of = snapshotOf(part);
   return of.lab === lab && of.name === name;
 }
@@ -179,12 +163,9 @@ export async function fillVolumes(
 ): Promise<void> {
   if (own.length === 0) return;
   const snapshot = { lab, name };
-  const { Config: config } = await api.json<{ readonly Config: Pick<ImageAnswer, 'Labels'> }>({
-    method: 'GET',
-    path: `/images/${savedImage(snapshot, node)}/json`,
-    what: 'inspect a saved disk',
-    signal,
-  });
+  const { Config: config } = await api.ask({ what: 'inspect a saved disk', signal }, (docker) =>
+    docker.getImage(savedImage(snapshot, node)).inspect(),
+  );
   // The original node image, since a container of the saved disk would inherit the labels of a node.
   const image = config.Labels?.[label.image] ?? '';
   const copies = own.map((volume) => ({ image, from: savedVolume(volume.name, snapshot), to: volume.name, snapshot }));
@@ -193,23 +174,19 @@ export async function fillVolumes(
 
 /** Removes the image of a saved disk if it has no name and no node runs on it. */
 export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise<void> {
-  const path = `/images/${imageId}`;
-  const image = await api.json<Partial<ImageAnswer>>({
-    method: 'GET',
-    path: `${path}/json`,
-    what: 'inspect a saved disk',
-    accept: [404],
-  });
+  const image = await api.ask({ what: 'inspect a saved disk', accept: [404] }, (docker) =>
+    docker.getImage(imageId).inspect(),
+  );
   if (image.Id === undefined || (image.RepoTags ?? []).length > 0) return;
   // 409: another node runs on it, or a later snapshot is based on it.
-  await api.json({ method: 'DELETE', path, what: 'remove a saved disk', accept: [404, 409] });
+  await api.ask({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(imageId).remove());
 }
 
 /** Removes the name of an image, even while a node runs on it. In Podman, a forced removal would also remove the node. */
 async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string): Promise<void> {
   const what = `remove ${tag}`;
   if (kind === 'docker')
-    await api.json({ method: 'DELETE', path: `/images/${tag}`, query: { force: true }, what, accept: [404] });
+    await api.ask({ what, accept: [404] }, (docker) => docker.getImage(tag).remove({ force: true }));
   else
     await api.json({
       method: 'POST',
@@ -219,27 +196,16 @@ async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string
     });
 }
 
-async function createVolume(api: DockerApi, name: string, labels: Readonly<Record<string, string>>): Promise<void> {
-  await api.json({
-    method: 'POST',
-    path: '/volumes/create',
-    body: { Name: name, Labels: labels },
-    what: `create the volume ${name}`,
-  });
-}
-
 /** The node whose disk is saved in an image; null if the image has no name any more. Podman adds a registry to image names. */
-function nodeOf({ RepoTags: tags }: ImageAnswer): string | null {
+function nodeOf({ RepoTags: tags }: ImageInfo): string | null {
   const named = (tags ?? []).map((tag) => /(?:^|\/)quorate-snapshot\/[^/]+\/([^/:]+):/.exec(tag)?.[1]);
   return named.find((node) => node !== undefined) ?? null;
 }
 
 /** Size of the top layer of an image: what the node changed on its disk. */
 async function ownBytes(api: DockerApi, id: string): Promise<number> {
-  const layers = await api.json<readonly { readonly Size: number }[]>({
-    method: 'GET',
-    path: `/images/${id}/history`,
-    what: 'measure a saved disk',
-  });
+  const layers: readonly { readonly Size: number }[] = await api.ask({ what: 'measure a saved disk' }, (docker) =>
+    docker.getImage(id).history(),
+  );
   return layers[0]?.Size ?? 0;
 }

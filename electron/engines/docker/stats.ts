@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
-/** Response to `GET /containers/{id}/stats` (Engine API v1.41 ContainerStats). Times in nanoseconds, memory in bytes. */
+/** The part of dockerode's `ContainerStats` that is read, as engines really send it. Times in nanoseconds, memory in bytes. */
 interface StatsAnswer {
   /** If the node is not running, this is in the year 1 (Docker), or all figures are missing (Podman). */
   readonly read?: string;
@@ -40,12 +40,9 @@ export class Stats {
   }
 
   private ask(id: string): Promise<StatsAnswer> {
-    return this.api.json<StatsAnswer>({
-      method: 'GET',
-      path: `/containers/${id}/stats`,
-      query: { stream: false, 'one-shot': true },
-      what: 'read the usage of the node',
-    });
+    return this.api.ask({ what: 'read the usage of the node' }, (docker) =>
+      docker.getContainer(id).stats({ stream: false, 'one-shot': true }),
+    );
   }
 }
 

@@ -12,6 +12,7 @@ interface UsageAnswer {
 
 /** Bytes by name of the volume. Lacks those that the engine did not measure in time: nothing depends on a size. */
 export async function volumeSizes(api: Pick<DockerApi, 'json'>): Promise<ReadonlyMap<string, number>> {
+  // dockerode's `df` cannot ask for volumes alone.
   const query = { type: 'volume' };
   const ask = () =>
     api.json<UsageAnswer>({ method: 'GET', path: '/system/df', query, what: 'measure the volumes', timeout });

@@ -7,27 +7,24 @@ import { LabError } from '../../../shared/errors.ts';
 
 /** Names of the volumes of a lab. */
 export async function volumes(api: DockerApi, lab: string): Promise<readonly string[]> {
-  const answer = await api.json<{ readonly Volumes: readonly { readonly Name: string }[] | null }>({
-    method: 'GET',
-    path: '/volumes',
-    query: { filters: { label: [`${label.lab}=${lab}`] } },
-    what: 'list volumes',
-  });
+  const filters = { label: [`${label.lab}=${lab}`] };
+  const answer = await api.ask({ what: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
   return (answer.Volumes ?? []).map(({ Name: name }) => name).toSorted(compareNames);
+}
+
+export async function createVolume(
+  api: DockerApi,
+  name: string,
+  labels: Readonly<Record<string, string>>,
+): Promise<void> {
+  await api.ask({ what: `create the volume ${name}` }, (docker) => docker.createVolume({ Name: name, Labels: labels }));
 }
 
 /** Succeeds if there is no such volume. */
 export async function removeVolume(api: DockerApi, name: string): Promise<void> {
-  const path = `/volumes/${encodeURIComponent(name)}`;
-  const remove = () =>
-    api.json({
-      method: 'DELETE',
-      path,
-      what: `remove the volume ${name}`,
-      // The data of LXD can have hundreds of thousands of files.
-      timeout: 300_000,
-      accept: [404],
-    });
+  // The data of a node can have hundreds of thousands of files.
+  const options = { what: `remove the volume ${name}`, timeout: 300_000, accept: [404] };
+  const remove = () => api.ask(options, (docker) => docker.getVolume(encodeURIComponent(name)).remove());
   try {
     await remove();
   } catch (error) {
@@ -42,23 +39,14 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
  * @returns how many there were
  */
 async function removeLeftovers(api: DockerApi, volume: string): Promise<number> {
-  const users = await api.json<
-    readonly { readonly Id: string; readonly Labels: Readonly<Record<string, string>> | null }[]
-  >({
-    method: 'GET',
-    path: '/containers/json',
-    query: { all: true, filters: { volume: [volume] } },
-    what: `list users of the volume ${volume}`,
-  });
+  const users = await api.ask({ what: `list users of the volume ${volume}` }, (docker) =>
+    docker.listContainers({ all: true, filters: { volume: [volume] } }),
+  );
   const leftovers = users.filter(({ Labels: of }) => of?.[label.snapshotOf] !== undefined && !of[label.lab]);
   const removals = leftovers.map(({ Id: id }) =>
-    api.json({
-      method: 'DELETE',
-      path: `/containers/${id}`,
-      query: { force: true },
-      accept: [404, 409],
-      what: 'remove a container that copied a volume',
-    }),
+    api.ask({ what: 'remove a container that copied a volume', accept: [404, 409] }, (docker) =>
+      docker.getContainer(id).remove({ force: true }),
+    ),
   );
   await Promise.all(removals);
   return leftovers.length;
@@ -91,12 +79,7 @@ export async function makeVolumes(
       }
       await removeVolume(api, name);
     }
-    await api.json({
-      method: 'POST',
-      path: '/volumes/create',
-      body: { Name: name, Labels: { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node } },
-      what: `create the volume ${name}`,
-    });
+    await createVolume(api, name, { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node });
     made.push(name);
   }
   return { made, labels: inherited };
@@ -113,13 +96,8 @@ export async function volumesOf(api: DockerApi, id: string): Promise<readonly st
 
 async function volumeLabels(api: DockerApi, name: string): Promise<Readonly<Record<string, string>> | null> {
   try {
-    const path = `/volumes/${encodeURIComponent(name)}`;
     const what = `inspect the volume ${name}`;
-    const answer = await api.json<{ readonly Labels: Readonly<Record<string, string>> | null }>({
-      method: 'GET',
-      path,
-      what,
-    });
+    const answer = await api.ask({ what }, (docker) => docker.getVolume(encodeURIComponent(name)).inspect());
     return answer.Labels ?? {};
   } catch (error) {
     if (error instanceof LabError && error.code === 'engine/not-found') return null;
