@@ -7,7 +7,7 @@ import type { Engine, FoundImage } from '../engines/engine.ts';
 import { ensureBaseImage, findBaseImage, suiteOf, type BaseImageOptions, type Suite } from './base-image.ts';
 import { withBuildFix } from './build-fix.ts';
 import { BuildOrder } from './build-order.ts';
-import { hashContext, packContext, readContext } from './context.ts';
+import { hashContext, packContext, readContext } from '../lib/build-context.ts';
 import { SharedWork } from '../lib/shared-work.ts';
 
 /** Tags of images that this class builds. */

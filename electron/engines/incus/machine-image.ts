@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
 import { allEnded } from '../../lib/all-ended.ts';
-import { hashContext, packContext, readContext } from '../../images/context.ts';
+import { hashContext, packContext, readContext } from '../../lib/build-context.ts';
 import { packageRoot } from '../../package-root.ts';
 import type { EngineImages, ImageFiles } from '../engine.ts';
 import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';

@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { firstTarFile } from '../lib/tar.ts';
-import { hashContext, packContext, readContext } from './context.ts';
+import { firstTarFile } from './tar.ts';
+import { hashContext, packContext, readContext } from './build-context.ts';
 
 describe('a build context', () => {
   let folder = '';

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
-import { packTar, type TarFile } from '../lib/tar.ts';
-import { suiteOf } from './base-image.ts';
+import { packTar, type TarFile } from './tar.ts';
+import { suiteOf } from '../images/base-image.ts';
 
 /** A build context from `resources/images/<name>/`, its files sorted by path. */
 export interface BuildContext {
