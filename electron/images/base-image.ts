@@ -1,19 +1,9 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Engine } from '../engines/engine.ts';
+import { suites, type Suite } from '../lib/debian-suites.ts';
 import { hasProgram, thisHost } from '../lib/host.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
-
-/** Debian releases for node images, preferred first. */
-const suites = ['trixie', 'bookworm'] as const;
-
-/** A release of Debian, `trixie` (13) or `bookworm` (12). */
-export type Suite = (typeof suites)[number];
-
-/** The suite with that name, or null if it is not one of those above. */
-export function suiteOf(name: string): Suite | null {
-  return suites.find((suite) => suite === name) ?? null;
-}
 
 export interface BaseImageOptions {
   readonly engine: Engine;

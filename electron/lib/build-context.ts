@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import { packTar, type TarFile } from './tar.ts';
-import { suiteOf } from '../images/base-image.ts';
+import { suiteOf } from './debian-suites.ts';
 
 /** A build context from `resources/images/<name>/`, its files sorted by path. */
 export interface BuildContext {

@@ -3,7 +3,6 @@ import type { Engine } from '../engines/engine.ts';
 import type { Images } from '../images/images.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import type { LiveRun } from './live-run.ts';
 
 /** The parts of the backend that a run uses. */
 export interface RunsDeps {
@@ -14,8 +13,6 @@ export interface RunsDeps {
   readonly recipes: ReadonlyMap<string, Recipe>;
   /** Stores the result of a drill in the drill history. */
   readonly saveDrill?: (drill: DrillView) => Promise<void>;
-  /** Gets each run before it starts, for the command history. */
-  readonly onRun?: (run: LiveRun) => void;
   /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. @returns a function that ends this */
   readonly holdTerminals?: (lab: string) => () => void;
   /** @returns the number of closed terminals */

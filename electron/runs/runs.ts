@@ -32,6 +32,12 @@ const remembered = 50;
 /** Makes the plan of a run. The dependencies have the engine of its lab. */
 type Prepare = (plans: Plans, deps: RunsDeps) => Promise<RunPlan>;
 
+export interface RunsParts extends Omit<RunsDeps, 'engine'> {
+  readonly engine: Engines;
+  /** Gets each run before it starts, for the command history. */
+  readonly onRun?: (run: LiveRun) => void;
+}
+
 /** Everything that changes a lab. A lab has one run at a time, which can be watched, cancelled, retried and undone. */
 export class Runs {
   readonly #runs = new Map<string, LiveRun>();
@@ -40,7 +46,7 @@ export class Runs {
   readonly #subnets: SubnetChoice;
   readonly #listeners = new Set<(runs: readonly RunView[]) => void>();
 
-  constructor(private readonly deps: Omit<RunsDeps, 'engine'> & { readonly engine: Engines }) {
+  constructor(private readonly deps: RunsParts) {
     this.#subnets = new SubnetChoice(deps.engine);
   }
 

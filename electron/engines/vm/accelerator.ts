@@ -1,17 +1,11 @@
 import { constants } from 'node:fs';
 import { access, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runKernel } from './run-kernel.ts';
+import { runKernel, type AcceleratorWords } from './run-kernel.ts';
 
 /** How this computer runs virtual machines. */
-export interface Accelerator {
+export interface Accelerator extends AcceleratorWords {
   readonly kind: 'kvm' | 'emulated';
-  /** Arguments of QEMU that choose it. */
-  readonly words: readonly string[];
-  /** Words for the kernel's command line. */
-  readonly kernelWords: string;
-  /** Argument of QEMU's `-cpu`. */
-  readonly cpu: string;
   /** MiB that QEMU itself uses for each machine. */
   readonly memoryMiB: number;
   /** How many times as long as in containers work can take. All limits are multiplied by this. */

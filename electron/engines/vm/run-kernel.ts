@@ -1,12 +1,21 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Accelerator } from './accelerator.ts';
+
+/** What selects KVM or emulation. */
+export interface AcceleratorWords {
+  /** Arguments of QEMU that choose it. */
+  readonly words: readonly string[];
+  /** Words for the kernel's command line. */
+  readonly kernelWords: string;
+  /** Argument of QEMU's `-cpu`. */
+  readonly cpu: string;
+}
 
 export interface KernelRun {
   /** Folder with the kernel. */
   readonly kit: string;
-  readonly accelerator: Pick<Accelerator, 'words' | 'kernelWords' | 'cpu'>;
+  readonly accelerator: AcceleratorWords;
   /** A word for the kernel's command line that tells `resources/vm/boot` what to do. */
   readonly task: string;
   /** Further arguments for QEMU. */

@@ -7,7 +7,7 @@ import type { RunView } from '../../../shared/model/run.ts';
 import { deferred } from '../../../electron/lib/deferred.ts';
 import type { ExecResult } from '../../../electron/engines/engine.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
-import { Runs } from '../../../electron/runs/runs.ts';
+import { Runs, type RunsParts } from '../../../electron/runs/runs.ts';
 import { toyRecipe } from './toy-recipe.ts';
 
 /** The runs of a backend with a fake engine and `toyRecipe`. Its lab is `a`. */
@@ -20,7 +20,7 @@ export class ToyRuns {
   closed = 0;
   /** The result of each command. They succeed by default. */
   answer: (words: string) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
-  onRun: NonNullable<RunsDeps['onRun']> = () => undefined;
+  onRun: NonNullable<RunsParts['onRun']> = () => undefined;
   runs: Runs;
 
   constructor() {
