@@ -8,7 +8,8 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { isIPv4 } from 'node:net';
-import { bitString, der, elementsOf, oid, sequence, tag, time, unsigned } from './der.ts';
+import { bitString, der, oid, sequence, tag, time, unsigned } from '../../../../../shared/der.ts';
+import { elementsOf } from './der-elements.ts';
 
 /** Distinguished name, in the order it is written, e.g. `[['O', 'MicroOVN'], ['CN', 'node-1']]`. */
 export type Name = readonly (readonly ['O' | 'OU' | 'CN', string])[];
@@ -60,7 +61,7 @@ export function issueCertificate(request: CertificateRequest): KeyPair {
   return { certificate: pem(whole), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
 
-function encodeName(name: Name): Buffer {
+function encodeName(name: Name): Uint8Array {
   return sequence(
     ...name.map(([kind, value]) =>
       der(tag.set, sequence(oid(attribute[kind]), der(tag.utf8, Buffer.from(value, 'utf8')))),
@@ -68,9 +69,9 @@ function encodeName(name: Name): Buffer {
   );
 }
 
-function extensions(request: CertificateRequest): readonly Buffer[] {
+function extensions(request: CertificateRequest): readonly Uint8Array[] {
   const critical = der(tag.boolean, Buffer.from([0xff]));
-  const make = (id: string, value: Buffer, isCritical: boolean) =>
+  const make = (id: string, value: Uint8Array, isCritical: boolean) =>
     sequence(oid(id), ...(isCritical ? [critical] : []), der(tag.octetString, value));
   const names = request.alternativeNames ?? [];
   const alternative = names.length === 0 ? [] : [make('2.5.29.17', sequence(...names.map(generalName)), false)];
@@ -90,12 +91,12 @@ function extensions(request: CertificateRequest): readonly Buffer[] {
   ];
 }
 
-function generalName(name: string): Buffer {
+function generalName(name: string): Uint8Array {
   if (isIPv4(name)) return der(tag.implicit(7), Buffer.from(name.split('.').map(Number)));
   return der(tag.implicit(2), Buffer.from(name, 'ascii'));
 }
 
-function signatureAlgorithm(key: KeyObject): { identifier: Buffer; digest: string | null } {
+function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: string | null } {
   switch (key.asymmetricKeyType) {
     case 'ec':
       return { identifier: sequence(oid('1.2.840.10045.4.3.3')), digest: 'sha384' };
@@ -109,7 +110,7 @@ function signatureAlgorithm(key: KeyObject): { identifier: Buffer; digest: strin
 }
 
 /** The encoded subject. The issuer name in a certificate must have exactly the same bytes. */
-function subjectOf(certificate: string): Buffer {
+function subjectOf(certificate: string): Uint8Array {
   const [outer] = elementsOf(new X509Certificate(certificate).raw);
   const [body] = elementsOf(outer?.contents ?? Buffer.alloc(0));
   const subject = elementsOf(body?.contents ?? Buffer.alloc(0))[5];
@@ -117,8 +118,11 @@ function subjectOf(certificate: string): Buffer {
   return subject.whole;
 }
 
-function pem(bytes: Buffer): string {
-  const lines = bytes.toString('base64').match(/.{1,64}/g) ?? [];
+function pem(bytes: Uint8Array): string {
+  const lines =
+    Buffer.from(bytes)
+      .toString('base64')
+      .match(/.{1,64}/g) ?? [];
   return ['-----BEGIN CERTIFICATE-----', ...lines, '-----END CERTIFICATE-----', ''].join('\n');
 }
 

@@ -8,5 +8,5 @@ test.each([
   [[0x00, 0x80], '02020080'],
   [[0x00, 0x00], '020100'],
 ])('an integer takes the fewest bytes that keep it positive: %j', (magnitude, hex) => {
-  expect(unsigned(Uint8Array.from(magnitude)).toString('hex')).toBe(hex);
+  expect(Buffer.from(unsigned(Uint8Array.from(magnitude))).toString('hex')).toBe(hex);
 });

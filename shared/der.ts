@@ -1,0 +1,72 @@
+/** Writes the parts of DER (ITU-T X.690) that X.509 certificates need. Node can make keys, but no certificates. */
+
+export const tag = {
+  boolean: 0x01,
+  integer: 0x02,
+  bitString: 0x03,
+  octetString: 0x04,
+  null: 0x05,
+  oid: 0x06,
+  utf8: 0x0c,
+  sequence: 0x30,
+  set: 0x31,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
+  /** Context-specific and constructed: `[n] EXPLICIT`. */
+  explicit: (n: number) => 0xa0 + n,
+  /** Context-specific and primitive: `[n] IMPLICIT` of a string. */
+  implicit: (n: number) => 0x80 + n,
+} as const;
+
+/** One element: tag, definite length, contents. */
+export function der(type: number, ...contents: readonly Uint8Array[]): Uint8Array {
+  const body = contents.flatMap((part) => [...part]);
+  return Uint8Array.from([type, ...lengthOf(body.length), ...body]);
+}
+
+function lengthOf(length: number): readonly number[] {
+  if (length < 0x80) return [length];
+  const bytes: number[] = [];
+  for (let rest = length; rest > 0; rest = Math.floor(rest / 256)) bytes.unshift(rest % 256);
+  return [0x80 + bytes.length, ...bytes];
+}
+
+export function sequence(...contents: readonly Uint8Array[]): Uint8Array {
+  return der(tag.sequence, ...contents);
+}
+
+/** @param dotted e.g. `2.5.4.3` */
+export function oid(dotted: string): Uint8Array {
+  const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
+  const bytes = [first * 40 + second];
+  for (const arc of rest) {
+    const groups = [arc % 128];
+    for (let high = Math.floor(arc / 128); high > 0; high = Math.floor(high / 128)) groups.unshift((high % 128) + 128);
+    bytes.push(...groups);
+  }
+  return der(tag.oid, Uint8Array.from(bytes));
+}
+
+/**
+ * @param magnitude unsigned, big-endian. Leading zeros are removed, because DER needs the shortest form, and
+ * OpenSSL rejects others
+ */
+export function unsigned(magnitude: Uint8Array): Uint8Array {
+  const first = magnitude.findIndex((byte) => byte !== 0);
+  const significant = first === -1 ? new Uint8Array(0) : magnitude.subarray(first);
+  // The first bit is the sign.
+  const isPadded = (significant[0] ?? 0x80) >= 0x80;
+  return der(tag.integer, new Uint8Array(isPadded ? 1 : 0), significant);
+}
+
+/** @param unused number of unused bits in the last byte */
+export function bitString(bytes: Uint8Array, unused = 0): Uint8Array {
+  return der(tag.bitString, Uint8Array.from([unused]), bytes);
+}
+
+/** RFC 5280 section 4.1.2.5: UTCTime up to 2049, GeneralizedTime after. */
+export function time(at: Date): Uint8Array {
+  const digits = at.toISOString().replace(/[-:T]|\.\d+/g, '');
+  const ascii = Uint8Array.from(digits, (digit) => digit.charCodeAt(0));
+  return at.getUTCFullYear() < 2050 ? der(tag.utcTime, ascii.subarray(2)) : der(tag.generalizedTime, ascii);
+}
