@@ -16,12 +16,12 @@ export class FollowUps {
     private readonly lab: string,
     /** Index of the first action to run. Earlier ones are skipped. */
     private readonly from: number,
-    before: Pick<FollowUpList, 'flows' | 'seq'>,
+    before: Pick<FollowUpList, 'actions' | 'seq'>,
     /** Plans an action from what exists now. */
     private readonly plan: (index: number) => Promise<readonly Step[]>,
   ) {
     const skipped = (state: FollowUpState) => (state === 'done' ? state : ('left' as const));
-    this.#states = before.flows.map(({ state }, index) => (index < from ? skipped(state) : 'todo'));
+    this.#states = before.actions.map(({ state }, index) => (index < from ? skipped(state) : 'todo'));
     this.#seq = before.seq;
   }
 

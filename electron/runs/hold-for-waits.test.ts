@@ -9,7 +9,7 @@ const wait: Step = { kind: 'wait', id: 'w', title: 'w', timeout: 1, unmet: () =>
 
 /** Whether the status sources are open: before the run, when each step starts, and after the run. */
 function openDuring(kind: 'deploy' | 'flow', ...steps: readonly Step[]): readonly boolean[] {
-  const flow = new ExecutionRecord(steps, dockerLines('docker'), 'a');
+  const record = new ExecutionRecord(steps, dockerLines('docker'), 'a');
   let isOpen = false;
   let changed: () => void = () => undefined;
   const watch = (onValue: (view: never) => void) => {
@@ -18,11 +18,11 @@ function openDuring(kind: 'deploy' | 'flow', ...steps: readonly Step[]): readonl
     return () => (changed = () => undefined);
   };
   const release = observeDuringRun(
-    { kind, lab: 'a', flow, watch },
+    { kind, lab: 'a', record, watch },
     { hold: () => ((isOpen = true), () => (isOpen = false)) },
   );
   const seen = [isOpen];
-  for (const step of flow.steps) {
+  for (const step of record.steps) {
     step.state = 'running';
     changed();
     seen.push(isOpen);

@@ -9,12 +9,12 @@ import type { LiveRun } from './live-run.ts';
  * @returns a function that ends this
  */
 export function observeDuringRun(
-  run: Pick<LiveRun, 'kind' | 'lab' | 'flow' | 'watch'>,
+  run: Pick<LiveRun, 'kind' | 'lab' | 'record' | 'watch'>,
   labs: Pick<Labs, 'hold'>,
 ): () => void {
   let release: (() => void) | null = null;
   const unwatch = run.watch(() => {
-    if (isWaitNear(run.flow.steps, run.kind === 'deploy' ? 0 : 1)) release ??= labs.hold(run.lab);
+    if (isWaitNear(run.record.steps, run.kind === 'deploy' ? 0 : 1)) release ??= labs.hold(run.lab);
   });
   return () => {
     unwatch();

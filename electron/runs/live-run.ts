@@ -17,7 +17,7 @@ export interface RunDeps extends ExecutionDeps {
 /** A run, also after it has ended. Pushes a new {@link RunView} after changes, at most one per turn of the event loop. */
 export class LiveRun {
   readonly startedAt = Date.now();
-  readonly flow: ExecutionRecord;
+  readonly record: ExecutionRecord;
   #steps: PlannedSteps;
   #state: RunState = 'running';
   #endedAt: number | null = null;
@@ -35,7 +35,7 @@ export class LiveRun {
     private plan: RunPlan,
     private readonly deps: RunDeps,
   ) {
-    this.flow = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
+    this.record = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
     this.#steps = this.#stepsOf(plan);
   }
 
@@ -88,7 +88,7 @@ export class LiveRun {
       await this.#steps.run(this.#abort.signal);
       while (this.plan.becomes !== undefined) {
         this.plan = await this.plan.becomes();
-        this.flow.replan(this.plan.steps);
+        this.record.replan(this.plan.steps);
         this.#steps = this.#stepsOf(this.plan);
         await this.#steps.run(this.#abort.signal);
       }
@@ -143,11 +143,11 @@ export class LiveRun {
     try {
       const begun = Date.now();
       const before = await takeInventory(this.deps.engine, this.lab);
-      const made = new Set(this.flow.steps.flatMap((step) => step.made));
+      const made = new Set(this.record.steps.flatMap((step) => step.made));
       this.#closedTerminals += this.plan.closeTerminals();
-      const failures = await undoExecution(this.flow, this.deps, () => this.#changed());
+      const failures = await undoExecution(this.record, this.deps, () => this.#changed());
       // A container that the undo has recreated could be the only one, and has no states of the actions after the deploy.
-      if (this.flow.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
+      if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
       // The others create nothing in the engine. Their steps show what was undone.
       if (this.kind !== 'flow' && this.kind !== 'drill' && this.kind !== 'take-snapshot')
@@ -163,7 +163,7 @@ export class LiveRun {
 
   /** Starts what a failed run has stopped. @returns the run's error, which also says if that has failed */
   async #goBack(error: LabError): Promise<LabError> {
-    const [failure] = await undoExecution(this.flow, this.deps, () => this.#changed(), 'at once').catch(
+    const [failure] = await undoExecution(this.record, this.deps, () => this.#changed(), 'at once').catch(
       (thrown: unknown) => [{ why: toWireError(thrown).message }],
     );
     if (failure === undefined) return error;
@@ -172,7 +172,7 @@ export class LiveRun {
   }
 
   #stepsOf(plan: RunPlan): PlannedSteps {
-    return new PlannedSteps(plan, this.flow, this.deps, {
+    return new PlannedSteps(plan, this.record, this.deps, {
       changed: () => this.#changed(),
       onStep: ({ step, state }) => this.#record('step', { step: step.id, state }),
     });
@@ -181,7 +181,7 @@ export class LiveRun {
   /** Compares what the engine has now. @param made names of what had to be removed; by default everything of the lab */
   async #takeReceipt(before: Inventory, begun: number, made?: ReadonlySet<string>): Promise<void> {
     const after = await takeInventory(this.deps.engine, this.lab);
-    const compared = compare(before, this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after, this.flow);
+    const compared = compare(before, this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after, this.record);
     const remained = compared.remained.filter(({ name }) => made === undefined || made.has(name));
     this.#closedTerminals += this.plan.closeTerminals();
     const kept = this.plan.keepsSnapshots ? after.snapshots : [];
@@ -203,7 +203,7 @@ export class LiveRun {
     this.#become(state);
     this.#record('end', {
       state,
-      ...(this.#error === null ? {} : { error: this.flow.secrets.mask(this.#error.message) }),
+      ...(this.#error === null ? {} : { error: this.record.secrets.mask(this.#error.message) }),
     });
   }
 
@@ -239,9 +239,9 @@ export class LiveRun {
   }
 
   #build(): RunView {
-    const { flow } = this;
+    const { record } = this;
     const made = (kind: 'nodes' | 'networks') =>
-      flow.steps.filter(({ step }) => step.kind === kind).reduce((sum, step) => sum + step.made.length, 0);
+      record.steps.filter(({ step }) => step.kind === kind).reduce((sum, step) => sum + step.made.length, 0);
     return {
       id: this.id,
       lab: this.lab,
@@ -250,8 +250,8 @@ export class LiveRun {
       state: this.#state,
       startedAt: this.startedAt,
       endedAt: this.#endedAt,
-      steps: flow.views(),
-      ...(this.#error === null ? {} : { error: flow.maskError(toWireError(this.#error)) }),
+      steps: record.views(),
+      ...(this.#error === null ? {} : { error: record.maskError(toWireError(this.#error)) }),
       made: { containers: made('nodes'), networks: made('networks') },
       ...(this.#receipt === null ? {} : { receipt: this.#receipt }),
       ...(this.plan.drill === undefined ? {} : { drill: this.plan.drill() }),

@@ -107,20 +107,20 @@ export class Plans {
 
   /** The actions after the deploy of a lab, with their states. */
   async followUps(lab: string): Promise<readonly FollowUp[]> {
-    return (await readFollowUps(this.deps, lab)).flows;
+    return (await readFollowUps(this.deps, lab)).actions;
   }
 
   #followUps(
     request: LabRequest,
     from: number,
-    before: Pick<FollowUpList, 'flows' | 'seq'>,
+    before: Pick<FollowUpList, 'actions' | 'seq'>,
   ): Pick<RunPlan, 'next' | 'nodesMade'> {
     const { name: lab, then = [] } = request;
     if (then.length === 0) return {};
     const plan = async (index: number) => {
-      const flow = then[index];
-      if (flow === undefined) throw new LabError('internal', `There is no action ${index}.`);
-      const steps = await this.#followUpSteps(request, flow, index);
+      const action = then[index];
+      if (action === undefined) throw new LabError('internal', `There is no action ${index}.`);
+      const steps = await this.#followUpSteps(request, action, index);
       return steps.map((step) => ({ ...step, id: `then-${index + 1}:${step.id}` }));
     };
     const next = new FollowUps(this.deps.engine, lab, from, before, plan);
@@ -128,12 +128,12 @@ export class Plans {
   }
 
   /** The steps of one action after the deploy. */
-  async #followUpSteps(request: LabRequest, flow: NextAction, index: number): Promise<readonly Step[]> {
+  async #followUpSteps(request: LabRequest, action: NextAction, index: number): Promise<readonly Step[]> {
     const { name: lab } = request;
-    if (flow.do === memberActions.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
-    if (flow.do === memberActions.remove.id && flow.on !== undefined)
-      return this.#removeSteps(lab, flow.on, flow.with['force'] === true);
-    return (await this.#actionPlan(lab, { flow: flow.do, node: flow.on, settings: flow.with })).steps;
+    if (action.do === memberActions.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
+    if (action.do === memberActions.remove.id && action.on !== undefined)
+      return this.#removeSteps(lab, action.on, action.with['force'] === true);
+    return (await this.#actionPlan(lab, { flow: action.do, node: action.on, settings: action.with })).steps;
   }
 
   async #addSteps(lab: string, node: string): Promise<readonly Step[]> {
@@ -210,8 +210,8 @@ export class Plans {
     asked: ActionInput,
     more: { readonly again?: true } = {},
   ): Promise<{ readonly title: string; readonly steps: readonly Step[] }> {
-    const { title, flow, node, settings } = await this.readAction(lab, asked);
-    return { title, steps: flow.plan({ ...(await this.#actionRequest(lab)), ...more, node, settings }) };
+    const { title, action, node, settings } = await this.readAction(lab, asked);
+    return { title, steps: action.plan({ ...(await this.#actionRequest(lab)), ...more, node, settings }) };
   }
 
   /** Everything that the plans of actions depend on, apart from the user's input. */
@@ -225,8 +225,8 @@ export class Plans {
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
     const present = await this.#actionRequest(lab);
     const on = node === null ? 'lab' : 'node';
-    const flows = present.recipe.actions.filter(({ info }) => info.on === on);
-    return flows.filter((flow) => isPossible(flow, { ...present, node })).map(({ info }) => info.id);
+    const actions = present.recipe.actions.filter(({ info }) => info.on === on);
+    return actions.filter((action) => isPossible(action, { ...present, node })).map(({ info }) => info.id);
   }
 
   /** Checks an action before the nodes are asked, which can take long if one does not respond. @throws LabError 'input/*' */
@@ -237,9 +237,9 @@ export class Plans {
     const there = await this.deps.labs.find(lab);
     const request = requestOf(lab, there);
     const read = readAction(recipeOf(this.deps.recipes, request.recipe), there, asked);
-    const { flow, node, settings } = read;
-    flow.check?.({ request, settings });
-    return { ...read, title: actionTitle(flow.info, node) };
+    const { action, node, settings } = read;
+    action.check?.({ request, settings });
+    return { ...read, title: actionTitle(action.info, node) };
   }
 
   /** Removes everything with the lab's label. */

@@ -12,10 +12,14 @@ export function readAction(
   recipe: Recipe,
   found: Found,
   asked: ActionInput,
-): { readonly flow: RecipeAction; readonly node: string | null; readonly settings: Readonly<Record<string, Setting>> } {
+): {
+  readonly action: RecipeAction;
+  readonly node: string | null;
+  readonly settings: Readonly<Record<string, Setting>>;
+} {
   const nodes = found.nodes.map(({ node }) => node);
   const { info, node, settings } = readRequestedAction(recipe.info, nodes, asked);
-  const flow = recipe.actions.find((one) => one.info.id === info.id);
-  if (flow === undefined) throw new LabError('internal', `${recipe.info.title} has no plan for ${info.id}.`);
-  return { flow, node, settings };
+  const action = recipe.actions.find((one) => one.info.id === info.id);
+  if (action === undefined) throw new LabError('internal', `${recipe.info.title} has no plan for ${info.id}.`);
+  return { action, node, settings };
 }

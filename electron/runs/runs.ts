@@ -187,7 +187,7 @@ export class Runs {
 
   /** One command of a step, with its secrets. @throws LabError 'input/unknown' */
   reveal(runId: string, step: string, command: number): { readonly line: string; readonly output: string } {
-    const record = this.#run(runId).flow.steps.find((one) => one.step.id === step)?.commands[command];
+    const record = this.#run(runId).record.steps.find((one) => one.step.id === step)?.commands[command];
     if (record === undefined) throw new LabError('input/unknown', `Step ${step} has no command ${command}.`);
     return { line: record.line, output: record.output };
   }

@@ -91,7 +91,10 @@ export class DockerApi {
     return use(new Client({ modem: { dial } } as Docker.DockerOptions));
   }
 
-  /** For requests that dockerode has no call for. The parsed response. An empty object if there is no JSON in it: on some calls Docker sends no body, and Podman sends `OK`. */
+  /**
+   * For requests that dockerode has no call for. An empty object if the response has no JSON: on some calls Docker
+   * sends no body, and Podman sends `OK`.
+   */
   async json<T>(call: EngineCall): Promise<T> {
     const answer = await this.#call(call, {});
     return (Buffer.isBuffer(answer) ? {} : answer) as T;

@@ -67,7 +67,7 @@ export async function forwardingNotes(filter: PacketFilter = thisMachine): Promi
   return [
     {
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
-      why: `${policy} OVN clusters form, but their tunnels carry no traffic. In LXD and Incus clusters, no second node can join.`,
+      why: `${policy} Tunnels between nodes carry no traffic, and in some clusters no second node can join.`,
       fix: accept('-i podman+ -o podman+'),
     },
   ];

@@ -75,7 +75,7 @@ function withNewRunc({ runtime }: EngineSetUp): readonly Lack[] {
   return [
     {
       abilities: ['net-settings'],
-      message: `Podman with runc ${major}.${minor} cannot start the nodes of LXD and Incus.`,
+      message: `Podman with runc ${major}.${minor} cannot start nodes that change their network settings.`,
       why: 'That runc fails if /proc/sys/kernel is hidden from a node. Install crun, and set `runtime = "crun"` in containers.conf.',
       fix: '',
     },
@@ -87,7 +87,7 @@ function withoutRoot({ title, rootless }: EngineSetUp): readonly Lack[] {
   return [
     {
       abilities: ['containers'],
-      message: `Rootless ${title} cannot run instances in the nodes of LXD and Incus (instances=true).`,
+      message: `Rootless ${title} cannot run instances inside nodes (instances=true).`,
       why: 'Instances need loop devices and user ids that only root can give them. Clusters without instances work.',
       fix: '',
     },

@@ -14,7 +14,7 @@ export async function selinuxNotes(
   return [
     {
       message: 'SELinux does not let nodes use network devices.',
-      why: 'Open vSwitch needs /dev/net/tun, so the nodes of OVN labs have no chassis.',
+      why: 'The virtual switch in a node needs /dev/net/tun. Without it, the node has no chassis and no tunnels.',
       fix: `sudo setsebool -P ${setting}=true`,
     },
   ];

@@ -29,7 +29,7 @@ export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: Liv
   };
   run.watch((view) => {
     if (view.kind === 'destroy' && view.state === 'done') return history.forget(view.lab, () => Promise.resolve(true));
-    const together = run.flow.steps.filter(({ step }) => timedAsOne.includes(step.kind)).map(({ step }) => step.id);
+    const together = run.record.steps.filter(({ step }) => timedAsOne.includes(step.kind)).map(({ step }) => step.id);
     history.keep(view.lab, entryOf(view, together));
     if (view.state === 'undone') history.forget(view.lab, isGone);
   });

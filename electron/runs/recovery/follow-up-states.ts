@@ -25,7 +25,7 @@ type StoredStates = v.InferOutput<typeof schema>;
 /** The actions after the deploy of a lab, with their states. */
 export interface FollowUpList {
   readonly request: LabRequest;
-  readonly flows: readonly FollowUp[];
+  readonly actions: readonly FollowUp[];
   /** Of the latest change. */
   readonly seq: number;
 }
@@ -43,24 +43,24 @@ export async function readFollowUps(
 ): Promise<FollowUpList> {
   const found = await labs.find(lab);
   const request = requestOf(lab, found);
-  const { then: flows = [] } = request;
-  if (flows.length === 0) return { request, flows: [], seq: 0 };
+  const { then: actions = [] } = request;
+  if (actions.length === 0) return { request, actions: [], seq: 0 };
   const recipe = recipes.get(request.recipe);
   const stored = await readStates(engine, found);
   const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
   const known = recipe === undefined ? [] : actionsToFollow(recipe.info);
-  const states = flows.map((flow, index) => ({
-    ...flow,
-    title: known.find(({ id }) => id === flow.do)?.title ?? flow.do,
+  const states = actions.map((action, index) => ({
+    ...action,
+    title: known.find(({ id }) => id === action.do)?.title ?? action.do,
     state: stored?.states[index] ?? (isUnknown ? 'unknown' : 'todo'),
   }));
-  return { request, flows: states, seq: stored?.seq ?? 0 };
+  return { request, actions: states, seq: stored?.seq ?? 0 };
 }
 
 /** The actions of a lab that does not exist yet. */
 export function newFollowUps(request: LabRequest): FollowUpList {
-  const flows = (request.then ?? []).map((flow) => ({ ...flow, title: flow.do, state: 'todo' as const }));
-  return { request, flows, seq: 0 };
+  const actions = (request.then ?? []).map((action) => ({ ...action, title: action.do, state: 'todo' as const }));
+  return { request, actions, seq: 0 };
 }
 
 /** Stores the states on every node of a lab. @throws LabError if this fails on all nodes */
@@ -137,9 +137,9 @@ async function couldHaveStarted(
  * @throws LabError 'input/invalid' with field `from` if there is no such action, or if the user must choose one because an action was
  * interrupted or the states are unknown
  */
-export function firstToRun({ request, flows }: FollowUpList, from: number | undefined): number {
+export function firstToRun({ request, actions }: FollowUpList, from: number | undefined): number {
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'from', fix });
-  const count = flows.length;
+  const count = actions.length;
   const finish = (at: number) => quoted(request.name, { do: 'finish', from: at });
   if (from !== undefined) {
     if (from >= 1 && from <= count + 1) return from - 1;
@@ -147,19 +147,19 @@ export function firstToRun({ request, flows }: FollowUpList, from: number | unde
       ? refuse(`${request.name} has no actions after the deploy.`, 'Leave out `--from`.')
       : refuse(`There is no action ${from}.`, `Use 1 to ${count}, or ${count + 1} to skip all.`);
   }
-  const begun = flows.findIndex(({ state }) => state === 'begun');
+  const begun = actions.findIndex(({ state }) => state === 'begun');
   if (begun >= 0) {
     throw refuse(
-      `"${flows[begun]?.title}" was interrupted. It is unknown how much of it was done.`,
+      `"${actions[begun]?.title}" was interrupted. It is unknown how much of it was done.`,
       `To repeat it: ${finish(begun + 1)}. To skip it: ${finish(begun + 2)}`,
     );
   }
-  if (flows.some(({ state }) => state === 'unknown')) {
+  if (actions.some(({ state }) => state === 'unknown')) {
     throw refuse(
-      `It is unknown which actions ran after the deploy: ${flows.map(({ title }) => title).join(', ')}.`,
+      `It is unknown which actions ran after the deploy: ${actions.map(({ title }) => title).join(', ')}.`,
       `Choose where to continue, from 1 to ${count}, e.g. ${finish(1)}. To skip all: ${finish(count + 1)}`,
     );
   }
-  const next = flows.findIndex(({ state }) => state === 'todo');
+  const next = actions.findIndex(({ state }) => state === 'todo');
   return next < 0 ? count : next;
 }

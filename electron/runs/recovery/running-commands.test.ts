@@ -104,7 +104,7 @@ const changes = {
   'finishing a lab': () => runs.finish('a'),
   'adding a node': () => runs.addMember('a'),
   'removing a node': () => runs.removeMember('a', 'node-2', false),
-  'a flow': () => runs.flow('a', { flow: 'flow' }),
+  'an action': () => runs.flow('a', { flow: 'flow' }),
 } as const;
 
 describe.each(Object.entries(changes))('%s', (_what, change) => {

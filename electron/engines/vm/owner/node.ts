@@ -1,4 +1,5 @@
 import { readFile, rm, stat } from 'node:fs/promises';
+import pLimit from 'p-limit';
 import { macOf } from '../../../../shared/network/mac-address.ts';
 import { label } from '../../labels.ts';
 import { withWaitingClock, type Accelerator } from '../accelerator.ts';
@@ -14,7 +15,6 @@ import { loadMemory } from './memory-file.ts';
 import type { Networks } from './networks.ts';
 import { Refusal } from './refusal.ts';
 import type { StoredNode } from './stored-node.ts';
-import { Turns } from './turns.ts';
 import { volumeDisk } from './volumes.ts';
 
 export interface NodeDeps {
@@ -34,8 +34,8 @@ export class Node {
   /** Resolves when the end of the last machine is recorded. */
   #end: Promise<void> = Promise.resolve();
   /** Starting, stopping and saving exclude each other. */
-  readonly turns = new Turns();
-  readonly #writes = new Turns();
+  readonly inTurn = pLimit(1);
+  readonly #writes = pLimit(1);
 
   constructor(
     private readonly deps: NodeDeps,
@@ -91,7 +91,7 @@ export class Node {
 
   /** Resolves when its agent responds. @returns false if it runs already */
   start(): Promise<boolean> {
-    return this.turns.take(async () => {
+    return this.inTurn(async () => {
       if (this.#machine !== null) return false;
       for (const { network } of this.description.interfaces) this.deps.networks.need(network);
       const resumes = await exists(`${this.folder}/${machineFiles.memory}`);
@@ -113,7 +113,7 @@ export class Node {
 
   /** Asks the first program to end, and cuts the power after the grace period. */
   async stop(graceSeconds: number): Promise<void> {
-    await this.turns.take(async () => {
+    await this.inTurn(async () => {
       const machine = this.#machine;
       if (machine === null) return;
       if (this.#isPaused) await this.unpause();
@@ -186,7 +186,7 @@ export class Node {
   /** Ends its machine and removes its folder. */
   async remove(): Promise<void> {
     await this.kill();
-    await this.turns.take(async () => {
+    await this.inTurn(async () => {
       await killMachine(this.id);
       await rm(this.folder, { recursive: true, force: true });
     });
@@ -265,7 +265,7 @@ export class Node {
 
   async #store(change: Partial<StoredNode>): Promise<void> {
     this.description = { ...this.description, ...change };
-    await this.#writes.take(() => writeJson(`${this.folder}/node.json`, this.description));
+    await this.#writes(() => writeJson(`${this.folder}/node.json`, this.description));
   }
 
   async #disks(): Promise<MachineDisks> {

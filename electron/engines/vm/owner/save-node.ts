@@ -23,7 +23,7 @@ interface SavedDisk {
  * have so far are not written any more.
  */
 export function saveNode(node: Node, to: string): Promise<void> {
-  return node.turns.take(async () => {
+  return node.inTurn(async () => {
     await shareFiles(`${node.folder}/kit`, `${to}/${savedFiles.kit}`);
     const volumes = node.stored.volumes.map(({ name }, index) => ({
       name: volumeSerial(index),

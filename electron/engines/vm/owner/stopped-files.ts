@@ -54,7 +54,7 @@ class Visit {
           await rm(copiesFolder(node), { recursive: true, force: true });
         }
       };
-      void node.turns.take(visit);
+      void node.inTurn(visit);
     });
   }
 
