@@ -5,7 +5,7 @@ import tests from '../playwright.config.ts';
 export default defineConfig({
   outputDir: '../output/pictures',
   timeout: 600_000,
-  expect: { timeout: 60_000 },
+  expect: { timeout: 120_000 },
   reporter: 'list',
-  use: { ...tests.use, trace: 'off', colorScheme: 'light', locale: 'en-GB', timezoneId: 'UTC' },
+  use: { ...tests.use, actionTimeout: 120_000, trace: 'off', colorScheme: 'light', locale: 'en-GB', timezoneId: 'UTC' },
 });
