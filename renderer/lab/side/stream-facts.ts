@@ -39,5 +39,9 @@ export function streamFacts(stream: Stream, isPast: boolean): readonly Fact[] {
 
 function modeOf({ database, replica: { node }, sync }: Stream, mode: string): string {
   if (sync.synchronous !== true) return `${mode}: ${words.commits.not(node)}`;
-  return `${mode}: ${(database.commitsNeed?.includes(node) === true ? words.commits.needed : words.commits.group)(node)}`;
+  const isAlone = !database.replicas.some(
+    (one) => one.node !== node && one.sync?.node === sync.node && one.sync.synchronous === true,
+  );
+  const isNeeded = isAlone || database.commitsNeed?.includes(node) === true;
+  return `${mode}: ${(isNeeded ? words.commits.needed : words.commits.group)(node)}`;
 }

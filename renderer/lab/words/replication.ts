@@ -31,7 +31,7 @@ export const replicationWords = {
     mode: 'Mode',
     commits: {
       needed: (node: string) => `commits wait for ${node}`,
-      group: (node: string) => `commits wait for ${node} or another synchronous copy`,
+      group: (node: string) => `${node} is one of the copies that confirm commits`,
       not: (node: string) => `commits do not wait for ${node}`,
     },
     replay: 'Replay',

@@ -7,13 +7,16 @@ export function readEntities(all: readonly ServerFacts[]): EntitiesView {
   const rank = ({ answers, report }: ServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
   const [best] = known.toSorted((a, b) => rank(b) - rank(a));
   const report = best?.report ?? null;
-  const on = known
-    .filter(({ answers, report: own }) => answers && own?.system === report?.system)
-    .map(({ node }) => ({ node: node.name, state: null }));
+  // A standby that is behind, or on the other side of a split, may lack an object.
+  const holders = (kind: string, name: string) =>
+    known
+      .filter(({ answers, report: own }) => answers && own?.system === report?.system)
+      .filter(({ report: own }) => (kind === 'role' ? own?.roles : own?.databases)?.some((one) => one.name === name))
+      .map(({ node }) => ({ node: node.name, state: null }));
   const entity = (kind: string, name: string, label: string, value: string): EntityView => ({
     kind,
     name,
-    on,
+    on: holders(kind, name),
     state: null,
     pending: false,
     facts: [{ label, value }],

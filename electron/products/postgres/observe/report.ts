@@ -33,7 +33,8 @@ export const reportQuery = `SELECT json_build_object(
   'databases', (SELECT coalesce(json_agg(json_build_object('name', datname, 'owner', pg_get_userbyid(datdba)) ORDER BY datname), '[]')
     FROM pg_database WHERE NOT datistemplate),
   'standbys', (SELECT coalesce(json_agg(s), '[]') FROM (SELECT host(client_addr) AS address, application_name AS name, state,
-    sync_state AS sync, pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, replay_lsn) AS bytes,
+    sync_state AS sync, pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery()
+      THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_lsn() END, replay_lsn) AS bytes,
     CASE WHEN NOT pg_is_in_recovery() THEN nullif(flush_lsn, pg_current_wal_flush_lsn()) END AS "behindAt",
     json_build_object('Sent', sent_lsn, 'Written', write_lsn, 'Flushed', flush_lsn, 'Replayed', replay_lsn) AS stages,
     extract(epoch FROM replay_lag) AS seconds FROM pg_stat_replication) s)

@@ -75,8 +75,7 @@
     color: var(--warn);
     font-weight: var(--strong);
   }
-  .link:hover b,
-  .link[aria-pressed='true'] b {
+  .link:hover b {
     text-decoration: underline;
   }
   .link[aria-pressed='true'] {
