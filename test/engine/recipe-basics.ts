@@ -16,7 +16,7 @@ export function basics(lab: RecipeLab): void {
 
   it('has no more privileges than it needs', () => expectPrivileges(lab.exec, 'node-1', suite.capabilities));
 
-  it('has lines in its logs', () => expectLogs(lab.open, ['watchdog']));
+  it('has lines in its logs', () => expectLogs(lab.open, ['watchdog', 'haproxy']));
 
   it('goes back to a snapshot, on every node', async () => {
     const { runs, done } = lab.open;

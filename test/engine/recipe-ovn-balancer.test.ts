@@ -6,6 +6,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { lapOf } from '../../shared/model/drill.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { runDrillWithWitness } from './drill-beside.ts';
+import { expectLogs } from './expect-logs.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
 
@@ -79,6 +80,8 @@ it('deploys in one run, and accepts writes through the balancer', async () => {
   expect(view.entities?.entities.some(({ kind }) => kind === 'address')).toBe(false);
   // It takes 15 s on an idle machine. Each step has its own time limit.
 }, 300_000);
+
+it('has lines in its logs, also those of HAProxy', () => expectLogs(open, ['watchdog']));
 
 it('has a balancer without privileges', async () => {
   const processes = await open.exec('balancer', 'sh', '-c', 'cat /proc/[0-9]*/status');

@@ -8,7 +8,7 @@ const libqb = (level: RegExp): LogFormat => ({
   levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', crit: 'error', alert: 'error' },
 });
 
-/** The logs of the members. HAProxy writes no file: its log is the output of its container. */
+/** The logs of the members, and that of the load balancer. */
 export const logs: readonly LogFile[] = [
   // `node-1 pacemaker-controld [123] (do_state_transition) notice: …`
   { name: 'pacemaker', path: '/var/log/pacemaker/pacemaker.log', format: libqb(/\s([a-z]+): /) },
@@ -21,4 +21,10 @@ export const logs: readonly LogFile[] = [
     format: { time: /^\w{3} (\w{3} [ \d]\d [\d:]+) \d{4}: /, level: /(reset)$/, levels: { reset: 'warning' } },
   },
   ...ovnLogs,
+  // `2026-12-26T03:10:36.61400 [WARNING]  (12) : Server nb/node-2 is DOWN, …`
+  {
+    name: 'haproxy',
+    path: '/var/log/haproxy/current',
+    format: { time: /^([\dT:.-]+) /, level: /^\[(\w+)\]/, levels: { warning: 'warning', alert: 'error' } },
+  },
 ];
