@@ -37,6 +37,8 @@ export interface Row {
   readonly id: string | null;
   readonly icon: IconName;
   readonly name: string;
+  /** Shown if there is no room for `name`. */
+  readonly shortName?: string;
   readonly address: string;
   readonly status: Status;
   readonly step: Step | null;
@@ -169,7 +171,7 @@ function ruleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch):
     hop.state === 'dropped'
       ? summary('dropped', words.droppedBy(name), status)
       : summary('allowed', words.allowedBy(name), status);
-  return [{ ...row, step: hop }];
+  return [{ ...row, shortName: name, step: hop }];
 }
 
 function portRows(context: Context, all: readonly OwnedPort[]): readonly Row[] {

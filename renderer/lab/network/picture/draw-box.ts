@@ -149,6 +149,7 @@ function drawRows({ kind, rows }: Box, bounds: Rect, scale: number): readonly (T
     // The name of the ACL that has decided is more important than the number of ACLs.
     const isAlone = id === null && step !== null && widthOf(name, font) > beside;
     const ownRoom = id !== null ? nameRoom : isAlone ? end - at.text : beside;
+    const title = widthOf(name, font) > ownRoom ? (row.shortName ?? name) : name;
     const ink = lit ?? (id === null || status.tone === 'idle' ? 'ink-2' : 'ink');
     const ground = area(inset(place, 3, 1), 4, `${lit ?? 'accent'}-soft`);
     const addressAt = { x: at.text + nameRoom + gap, y };
@@ -161,7 +162,7 @@ function drawRows({ kind, rows }: Box, bounds: Rect, scale: number): readonly (T
         at.size,
         lit ?? inks[row.icon === 'fault' ? 'fault' : 'idle'],
       ),
-      label(shortened(name, font, ownRoom), { x: at.text, y }, font, ink),
+      label(shortened(title, font, ownRoom), { x: at.text, y }, font, ink),
       ...(hasAddresses ? [label(shortened(address, mono, room - gap - nameRoom), addressAt, mono, 'ink-3')] : []),
       label(isAlone ? '' : statusOf(row), { x: end, y }, plain, inks[status.tone], 'end'),
     ].filter(({ text }) => text !== '');

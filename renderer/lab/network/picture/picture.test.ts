@@ -2,9 +2,10 @@ import { DOMParser, onWarningStopParsing } from '@xmldom/xmldom';
 import Elk from 'elkjs/lib/elk.bundled.js';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { projectsOf, routerPort, special, switchOf } from '../../../../test/fakes/shared/networks.ts';
+import { aclOf, networkOf, projectsOf, routerPort, special, switchOf } from '../../../../test/fakes/shared/networks.ts';
 import { dotOf, graphOf, mermaidOf } from '../../../../shared/network/graph-text.ts';
 import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
+import type { Trace } from '../../../../shared/network/trace.ts';
 import { indexed } from '../objects.ts';
 import { diagramOf, mostRows, type Interest } from './diagram.ts';
 import { around, placedOf, scales } from './figures.ts';
@@ -18,8 +19,8 @@ const elk = new Elk();
 const seeded = { seed: 26, numRuns: 50 };
 const nothing: Interest = { trace: null, found: [], selected: null };
 
-async function pictureOf(network: LogicalNetwork): Promise<Picture> {
-  const diagram = diagramOf(indexed(network), nothing);
+async function pictureOf(network: LogicalNetwork, interest = nothing): Promise<Picture> {
+  const diagram = diagramOf(indexed(network), interest);
   const plan = planOf(diagram);
   return { diagram, layout: layoutOf(plan, await elk.layout(structuredClone(plan.graph))) };
 }
@@ -208,4 +209,14 @@ it('many lines of one box share a bus, which is drawn once and has no gaps', asy
   expect(new Set(drawn.map(({ x }) => x)).size).toBe(1);
   expect(corners).toBeGreaterThanOrEqual(0);
   expect(corners).toBeLessThanOrEqual(bend * courses.length);
+});
+
+it('the ACL that drops a packet keeps its whole name when the picture is zoomed out', async () => {
+  const acl = aclOf('db-default', 1001, 'drop');
+  const network = networkOf({ switches: [switchOf('db', [], { acls: [acl.id] })], acls: [acl] });
+  const trace = { hops: [{ id: 'ls db', state: 'dropped', matched: [acl.id] }] } as unknown as Trace;
+  const [box] = placedOf(await pictureOf(network, { ...nothing, trace }));
+  const texts = (scale: number) => box?.draw(scale).shapes.map(({ text }) => text);
+  expect(texts(1)).toContain('Dropped by db-default');
+  expect(texts(1.6)).toContain('db-default');
 });
