@@ -53,7 +53,7 @@ for (const nodes of [3, 9]) {
     await page.keyboard.press('Tab');
     await expect(chips.first()).toBeFocused();
     await page.keyboard.press('End');
-    await expect(side(page).getByRole('heading', { level: 2 })).toHaveText('lxdbr0');
+    await expect(side(page).getByRole('heading', { level: 2 })).toHaveText(await chips.last().locator('b').innerText());
     await page.keyboard.press('ArrowLeft');
     await page.keyboard.press('ArrowUp');
     await expect(chips.nth(59)).toBeFocused();

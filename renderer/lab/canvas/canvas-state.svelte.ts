@@ -14,8 +14,6 @@ import { busNetworks } from './wires.ts';
 
 /** The objects below the nodes, with their edges in world units. */
 export interface PlacedBoard extends Board {
-  /** Whether each stack is under its node. */
-  readonly isAligned: boolean;
   readonly left: number;
   readonly width: number;
   readonly bottom: number;
@@ -103,13 +101,13 @@ export class CanvasState {
     const board = boardOf(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], isAligned);
     const zoom = Math.min(1, this.#usable.width / bounds.width, this.#usable.height / bounds.height);
     const width = isAligned ? (columns - 1) * pitch.width + box.width : this.#usable.width / zoom - 2 * sideMargin;
-    const needed = heightOf(board, { stack: (isAligned ? box.width : width) * zoom, all: width * zoom });
+    const needed = heightOf(board, { stack: box.width * zoom, all: width * zoom });
     const wanted = this.floor + (needed + 8 + box.height / 2) / zoom - box.height / 2;
     const bottom = Math.max(
       bounds.y + bounds.height - margin.belowLogical,
       Math.min(wanted, bounds.y + this.#usable.height / zoom),
     );
-    return { ...board, isAligned, left: this.center - width / 2, width, bottom };
+    return { ...board, left: this.center - width / 2, width, bottom };
   }
 
   get #usable(): Size {

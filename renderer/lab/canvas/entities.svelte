@@ -5,7 +5,7 @@
   import { labWords } from '../words.ts';
   import BeneathNote from './beneath-note.svelte';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { chipSize, countKinds, leastInStack, type Chip } from './entities.ts';
+  import { chipSize, countKinds, type Chip } from './entities.ts';
   import EntityChip from './entity-chip.svelte';
   import { tabStop } from './roving.ts';
 
@@ -38,7 +38,7 @@
 {/snippet}
 
 {#if canvas.board !== null && keys.length > 0}
-  {@const { stacks, shared, isAligned, left, width, bottom } = canvas.board}
+  {@const { stacks, shared, left, width, bottom } = canvas.board}
   {@const { inverse, layout } = canvas}
   {@const top = canvas.floor + (canvas.box.height * inverse - layout.box.height) / 2 + 8 * inverse}
   <div
@@ -48,12 +48,8 @@
     style="left:{left}px;top:{top}px;width:{width / inverse}px;height:{Math.max(0, bottom - top) / inverse}px"
     style:--gap="{chipSize.gap}px"
   >
-    <div
-      class="own part"
-      class:tray={!isAligned}
-      style:column-gap="{(layout.pitch.width - layout.box.width) / inverse}px"
-    >
-      {#each stacks as chips, index (index)}{@render grid(chips, leastInStack(stacks))}{/each}
+    <div class="own part" style:column-gap="{(layout.pitch.width - layout.box.width) / inverse}px">
+      {#each stacks as chips, index (index)}{@render grid(chips, chipSize.own)}{/each}
     </div>
     <div class="tray part">{@render grid(shared, chipSize.shared)}</div>
     <span class="caption cut" title={caption}>{caption}</span>
@@ -80,7 +76,7 @@
     display: grid;
     grid-template: minmax(0, auto) minmax(0, auto) 18px / minmax(0, 1fr);
     align-content: start;
-    min-height: 96px;
+    min-height: 64px;
     pointer-events: none;
   }
   .part {
@@ -88,7 +84,6 @@
     scrollbar-width: thin;
   }
   .part:has(:global(button)) {
-    margin-bottom: calc(2 * var(--gap));
     pointer-events: auto;
   }
   /* So that its objects do not seem to belong to the nodes above them. */
@@ -103,6 +98,9 @@
     grid-auto-columns: minmax(0, 1fr);
     grid-auto-flow: column;
     align-items: start;
+  }
+  .own:has(:global(button)) {
+    margin-bottom: calc(2 * var(--gap));
   }
   .chips {
     display: grid;

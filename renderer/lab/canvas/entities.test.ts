@@ -24,7 +24,12 @@ test('an object of one node is under it, or names it; failed objects come first,
   const { stacks, shared } = boardOf(all, nodes, true);
   expect(stacks.map(texts)).toEqual([[], ['c9 Error', 'c1 Running'], []]);
   expect(shared.map(({ name }) => name)).toEqual(['data', 'local']);
-  expect(boardOf(all, nodes, false).stacks.map(texts)).toEqual([['c9 Error · node-2', 'c1 Running · node-2']]);
+  expect(texts(boardOf(all, nodes, false).shared)).toEqual([
+    'c9 instance · Error · node-2',
+    'data storage pool · Pending · node-1',
+    'local storage pool · Created · all 3 nodes',
+    'c1 instance · Running · node-2',
+  ]);
 });
 
 test('a board is as high as its highest stack and its shared objects', () => {
@@ -53,10 +58,7 @@ test('every object is drawn once, under no other node than its own, and its key 
     const drawn = [...stacks.flat(), ...shared].map(({ key }) => all.findIndex((one) => one === byKey.get(key)));
     expect(drawn.toSorted((a, b) => a - b)).toEqual([...all.keys()]);
     for (const [index, chips] of stacks.entries())
-      for (const { key, detail } of chips)
-        expect(byKey.get(key)?.on.map(({ node }) => node)).toEqual([
-          isAligned ? names[index] : detail.split(' ').at(-1),
-        ]);
+      for (const { key } of chips) expect(byKey.get(key)?.on.map(({ node }) => node)).toEqual([names[index]]);
   });
   fc.assert(property, { seed: 26, numRuns: 60 });
 });

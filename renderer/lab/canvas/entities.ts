@@ -12,22 +12,20 @@ export interface Chip {
   readonly name: string;
   /** `Running`, `storage pool · Pending · node-1 and node-2` */
   readonly detail: string;
-  /** Accessible name. */
-  readonly label: string;
   readonly pending: boolean;
   readonly failed: boolean;
 }
 
 /** All objects of a lab, below its nodes. No line leads to them, so that any number can be read. */
 export interface Board {
-  /** The objects that only one node has: a stack under each node, or one stack for all nodes. */
+  /** The objects that only one node has: a stack under each node. None if the nodes are not side by side. */
   readonly stacks: readonly (readonly Chip[])[];
-  /** The objects that several nodes may have. */
+  /** All others. Each names its nodes. */
   readonly shared: readonly Chip[];
 }
 
 /** In CSS pixels: the distance between rows, the least widths of chips, the gap between them, the edges of their tray, and the line below them. */
-export const chipSize = { pitch: 28, own: 148, named: 200, shared: 320, gap: 4, tray: 10, caption: 18 };
+export const chipSize = { pitch: 28, own: 148, shared: 300, gap: 4, tray: 10, caption: 18 };
 
 /**
  * Height that a layout reserves below cards and below tiles, in world units. It has few steps, so that a new object seldom moves a node. Many
@@ -52,24 +50,21 @@ export function entitiesByKey(entities: readonly EntityView[]): ReadonlyMap<stri
 }
 
 /**
- * Failed objects come first, then pending ones, because the user has to act.
+ * Failed objects come first, then pending ones, because the user has to act. Then those of several nodes, which are fewer.
  * @param isAligned whether the nodes are side by side in this order, so that each can have its own objects under it
  */
 export function boardOf(entities: readonly EntityView[], nodes: readonly string[], isAligned: boolean): Board {
   // If one object of a kind is on several nodes or pending, all of this kind are shared, so that they look the same.
   const kinds = new Set(entities.filter(({ on, pending }) => on.length > 1 || pending).map(({ kind }) => kind));
-  const stacks = (isAligned ? nodes : ['']).map((): Chip[] => []);
+  const stacks = (isAligned ? nodes : []).map((): Chip[] => []);
   const shared: Chip[] = [];
-  const urgency = (one: EntityView): number => (hasFailed(one) ? 0 : one.pending ? 1 : 2);
+  const urgency = (one: EntityView): number => (hasFailed(one) ? 0 : one.pending ? 1 : one.on.length > 1 ? 2 : 3);
   for (const [key, entity] of [...entitiesByKey(entities)].toSorted(([, a], [, b]) => urgency(a) - urgency(b))) {
     const { name, kind, on, pending } = entity;
-    const whole = detailOf(entity, nodes.length);
-    const chip = { key, name, detail: whole, label: `${name} ${whole}`, pending, failed: hasFailed(entity) };
-    const [place] = on;
-    const state = place?.state ?? entity.state ?? kind;
-    if (place === undefined || kinds.has(kind) || !nodes.includes(place.node)) shared.push(chip);
-    else if (isAligned) stacks[nodes.indexOf(place.node)]?.push({ ...chip, detail: state });
-    else stacks[0]?.push({ ...chip, detail: `${state} · ${place.node}` });
+    const chip = { key, name, pending, failed: hasFailed(entity) };
+    const stack = kinds.has(kind) ? undefined : stacks[nodes.indexOf(on[0]?.node ?? '')];
+    if (stack === undefined) shared.push({ ...chip, detail: detailOf(entity, nodes.length) });
+    else stack.push({ ...chip, detail: on[0]?.state ?? entity.state ?? kind });
   }
   return { stacks, shared };
 }
@@ -79,12 +74,9 @@ export function heightOf({ stacks, shared }: Board, widths: { readonly stack: nu
   const { pitch, gap, tray, caption } = chipSize;
   const rows = (chips: readonly Chip[], width: number, least: number): number =>
     Math.ceil(chips.length / Math.max(1, Math.floor((width + gap) / (least + gap))));
-  const own = stacks.map((chips) => rows(chips, widths.stack, leastInStack(stacks)));
-  return (Math.max(0, ...own) + rows(shared, widths.all - tray, chipSize.shared)) * pitch + 2 * (tray + gap) + caption;
+  const own = stacks.map((chips) => rows(chips, widths.stack, chipSize.own));
+  return (Math.max(0, ...own) + rows(shared, widths.all - tray, chipSize.shared)) * pitch + tray + 2 * gap + caption;
 }
-
-/** In a stack for all nodes, a chip also names its node. */
-export const leastInStack = (stacks: Board['stacks']): number => (stacks.length > 1 ? chipSize.own : chipSize.named);
 
 /** `3 instances, 1 storage volume` */
 export function countKinds(entities: readonly EntityView[]): string {

@@ -18,7 +18,6 @@
 <button
   class={['entity', { pending: chip.pending, failed: chip.failed, old }]}
   title="{chip.name} {chip.detail}"
-  aria-label={chip.label}
   aria-pressed={lab.entity === chip.key}
   tabindex={isStop ? 0 : -1}
   onkeydown={rove}
