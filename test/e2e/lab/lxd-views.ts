@@ -70,6 +70,7 @@ function dqlite(base: DatabaseView, shape: LxdShape, names: readonly string[]): 
         log: null,
         notCommitted: null,
         connections: [],
+        peers: servers.map(({ id }) => id),
         servers: member ? servers : [],
       };
     }),
