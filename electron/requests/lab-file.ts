@@ -111,7 +111,7 @@ class Reader {
   #valueOf(key: string, keyNode: unknown, value: unknown): unknown {
     if (!keys.some((known) => known === key)) return this.#refuseKey(keyNode, key, key, keys, 'a lab file');
     if (key === 'settings') return this.#settings(key, keyNode, value);
-    if (key === 'then') return this.#flows(keyNode, value);
+    if (key === 'then') return this.#followUps(keyNode, value);
     const plain = this.#scalar(key, keyNode, value);
     if (plain === undefined) return undefined;
     if (key === 'recipe' || key === 'name' || key === 'on') return this.#text(key, value, plain);
@@ -119,13 +119,13 @@ class Reader {
     return typeof plain === 'boolean' ? this.#refuse(value, key, `"${key}" must be a number.`) : plain;
   }
 
-  #flows(keyNode: unknown, value: unknown): unknown {
+  #followUps(keyNode: unknown, value: unknown): unknown {
     if (!isSeq(value)) return this.#refuse(value ?? keyNode, 'then', '"then" must be a list of `- do: ACTION`.');
-    return value.items.map((item, index) => this.#flow(`then.${index}`, item, value));
+    return value.items.map((item, index) => this.#followUp(`then.${index}`, item, value));
   }
 
   /** Also returns something for an action that was refused, so that the ones after it keep their numbers. */
-  #flow(at: string, item: unknown, list: unknown): object {
+  #followUp(at: string, item: unknown, list: unknown): object {
     const next: Record<string, unknown> = { do: '' };
     if (!isMap(item)) {
       const form = '`do: ACTION`, with `on: NODE` and `with: …` if needed';

@@ -52,7 +52,7 @@ describe('the actions after a deploy', () => {
   });
 
   it.each<[string, RequestInput['then'], string, string, string]>([
-    ['an unknown flow', [{ do: 'max-voter' }], 'input/unknown', 'then.0.do', 'no action "max-voter"'],
+    ['an unknown action', [{ do: 'max-voter' }], 'input/unknown', 'then.0.do', 'no action "max-voter"'],
     ['a node the lab will not have', [{ do: 'evacuate', on: 'node-4' }], 'input/unknown', 'then.0.on', '"node-4"'],
     ['no node', [{ do: 'max-voters' }, { do: 'evacuate' }], 'input/invalid', 'then.1.do', 'needs a node'],
     ['a node for the lab', [{ do: 'max-voters', on: 'node-1' }], 'input/invalid', 'then.0.on', 'to the whole lab'],

@@ -146,7 +146,7 @@ export function nodeAddedBy({ nodes, then = [] }: Pick<LabRequest, 'nodes' | 'th
     .slice(0, index)
     .reduce((there, next) => nodesAfter(there, next.do, next.on ?? null, 'then'), named(nodes));
   const node = freeName(before);
-  if (node === undefined) throw new LabError('internal', `No node is left for flow ${index}.`);
+  if (node === undefined) throw new LabError('internal', `No node is left for action ${index}.`);
   return node;
 }
 

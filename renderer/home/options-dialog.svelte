@@ -47,7 +47,7 @@
   const followUps = $derived(asked.then ?? []);
   const input = $derived({
     ...inputOf(recipe.kind, form, recipe.parameters),
-    ...(followUps.length === 0 ? {} : { then: followUps.map((flow) => ({ ...flow })) }),
+    ...(followUps.length === 0 ? {} : { then: followUps.map((followUp) => ({ ...followUp })) }),
   });
   const errors = $derived(errorsOf(error ?? refusal, recipe.parameters));
   const errorAt = (field: string) => ({
@@ -167,9 +167,9 @@
         <div class="sub">
           {words.options.afterDeploy}
           <ol>
-            {#each followUps as flow, at (at)}
-              {@const title = actionsToFollow(recipe).find(({ id }) => id === flow.do)?.title ?? flow.do}
-              <li>{words.options.nextAction(title, flow.on, flow.with)}</li>
+            {#each followUps as followUp, at (at)}
+              {@const title = actionsToFollow(recipe).find(({ id }) => id === followUp.do)?.title ?? followUp.do}
+              <li>{words.options.nextAction(title, followUp.on, followUp.with)}</li>
             {/each}
           </ol>
         </div>

@@ -48,7 +48,7 @@
   });
 </script>
 
-<div class="flow">
+<div class="action">
   {#if run !== null && run.id === runId}
     <Steps {run} {lab} {onShell} onClose={close} />
   {:else}
@@ -57,7 +57,7 @@
 </div>
 
 <style>
-  .flow {
+  .action {
     display: grid;
     min-width: 0;
     min-height: 0;

@@ -19,8 +19,8 @@
   let { lab, onScript, onDocuments }: Props = $props();
   const shell = getShell();
 
-  /** A failed run that waits for a decision, while the user looks at the lab. */
-  let setAside = $state.raw<RunView | null>(null);
+  /** Id of a run whose steps the user has left for a terminal in the lab. */
+  let setAside = $state<string | null>(null);
   let shown = $state.raw<RunView | null>(null);
   // Plain values, so that a new list with the same run changes nothing.
   const runId = $derived(shell.runOf(lab)?.id ?? null);
@@ -30,11 +30,17 @@
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
   const hasSteps = $derived(kind === 'flow' || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
   const flow = $derived(hasSteps ? runId : null);
+  const isSetAside = $derived(runId !== null && setAside === runId);
   const drill = $derived(kind === 'drill' ? runId : null);
 
   // A run is no longer listed once it has ended, but its end still has to be shown. For a snapshot, a toast does that.
   $effect(() => {
     if (runId !== null && kind !== 'take-snapshot') shell.follow(lab, runId, kind);
+  });
+
+  // Without its page, nothing else would notice the end of the run.
+  $effect(() => {
+    if (setAside !== null) return shell.client.subscribe('run', { runId: setAside }, onRun, () => (setAside = null));
   });
 
   function isAboutSnapshot(of: RunKind | null): boolean {
@@ -43,6 +49,7 @@
 
   function onRun(run: RunView): void {
     shown = run;
+    if (run.state === 'undone' || run.state === 'cancelled') setAside = null;
     if (run.state !== 'done' && run.state !== 'kept') return;
     if (run.state === 'done' && run.kind === 'deploy')
       rememberDeploy(localStorage, lab, shell.stores.labs?.every(({ name }) => name === lab) === true);
@@ -52,19 +59,20 @@
   }
 
   function onShell(_lab: string, node: string): void {
-    setAside = shown;
+    setAside = runId;
     shell.actions.want(`shell:${node}`);
   }
 </script>
 
-{#if runId !== null && !staysOnLab && setAside?.id !== runId}
+{#if runId !== null && !staysOnLab && !isSetAside}
   <RunPage {runId} {onRun} {onScript} {onShell} />
 {:else}
   <div class="page">
-    {#if setAside !== null && setAside.id === runId}
-      <div class="waits">
-        <Mark kind="danger" />
-        <span class="grow">{words.run.needsDecision(setAside.title)}</span>
+    {#if isSetAside && shown !== null}
+      {@const waits = shown.state === 'failed'}
+      <div class="set-aside" class:waits>
+        <Mark kind={waits ? 'danger' : 'run'} />
+        <span class="grow">{waits ? words.run.needsDecision(shown.title) : words.run.stillRuns(shown.title)}</span>
         <Button small onclick={() => (setAside = null)}>{words.run.showSteps}</Button>
       </div>
     {/if}
@@ -82,12 +90,16 @@
     flex: 1;
     min-height: 0;
   }
-  .waits {
+  .set-aside {
     display: flex;
     align-items: center;
     gap: 8px;
     padding: 6px 16px;
+    background: var(--surface);
+    border-bottom: 1px solid var(--line);
+  }
+  .waits {
     background: var(--danger-soft);
-    border-bottom: 1px solid var(--danger-line);
+    border-color: var(--danger-line);
   }
 </style>

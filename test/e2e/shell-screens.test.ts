@@ -167,6 +167,20 @@ test('a failed step shows neither its error nor buttons while its run continues'
   await expect(page.getByRole('button', { name: 'Retry' })).toHaveCount(0);
 });
 
+test('the bar of a deploy that was left for a terminal follows its state', async ({ page, show }) => {
+  const running = run('running', ['done', 'running']);
+  const watchers: ((later: typeof running) => void)[] = [];
+  const view = labView({ name: 'a', nodes: 3 });
+  await show({ labs, view, runs: [running], onRunWatched: (push) => watchers.push(push) }, '#/lab/a');
+  await page.locator('.svelte-flow__node', { hasText: 'node-1' }).locator('b').first().dblclick();
+  await expect(page.getByText('Deploy a: still running.')).toBeVisible();
+  await expect.poll(() => watchers.length).toBe(2);
+  watchers[1]?.(run('failed', ['done', 'failed']));
+  await expect(page.getByText('Deploy a: a step failed.')).toBeVisible();
+  watchers[1]?.(run('done', ['done', 'done'], { endedAt: 4100 }));
+  await expect(page.getByText('Deploy a: ')).toHaveCount(0);
+});
+
 test('a run that failed outside its steps offers the same buttons', async ({ page, show }) => {
   const error = { code: 'engine/refused', message: 'Not all could be taken back: a-mgmt is in use.' } as const;
   await show({ runs: [run('failed', ['undone', 'cancelled'], { error })] }, '#/lab/a');

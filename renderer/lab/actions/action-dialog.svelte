@@ -21,13 +21,13 @@
 
   const words = labWords.flows;
   const lab = getLab();
-  const flow = untrack(() => asked.flow);
+  const action = untrack(() => asked.action);
   const nodes = $derived(
     lab.live?.nodes.filter(({ state, aside }) => state !== 'gone' && aside === undefined).map(({ name }) => name) ?? [],
   );
   let values = $state(
     valuesOf(
-      flow.parameters,
+      action.parameters,
       untrack(() => asked.settings),
     ),
   );
@@ -37,21 +37,21 @@
   let form = $state<HTMLFormElement | null>(null);
   let safe = $state<HTMLButtonElement | null>(null);
 
-  const wrong = $derived(fieldAmong(error, ['node', ...flow.parameters.map(({ key }) => key)]));
-  const errorText = $derived(error === null ? '' : inTitles(error.message, titlesOf(flow.parameters)));
+  const wrong = $derived(fieldAmong(error, ['node', ...action.parameters.map(({ key }) => key)]));
+  const errorText = $derived(error === null ? '' : inTitles(error.message, titlesOf(action.parameters)));
   const errorAt = (key: string) => (wrong === key ? errorText : undefined);
   const fixAt = (key: string) => (wrong === key ? error?.fix : undefined);
   const isForced = $derived(String(values['force']) === 'true');
   /** A refusal has counted the writes of its own node. */
   const loses = $derived(
-    isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : flow.loses,
+    isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : action.loses,
   );
-  const asksNothing = $derived(flow.parameters.length === 0 && flow.on === 'lab');
+  const asksNothing = $derived(action.parameters.length === 0 && action.on === 'lab');
 
   async function start(): Promise<void> {
     busy = true;
     try {
-      await tasks.start(flow, flow.on === 'node' ? node : null, filledIn(values, flow.parameters));
+      await tasks.start(action, action.on === 'node' ? node : null, filledIn(values, action.parameters));
     } catch (thrown) {
       error = toWireError(thrown);
       await tick();
@@ -68,17 +68,17 @@
 
 <Dialog
   open
-  title={actionTitle(flow, asked.node === null ? null : node, ' · ')}
-  lead={flow.help}
-  width={flow.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : 520}
+  title={actionTitle(action, asked.node === null ? null : node, ' · ')}
+  lead={action.help}
+  width={action.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : 520}
   onClose={() => tasks.close()}
   focus={() =>
-    asksNothing && flow.loses !== undefined
+    asksNothing && action.loses !== undefined
       ? safe
       : (form?.querySelector<HTMLElement>('input, select, textarea') ?? null)}
 >
   <form
-    id="flow"
+    id="action"
     novalidate
     bind:this={form}
     onsubmit={(event) => {
@@ -86,8 +86,8 @@
       if (!busy) void start();
     }}
   >
-    {#if flow.on === 'node'}
-      <Field title={words.node} help={flow.whichNode ?? ''} error={errorAt('node')} fix={fixAt('node')}>
+    {#if action.on === 'node'}
+      <Field title={words.node} help={action.whichNode ?? ''} error={errorAt('node')} fix={fixAt('node')}>
         {#snippet control({ id, describedBy, invalid })}
           <select {id} class="all" bind:value={node} aria-describedby={describedBy} aria-invalid={invalid}>
             {#each nodes as name (name)}<option value={name}>{name}</option>{/each}
@@ -95,7 +95,7 @@
         {/snippet}
       </Field>
     {/if}
-    {#each flow.parameters as parameter (parameter.key)}
+    {#each action.parameters as parameter (parameter.key)}
       <ParameterField
         {parameter}
         value={values[parameter.key]}
@@ -111,8 +111,8 @@
   </form>
   {#snippet actions()}
     <Button bind:element={safe} onclick={() => tasks.close()}>{words.cancel}</Button>
-    <Button kind={loses === undefined && !isForced ? 'primary' : 'danger-primary'} type="submit" form="flow" {busy}>
-      {isForced ? words.forced(menuTitle(flow, node)) : menuTitle(flow, node)}
+    <Button kind={loses === undefined && !isForced ? 'primary' : 'danger-primary'} type="submit" form="action" {busy}>
+      {isForced ? words.forced(menuTitle(action, node)) : menuTitle(action, node)}
     </Button>
   {/snippet}
 </Dialog>

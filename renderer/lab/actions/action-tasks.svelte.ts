@@ -14,7 +14,7 @@ const words = labWords.flows;
 
 /** An action whose dialog is open. `node` is preselected in it; null for an action of the whole lab, or if the user has to choose. */
 export interface RequestedAction {
-  readonly flow: ActionInfo;
+  readonly action: ActionInfo;
   readonly node: string | null;
   /** Values to begin with instead of the defaults. */
   readonly settings: Readonly<Record<string, Setting>>;
@@ -46,11 +46,11 @@ export class ActionTasks {
   /** Whether there is a menu for the lab, or for this node. */
   has(on: 'lab' | 'node', node?: string): boolean {
     if (node !== undefined && !this.#isMember(node)) return false;
-    if (on === 'node') return this.#flows.some((flow) => flow.on === 'node');
-    return this.#flows.length > 0 || this.repairs.all.length > 0;
+    if (on === 'node') return this.#actions.some((action) => action.on === 'node');
+    return this.#actions.length > 0 || this.repairs.all.length > 0;
   }
 
-  get #flows(): readonly ActionInfo[] {
+  get #actions(): readonly ActionInfo[] {
     return actionsWith(this.lab.recipe?.flows ?? [], this.lab.live?.request.settings ?? {});
   }
 
@@ -60,9 +60,9 @@ export class ActionTasks {
   }
 
   /** Opens the dialog of an action. It changes the present, so the present is shown. */
-  ask(flow: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
+  ask(action: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
     this.lab.past.live();
-    this.#asked = { flow, node: flow.on === 'node' ? node : null, settings, refusal };
+    this.#asked = { action, node: action.on === 'node' ? node : null, settings, refusal };
   }
 
   close(): void {
@@ -70,11 +70,11 @@ export class ActionTasks {
   }
 
   /** Starts an action. Its steps are shown next to the canvas. @throws LabError as `lab.flow` does, shown by the dialog at the field */
-  async start(flow: ActionInfo, node: string | null, settings: Readonly<Record<string, Setting>>): Promise<void> {
+  async start(action: ActionInfo, node: string | null, settings: Readonly<Record<string, Setting>>): Promise<void> {
     const { name, client } = this.lab;
     const { runId } = await client.call('lab.flow', {
       lab: name,
-      flow: flow.id,
+      flow: action.id,
       ...(node === null ? {} : { node }),
       ...(Object.keys(settings).length === 0 ? {} : { settings }),
     });
@@ -111,17 +111,19 @@ export class ActionTasks {
       this.repairs.all.some(
         ({ remedy }) => remedy.do === 'flow' && remedy.flow === id && (remedy.node ?? null) === node,
       );
-    return this.#flows.filter((flow) => flow.on === on && this.#possible.has(flow.id, node) && !isRepair(flow.id));
+    return this.#actions.filter(
+      (action) => action.on === on && this.#possible.has(action.id, node) && !isRepair(action.id),
+    );
   }
 
   #lines(node: string | null): readonly MenuEntry[] {
-    const line = (flow: ActionInfo): MenuItem => ({
-      id: `flow ${flow.id}`,
-      title: words.asks(menuTitle(flow, node)),
-      run: () => this.ask(flow, node),
+    const line = (action: ActionInfo): MenuItem => ({
+      id: `flow ${action.id}`,
+      title: words.asks(menuTitle(action, node)),
+      run: () => this.ask(action, node),
     });
-    return groupsOf(this.#offered(node)).flatMap(({ title, flows, folded }): readonly MenuEntry[] =>
-      folded ? [{ id: `group ${title}`, title, items: flows.map(line) }] : flows.map(line),
+    return groupsOf(this.#offered(node)).flatMap(({ title, actions, folded }): readonly MenuEntry[] =>
+      folded ? [{ id: `group ${title}`, title, items: actions.map(line) }] : actions.map(line),
     );
   }
 
@@ -136,20 +138,20 @@ export class ActionTasks {
     const view = this.lab.live;
     if (view === null) return [];
     const unavailable = view.runId === null ? {} : { unavailable: words.busy };
-    const action = (flow: ActionInfo, node: string | null): Action => ({
-      id: `flow:${flow.id}:${node ?? ''}`,
-      title: node === null ? words.palette(flow.title, view.name) : words.asks(actionTitle(flow, node)),
-      group: node ?? flow.group,
+    const entry = (action: ActionInfo, node: string | null): Action => ({
+      id: `flow:${action.id}:${node ?? ''}`,
+      title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
+      group: node ?? action.group,
       // The programs that it runs, e.g. `pg_rewind`.
-      also: (flow.help.match(/`[^`]+`/g) ?? []).join(' '),
+      also: (action.help.match(/`[^`]+`/g) ?? []).join(' '),
       ...unavailable,
-      run: () => this.ask(flow, node),
+      run: () => this.ask(action, node),
     });
     const members = view.nodes.filter(({ aside }) => aside === undefined);
-    const of = (on: ActionInfo['on']) => this.#flows.filter((flow) => flow.on === on);
+    const of = (on: ActionInfo['on']) => this.#actions.filter((action) => action.on === on);
     return [
-      ...of('lab').map((flow) => action(flow, null)),
-      ...members.flatMap(({ name }) => of('node').map((flow) => action(flow, name))),
+      ...of('lab').map((action) => entry(action, null)),
+      ...members.flatMap(({ name }) => of('node').map((action) => entry(action, name))),
     ];
   }
 }

@@ -13,7 +13,7 @@ const action = (id: string, group: string): ActionInfo => ({
 const actions = [action('a', 'Members'), action('b', 'Instances'), action('c', 'Members')];
 
 it('lists the actions of a group together, in the order of the recipe', () => {
-  expect(groupsOf(actions).map(({ title, flows: own }) => [title, ...own.map(({ id }) => id)])).toEqual([
+  expect(groupsOf(actions).map(({ title, actions: own }) => [title, ...own.map(({ id }) => id)])).toEqual([
     ['Members', 'a', 'c'],
     ['Instances', 'b'],
   ]);

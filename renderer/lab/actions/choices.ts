@@ -28,7 +28,7 @@ export function valuesOf(
 /** Actions of one group. A folded group is one line of a menu, which opens a menu of its own. */
 export interface ActionGroup {
   readonly title: string;
-  readonly flows: readonly ActionInfo[];
+  readonly actions: readonly ActionInfo[];
   readonly folded: boolean;
 }
 
@@ -41,10 +41,10 @@ const mostLines = 8;
  */
 export function groupsOf(actions: readonly ActionInfo[]): readonly ActionGroup[] {
   const titles = [...new Set(actions.map(({ group }) => group))];
-  const groups = titles.map((title) => ({ title, flows: actions.filter(({ group }) => group === title) }));
+  const groups = titles.map((title) => ({ title, actions: actions.filter(({ group }) => group === title) }));
   const folded = new Set<string>();
   let lines = actions.length;
-  for (const { title, flows: own } of groups.toReversed().toSorted((a, b) => b.flows.length - a.flows.length)) {
+  for (const { title, actions: own } of groups.toReversed().toSorted((a, b) => b.actions.length - a.actions.length)) {
     if (lines <= mostLines || own.length === 1) break;
     folded.add(title);
     lines -= own.length - 1;

@@ -79,8 +79,8 @@ export class RepairTasks {
   async #ask({ remedy, refusal }: WantedRemedy): Promise<void> {
     const { tasks, flows } = this.parts;
     if (remedy.do === 'flow') {
-      const flow = this.lab.recipe?.flows.find(({ id }) => id === remedy.flow);
-      if (flow !== undefined) flows.ask(flow, remedy.node ?? null, remedy.settings, refusal);
+      const action = this.lab.recipe?.flows.find(({ id }) => id === remedy.flow);
+      if (action !== undefined) flows.ask(action, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#type(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await tasks.askToAddMember();
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);

@@ -105,6 +105,7 @@ export const runWords = {
     hide: 'Hide secret',
     finished: (title: string, time: string) => `${title}: done in ${time}`,
     steps: 'Steps',
+    stillRuns: (title: string) => `${title}: still running.`,
     needsDecision: (title: string) => `${title}: a step failed. Choose how to continue.`,
     showSteps: 'Show the steps',
     exit: (code: number) => `exit ${code}`,

@@ -17,6 +17,8 @@ export interface Scene {
   readonly engine?: EngineHealth;
   readonly labs?: readonly LabSummary[];
   readonly runs?: readonly RunView[];
+  /** Gets the function that sends later states to each subscriber of a run. */
+  readonly onRunWatched?: (push: (run: RunView) => void) => void;
   /** The view of any lab, and its events. */
   readonly view?: LabView;
   readonly events?: readonly LabEvent[];
@@ -177,7 +179,10 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         images: always<'images'>({}),
         labs: always<'labs'>(scene.labs ?? []),
         runs: always<'runs'>((scene.runs ?? []).filter(({ state }) => state === 'running' || state === 'failed')),
-        run: (input, push, end) => always<'run'>(scene.runs?.find(({ id }) => id === input.runId))(input, push, end),
+        run: (input, push, end) => {
+          scene.onRunWatched?.(push);
+          return always<'run'>(scene.runs?.find(({ id }) => id === input.runId))(input, push, end);
+        },
         lab: (input, push, end) => {
           const isThere = scene.labs?.some(({ name }) => name === input.lab) === true;
           return isThere && scene.view === undefined ? () => undefined : always<'lab'>(scene.view)(input, push, end);
