@@ -8,7 +8,6 @@ import { recipes } from '../electron/products/index.ts';
 const exceptions: Readonly<Record<string, readonly string[]>> = {
   "OVN's network view and its contract, with `quorate trace` and `quorate graph`": [
     'shared/network/',
-    'shared/ovsdb/',
     'renderer/lab/network/',
     'renderer/lab/canvas/logical/',
     'electron/cli/labs/network.ts',
@@ -33,7 +32,7 @@ const named = new RegExp(`(?<![a-z])(?:${any(names)})(?![a-z])|['"](?:${any(ids)
 
 /** The lines that name a product outside of comments, each with its number. The lint rule for imports judges those. */
 function namesIn(source: string): readonly string[] {
-  const stringOrComment = /'(?:\\.|[^'\n])*'|`(?:\\.|[^`])*`|(?<=^|[\s({])(\/\*[^]*?\*\/|\/\/.*)|(<!--[^]*?-->)/gm;
+  const stringOrComment = /'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\\n])*`|(?<=^|[\s({])(\/\*[^]*?\*\/|\/\/.*)|(<!--[^]*?-->)/gm;
   return source
     .replace(stringOrComment, (text, script?: string, markup?: string) =>
       (script ?? markup) === undefined ? text : text.replace(/[^\n]/g, ''),
