@@ -17,7 +17,11 @@ const prefix = 'quorate-canary-';
 /** In ms. The daemon tries a transaction for 10 s, and then once more. */
 const daemonGivesUp = 25_000;
 
-type Ask = (question: Omit<Question, 'timeout'>) => Promise<unknown>;
+/** In ms, for the requests that a drill does not measure. They take several transactions. */
+const choreLimit = 10_000;
+
+/** @param limit in ms, both for the wait until it is sent and for the response */
+type Ask = (question: Omit<Question, 'timeout'>, limit: number) => Promise<unknown>;
 
 /**
  * Uses the REST API as `lxc` does on a member: through the unix socket of its own daemon. That daemon sends each
@@ -46,10 +50,9 @@ export function apiClient({ node, sockets }: ClientNode, socket: string): TestCl
  * every 200 ms would pile up there during an election, and delay the recovery that is measured. So a request waits for
  * the one before, and is not sent if that takes too long.
  */
-function oneAtATime(ask: Ask): Ask {
+function oneAtATime(send: (question: Parameters<Ask>[0]) => Promise<unknown>): Ask {
   const inTurn = pLimit(1);
-  const { request: limit } = clientTimeouts;
-  return (question) =>
+  return (question, limit) =>
     new Promise((resolve, reject) => {
       let isLate = false;
       const giveUp = () => {
@@ -60,16 +63,17 @@ function oneAtATime(ask: Ask): Ask {
       void inTurn(async () => {
         if (isLate) return;
         stopWaiting();
-        await ask(question).then(resolve, reject).finally(nodeTimers.after(limit, giveUp));
+        await send(question).then(resolve, reject).finally(nodeTimers.after(limit, giveUp));
       });
     });
 }
 
 function connectionOf(ask: Ask): Connection {
+  const { request } = clientTimeouts;
   const profiles = (series: string, name = '') => `/1.0/profiles${name}?project=${encodeURIComponent(prefix + series)}`;
   /** Undefined if the response has this HTTP status. */
-  const unless = (status: 404 | 409, question: Parameters<Ask>[0]) =>
-    ask(question).catch((error: unknown) => {
+  const unless = (status: 404 | 409, question: Parameters<Ask>[0], limit = choreLimit) =>
+    ask(question, limit).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
       if (error.detail === String(status)) return undefined;
       // A leader that loses its role during a commit causes such an error, and the next one can still commit it.
@@ -82,8 +86,9 @@ function connectionOf(ask: Ask): Connection {
       const body = { name: prefix + series, description: 'Writes of a drill', config: { 'features.profiles': 'true' } };
       await unless(409, { path: '/1.0/projects', body });
     },
-    write: async (series, n) => (await unless(404, { path: profiles(series), body: { name: `${n}` } })) !== undefined,
-    read: async (series, n) => (await unless(404, { path: profiles(series, `/${n}`) })) !== undefined,
+    write: async (series, n) =>
+      (await unless(404, { path: profiles(series), body: { name: `${n}` } }, request)) !== undefined,
+    read: async (series, n) => (await unless(404, { path: profiles(series, `/${n}`) }, request)) !== undefined,
     list,
     cleanUp: async (all) => {
       for (const [series, numbers] of await list()) {
