@@ -11,7 +11,8 @@ import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
 import { Labs } from './labs/labs.ts';
 import { packageRoot } from './package-root.ts';
-import { recipes } from './products/index.ts';
+import { recipes as allRecipes } from './products/index.ts';
+import type { Recipe } from './recipes/recipe.ts';
 import { directClient } from './rpc/direct-client.ts';
 import type { Handlers } from './rpc/door.ts';
 import { History } from './runs/history/history.ts';
@@ -27,6 +28,8 @@ import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
 export interface WorkbenchOptions {
   /** Finds the engine. Tests pass their own. */
   readonly watch?: EngineWatch;
+  /** By kind. Default: those of `products/`. */
+  readonly recipes?: ReadonlyMap<string, Recipe>;
   /** Folder with `images/`, absolute. */
   readonly resources?: string;
   /** Builds missing node images in the background, so that the first deploy is faster. */
@@ -50,6 +53,7 @@ export interface Workbench {
  * until one responds. Topics then update automatically.
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
+  const { recipes = allRecipes } = options;
   // If the caller passes an engine, no others are used.
   const kept = options.watch === undefined ? new KeptLabs(join(stateFolder(thisHost()), 'engines')) : undefined;
   const places = new EnginePlaces({ main: options.watch, kept });

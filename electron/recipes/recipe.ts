@@ -65,9 +65,19 @@ export interface Recipe {
   formsCluster?(request: LabRequest): boolean;
 }
 
-/** A recipe as it is written: `info.flows` is derived from `actions`. */
-export function defineRecipe(recipe: Omit<Recipe, 'info'> & { readonly info: Omit<RecipeInfo, 'flows'> }): Recipe {
-  return { ...recipe, info: { ...recipe.info, flows: recipe.actions.map(({ info }) => info) } };
+type Optional = 'actions' | 'addMember' | 'removeMember';
+
+/** A recipe as it is written. `info.flows` is derived from `actions`. Only with `info.canResize` does it need plans for members. */
+export function defineRecipe(
+  recipe: Omit<Recipe, 'info' | Optional> &
+    Partial<Pick<Recipe, Optional>> & { readonly info: Omit<RecipeInfo, 'flows'> },
+): Recipe {
+  const { info, actions = [] } = recipe;
+  const refuse = (): never => {
+    throw new LabError('input/invalid', `${info.title} cannot add or remove nodes.`, { field: 'lab' });
+  };
+  const flows = actions.map((action) => action.info);
+  return { addMember: refuse, removeMember: refuse, ...recipe, actions, info: { ...info, flows } };
 }
 
 /** Everything a plan is made from: what the user asked for, what exists, and what was observed. */

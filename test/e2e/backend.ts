@@ -23,9 +23,12 @@ export interface Backend {
   close(signal?: 'SIGTERM' | 'SIGKILL'): Promise<void>;
 }
 
-/** Starts a backend and waits until it prints its URL. @throws with its log if it ends before that */
-export async function startBackend(environment: Readonly<Record<string, string>>): Promise<Backend> {
-  const child = spawn(process.execPath, [join(root, 'dist', 'serve.js'), '--port', '0'], {
+/** Starts a backend and waits until it prints its URL. @param script in `dist/` @throws with its log if it ends before that */
+export async function startBackend(
+  environment: Readonly<Record<string, string>>,
+  script = 'serve.js',
+): Promise<Backend> {
+  const child = spawn(process.execPath, [join(root, 'dist', script), '--port', '0'], {
     cwd: root,
     env: { ...process.env, ...ownState, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],

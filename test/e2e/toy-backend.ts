@@ -1,0 +1,19 @@
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { destination, pino } from 'pino';
+import { packageRoot } from '../../electron/package-root.ts';
+import { openBrowserDoor } from '../../electron/serve/browser-door.ts';
+import { createWorkbench } from '../../electron/workbench.ts';
+import { toy } from '../toy/toy.ts';
+
+/** The real backend, as `quorate serve` runs it, with another list of recipes and their folder of images. */
+const workbench = createWorkbench({
+  recipes: new Map([[toy.info.kind, toy]]),
+  resources: join(packageRoot, 'test', 'toy'),
+});
+const folder = join(packageRoot, 'dist', 'renderer');
+const door = await openBrowserDoor({ handlers: workbench.handlers, folder, port: 0, log: pino(destination(2)) });
+console.info(door.url);
+await once(process, 'SIGTERM');
+await door.close();
+await workbench.close();

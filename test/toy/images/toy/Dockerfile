@@ -1,0 +1,4 @@
+ARG PARENT
+FROM ${PARENT}
+COPY toyd /usr/local/bin/toyd
+CMD ["sh", "-c", "while :; do toyd; sleep 1; done"]

@@ -1,0 +1,54 @@
+import { on } from '../../electron/recipes/commands.ts';
+import { missingLeader } from '../../electron/recipes/database-health.ts';
+import { imageAndNetworkSteps, nodesStep, placeOf, requestedNodes } from '../../electron/recipes/lab-objects.ts';
+import type { NodeKind } from '../../electron/recipes/lab-objects.ts';
+import { defineRecipe, type Lab } from '../../electron/recipes/recipe.ts';
+import type { Step } from '../../electron/steps/step.ts';
+import { database, observeToy } from './observe.ts';
+import { toyClient } from './test-client.ts';
+
+const networks = [{ role: 'mgmt', title: 'Management', internal: true }];
+
+function deploy({ request, subnets, image, found }: Lab): readonly Step[] {
+  const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));
+  const servers = places.map(({ node, address }) => `${node}=${address['mgmt']}`).join(' ');
+  const environment: NodeKind['environment'] = ({ node }) => ({ TOY_NAME: node, TOY_SERVERS: servers });
+  const kind: NodeKind = { image, networks, needs: [], pids: 64, environment };
+  return [
+    ...imageAndNetworkSteps(request, subnets, 'toy', kind),
+    nodesStep(request, places, kind),
+    {
+      kind: 'wait',
+      id: 'leader',
+      title: 'Wait for a leader',
+      timeout: 30_000,
+      unmet: ({ databases: [seen] }) => (seen === undefined ? 'no response yet' : missingLeader(seen)),
+      script: [],
+    },
+  ];
+}
+
+/** The smallest product: a replicated set of keys. No file outside this folder knows it, apart from its test. */
+export const toy = defineRecipe({
+  info: {
+    kind: 'toy',
+    title: 'Toy',
+    summary: 'A replicated set of keys.',
+    defaultNodes: 3,
+    databases: [database],
+    parameters: [],
+    console: ['cat /var/log/toyd.log'],
+    privileges: [],
+    canResize: false,
+  },
+  image: 'toy',
+  networks: () => networks,
+  deploy,
+  observe: observeToy,
+  logs: [{ name: 'toyd', path: '/var/log/toyd.log', format: { time: /^(\S+) / } }],
+  canary: {
+    database: database.id,
+    client: toyClient,
+    killServer: (node) => on(node, 'sh', '-c', 'kill -KILL $(cat /run/toyd.pid)'),
+  },
+});
