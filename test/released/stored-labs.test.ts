@@ -1,7 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { exitCodeOf } from '../../electron/cli/process/exit-code.ts';
 import type { NetworkSpec, NodeSpec } from '../../electron/engines/engine.ts';
 import { label } from '../../electron/engines/labels.ts';
@@ -31,7 +29,8 @@ interface StoredSnapshot {
 
 const lab = 'demo';
 const { signal } = new AbortController();
-const folder = mkdtempSync(join(tmpdir(), 'quorate-released-'));
+/** Not a temporary folder, since a cancelled run can write its history after the test has ended. */
+const folder = join(import.meta.dirname, '..', 'output', 'released-state');
 let engine: FakeEngine;
 let workbench: Workbench;
 const client = directClient(() => workbench.handlers);
@@ -47,8 +46,6 @@ afterEach(async () => {
   await workbench.close();
   vi.unstubAllEnvs();
 });
-
-afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Puts the objects of a lab into the engine. Its nodes are stopped, so that nothing waits for their response. Returns their ids. */
 async function load({ networks, nodes }: StoredLab): Promise<string[]> {
