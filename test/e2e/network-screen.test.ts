@@ -189,3 +189,44 @@ test('the view follows the recorder, finds a hidden port, and says what it canno
   await view.getByRole('button', { name: /^s600/ }).click();
   await expect(side(page)).toContainText('logical switch · last known');
 });
+
+test('a switch gets a workload, the node of a gateway is broken, and the palette changes the view', async ({
+  page,
+}) => {
+  const door = await openLabWith(page, tenant);
+  const sent = (call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
+  const choose = async (title: string) => {
+    await page.keyboard.press('Control+Shift+P');
+    await page.getByRole('dialog').getByRole('combobox').fill(title);
+    await page.getByRole('option', { name: title }).click();
+    await expect(page.getByRole('dialog')).toHaveCount(0);
+  };
+  await expect(page.getByRole('main')).toContainText('1 switch: ls0');
+  await choose('Show the network');
+
+  door.answers['lab.flow'] = () => ({ runId: 'run-1' });
+  await drawn(page, 'Switch db').click();
+  await button(page, 'Add a workload…').click();
+  const dialog = page.getByRole('dialog');
+  await expect(dialog.getByLabel('Logical switch')).toHaveValue('db');
+  await dialog.getByLabel('Node', { exact: true }).selectOption('node-3');
+  await expectFits(page, 'a new workload');
+  await dialog.getByLabel('Name of the port').fill('replica');
+  await page.keyboard.press('Enter');
+  await expect
+    .poll(() => sent('lab.flow'))
+    .toMatchObject([{ flow: 'add-workload', node: 'node-3', settings: { switch: 'db', name: 'replica' } }]);
+
+  await drawn(page, 'Router edge').click();
+  await button(page, 'Break node-2…').click();
+  await expectFits(page, 'the ways to break a gateway');
+  await page.getByRole('menuitem', { name: /^Kill…/ }).click();
+  await button(page, 'Kill node-2').click();
+  await expect.poll(() => sent('node.act')).toEqual([{ lab: 'microovn-1', node: 'node-2', action: 'kill' }]);
+
+  await choose('Show the cluster');
+  await expect(page.locator('[data-node]')).toHaveCount(3);
+  await choose('Trace a packet');
+  await expect(page.getByRole('tabpanel', { name: 'Trace' })).toBeVisible();
+  await expect(drawn(page, 'Router edge')).toBeVisible();
+});

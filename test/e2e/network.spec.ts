@@ -5,7 +5,9 @@ import { drawn } from './lab/network.ts';
 
 const app = useApp();
 
-test('a real network is drawn, traced and explained by commands that work, and its gateway moves', async ({ page }) => {
+test('a real network is drawn, traced and explained by commands that work, and its gateway moves, as the logs say', async ({
+  page,
+}) => {
   test.setTimeout(300_000);
   const name = await app.deploy({ recipe: 'ovn-raft', name: freshName('network'), settings: { example: true } });
   await app.open(page, `/lab/${name}`);
@@ -56,6 +58,10 @@ test('a real network is drawn, traced and explained by commands that work, and i
   }).toPass({ timeout: 60_000 });
   await expect(drawn(page, 'Port web-2')).toHaveAccessibleName(/, node-2$/);
   await button('Back to live').click();
+
+  await page.getByRole('tab', { name: 'Logs' }).click();
+  await lab.dock.getByRole('searchbox').fill('Claiming cr-edge-public');
+  await expect(lab.dock).toContainText(/node-2\s*ovn-controller.*node-3\s*ovn-controller/s);
   await app.client.call('node.act', { lab: name, node: 'node-2', action: 'start' });
   await lab.ready();
 });

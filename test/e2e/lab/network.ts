@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
+import { addWorkload } from '../../../electron/products/ovn/workloads/add-workload.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { Trace } from '../../../shared/network/trace.ts';
 import type { Door } from './door.ts';
@@ -20,7 +21,8 @@ export const traceOf = (result: 'dropped' | 'delivered'): Trace => ({
 
 /** Opens a lab with this network, still in the Cluster view. */
 export async function openLabWith(page: Page, network: LogicalNetwork): Promise<Door> {
-  const door = await openView(page, labView(healthy), { 'recipe.list': () => [{ ...recipe, hasNetwork: true }] });
+  const card = { ...recipe, hasNetwork: true, flows: [addWorkload('microovn.').info] };
+  const door = await openView(page, labView(healthy), { 'recipe.list': () => [card] });
   door.network(network);
   return door;
 }
