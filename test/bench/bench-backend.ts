@@ -19,8 +19,11 @@ function usage(pid: number): { cpu: number; memory: number } {
 }
 
 /** Starts a backend with its web server. Resolves with the URL that it prints. */
-export async function startDoor(environment: NodeJS.ProcessEnv = {}): Promise<{ child: ChildProcess; url: string }> {
-  const child = spawn(process.execPath, [join(dist, 'serve.js'), '--port', '0'], {
+export async function startDoor(
+  environment: NodeJS.ProcessEnv = {},
+  folder = dist,
+): Promise<{ child: ChildProcess; url: string }> {
+  const child = spawn(process.execPath, [join(folder, 'serve.js'), '--port', '0'], {
     stdio: ['ignore', 'pipe', 'ignore'],
     env: { ...plainEnvironment, ...environment },
   });

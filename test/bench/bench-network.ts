@@ -1,16 +1,19 @@
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { chromium, type Browser, type Page } from '@playwright/test';
-import { projectsOf, routerPort, special, switchOf } from '../fakes/shared/networks.ts';
-import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { chromiumPath } from '../chromium.ts';
-import { labView } from '../e2e/lab/views.ts';
+import { startDoor } from './bench-backend.ts';
 import { frames, mean } from './frames.ts';
-import { compare, comparison, roundsOr, type Result } from './measure.ts';
+import { compare, comparison, format, line, roundsOr, spread, type Result } from './measure.ts';
 import { openPage } from './open-page.ts';
-import { openStagedDoor, type StagedDoor } from './staged-door.ts';
+import { openSubject, type Subject } from './subject.ts';
 
-const folder = join(import.meta.dirname, 'renderer');
+const lab = 'bench-network';
 const viewport = { width: 1440, height: 900 };
+/** Milliseconds for a command, and for a layout. */
+const timeout = 120_000;
+/** The `dist/cli.js` of another version, with which the start of the Cluster view is compared. */
+const other = process.env['QUORATE_BENCH_OTHER'];
 
 /** What the page notes about each layout, in milliseconds since 1970. */
 interface Timed {
@@ -21,90 +24,156 @@ interface Timed {
 }
 type Timing = typeof globalThis & { layouts: Timed[] };
 
-/**
- * The Network view with 10 routers, 40 switches and 400 ports, and with ten times as many. The networks come from a fake lab, so the time for
- * reading the Northbound is not included.
- */
+interface Scene {
+  readonly browser: Browser;
+  /** Of the lab's page. */
+  readonly url: string;
+  /** Runs a script on a node, and returns its output. */
+  readonly sh: (script: string, ...words: readonly string[]) => Promise<string>;
+}
+
+/** The Network view of a real lab with 10 routers, 40 switches and 400 ports, and with ten times as many. */
 export async function benchNetwork(): Promise<Result[]> {
+  const subject = await openSubject();
   const browser = await chromium.launch({ executablePath: chromiumPath });
+  const door = await startDoor();
   try {
-    const none = await measured(browser, 1, async () => []);
-    const large = await measured(browser, 10, timesOf);
-    const huge = await measured(browser, 100, timesOf);
-    const perPort = ({ heapMiB, ports }: typeof none) => [((heapMiB - none.heapMiB) * 1024) / (ports - none.ports)];
+    await subject.deploy({ recipe: 'ovn-raft', name: lab });
+    const scene = { browser, url: `${door.url}&/lab/${lab}`, sh: await shellOf(subject) };
+    const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
+    const least = await measured(scene, 1, async () => []);
+    const large = await measured(scene, 10, timesOf);
+    const huge = await measured(scene, 100, timesOf);
+    const perPort = ({ heapKiB, ports }: typeof least) => [(heapKiB - least.heapKiB) / (ports - least.ports)];
     const memory = { name: 'heap of the page for each port, 4000 ports against 400', unit: 'KiB', bar: 1.3 };
-    return [...large.results, ...huge.results, comparison(memory, perPort(huge), perPort(large))];
+    const starts = { name: 'start of the Cluster view, 4000 ports against 40', unit: 'ms', bar: 1.3 };
+    return [
+      ...start,
+      ...large.results,
+      ...huge.results,
+      comparison(memory, perPort(huge), perPort(large)),
+      comparison(starts, huge.starts, least.starts),
+    ];
   } finally {
     await browser.close();
+    door.child.kill();
+    await subject.destroy(lab).finally(() => subject.close());
   }
 }
 
-interface Scene {
-  readonly browser: Browser;
-  readonly page: Page;
-  readonly door: StagedDoor;
-  readonly network: LogicalNetwork;
-  readonly size: string;
+async function shellOf({ workbench: { engine } }: Subject): Promise<Scene['sh']> {
+  const id = (await engine.list(lab)).nodes[0]?.id ?? '';
+  return async (script, ...words) => {
+    const { exitCode, stdout, stderr } = await engine.exec(id, ['sh', '-ec', script, 'sh', ...words], { timeout });
+    if (exitCode !== 0) throw new Error(`A command ended with exit code ${exitCode}: ${stderr}`);
+    return stdout;
+  };
 }
 
-async function measured(browser: Browser, routers: number, measure: (scene: Scene) => Promise<Result[]>) {
-  const network = projectsOf(routers);
-  const door = await openStagedDoor(folder, labView({ nodes: 3 }), [], network);
+/** Returns when northd and all chassis have finished their work, which would otherwise be measured too. */
+const settle = ({ sh }: Scene) => sh('ovn-nbctl --wait=hv sync');
+
+/** Milliseconds from the navigation until the frame that shows the nodes, with an empty cache. */
+async function startOf(browser: Browser, url: string): Promise<number> {
+  const page = await browser.newPage({ viewport });
+  try {
+    await openPage(page, url);
+    await page.waitForFunction(() => document.querySelector('[data-node]') !== null);
+    return await page.evaluate(() => performance.now());
+  } finally {
+    await page.close();
+  }
+}
+
+async function startAgainst({ browser, url }: Scene, dist: string): Promise<Result> {
+  const door = await startDoor({}, dist);
+  return compare({
+    name: 'start of the Cluster view, against the other version',
+    unit: 'ms',
+    rounds: roundsOr(6),
+    bar: 1.1,
+    subject: () => startOf(browser, url),
+    reference: () => startOf(browser, `${door.url}&/lab/${lab}`),
+  }).finally(() => door.child.kill());
+}
+
+async function measured(scene: Scene, routers: number, measure: typeof timesOf) {
+  const { browser, url, sh } = scene;
+  const script = await readFile(join(import.meta.dirname, '..', 'test', 'fixtures', 'networks', 'projects.sh'), 'utf8');
+  await sh(script, String(routers));
+  await settle(scene);
+  const ports = 40 * routers;
   const page = await browser.newPage({ viewport });
   try {
     await page.addInitScript(timeLayouts);
-    await openPage(page, door.url);
+    await openPage(page, url);
+    await page.locator('[data-node]').first().waitFor();
+    const starts: number[] = [];
+    while (starts.length < roundsOr(3)) starts.push(await startOf(browser, url));
     await page.getByRole('button', { name: 'Network', exact: true }).click();
-    await page.locator('g.switch').first().waitFor({ timeout: 120_000 });
+    await page.locator('g.switch').first().waitFor({ timeout });
     const session = await page.context().newCDPSession(page);
     await session.send('HeapProfiler.collectGarbage');
-    const heapMiB = (await session.send('Runtime.getHeapUsage')).usedSize / 2 ** 20;
-    const ports = 40 * routers;
-    return { heapMiB, ports, results: await measure({ browser, page, door, network, size: `${ports} ports` }) };
+    const heapKiB = (await session.send('Runtime.getHeapUsage')).usedSize / 1024;
+    return { heapKiB, ports, starts, results: await measure(scene, page, `${ports} ports`) };
   } finally {
     await page.close();
-    await door.close();
   }
 }
 
-async function timesOf({ browser, page, door, network, size }: Scene): Promise<Result[]> {
-  const [whole, ofElk]: [number[], number[]] = [[], []];
-  for (let round = 0; round < roundsOr(8); round++) {
-    const before = await page.evaluate(() => (globalThis as Timing).layouts.length);
-    const changed = round % 2 === 0 ? withSwitch(network) : network;
-    const sent = Date.now();
-    door.pushNetwork(changed);
-    const timed = await page.waitForFunction((at) => (globalThis as Timing).layouts[at], before, { timeout: 120_000 });
-    const { asked, answered, painted } = (await timed.jsonValue()) as Timed;
-    whole.push(painted - sent);
-    ofElk.push(answered - asked);
+async function timesOf(scene: Scene, page: Page, size: string): Promise<Result[]> {
+  const change = await changeOf(scene, page, size);
+  process.stderr.write(`  ${line(change)}\n`);
+  const results = [change];
+  const empty = await scene.browser.newPage({ viewport });
+  for (const gesture of ['pan', 'zoom'] as const) {
+    const frameOf = async (of: Page, selector: string) => {
+      await of.bringToFront();
+      return mean(await frames(of, selector, gesture));
+    };
+    results.push(
+      await compare({
+        name: `frame of a ${gesture}, ${size}`,
+        unit: 'ms',
+        rounds: roundsOr(3),
+        bar: 1.3,
+        subject: () => frameOf(page, '.svelte-flow__pane'),
+        reference: () => frameOf(empty, 'body'),
+      }),
+    );
   }
-  const change = comparison({ name: `a new switch is drawn, ${size}`, unit: 'ms', bar: 3 }, whole, ofElk);
-
-  const empty = await browser.newPage({ viewport });
-  const frameOf = async (of: Page, selector: string) => {
-    await of.bringToFront();
-    return mean(await frames(of, selector));
-  };
-  const frame = await compare({
-    name: `frame of the network, ${size}`,
-    unit: 'ms',
-    rounds: roundsOr(8),
-    bar: 1.3,
-    subject: () => frameOf(page, '.svelte-flow__pane'),
-    reference: () => frameOf(empty, 'body'),
-  });
   await empty.close();
-  return [change, frame];
+  return results;
 }
 
-/** With one more switch on the first router. */
-function withSwitch({ routers, switches, ...rest }: LogicalNetwork): LogicalNetwork {
-  const port = routerPort('r-new', '10.250.0.1/24');
+/** A script that changes the Northbound, and prints when the transaction was sent. That is after `ovn-nbctl` has read the database. */
+const timedChange = (commands: string) =>
+  `log=$(mktemp); ovn-nbctl --log-file="$log" -vjsonrpc:file:dbg ${commands}; grep -m 1 'method="transact"' "$log" | cut -c 1-24; rm "$log"`;
+const addSwitch = timedChange(
+  'ls-add new -- lrp-add r0 r0-new 02:00:00:fe:00:01 10.250.0.1/24 -- lsp-add new new-r0 -- lsp-set-type new-r0 router -- lsp-set-options new-r0 router-port=r0-new',
+);
+const removeSwitch = timedChange('ls-del new -- lrp-del r0-new');
+
+async function changeOf(scene: Scene, page: Page, size: string): Promise<Result> {
+  const layoutOf = async (script: string) => {
+    const before = await page.evaluate(() => (globalThis as Timing).layouts.length);
+    const sent = Date.parse((await scene.sh(script)).trim());
+    const timed = await page.waitForFunction((at) => (globalThis as Timing).layouts[at], before, {
+      timeout,
+      polling: 100,
+    });
+    await settle(scene);
+    return { sent, ...((await timed.jsonValue()) as Timed) };
+  };
+  const all: (Timed & { sent: number })[] = [];
+  while (all.length < roundsOr(6)) all.push(await layoutOf(all.length % 2 === 0 ? addSwitch : removeSwitch));
+  if (all.length % 2 === 1) await layoutOf(removeSwitch);
+  const spans = (from: keyof (typeof all)[0], to: keyof Timed) => all.map((one) => one[to] - one[from]);
+  const median = (...ends: Parameters<typeof spans>) => format(spread(spans(...ends)).median);
+  const name = `a change in the Northbound is drawn, ${size}`;
   return {
-    ...rest,
-    routers: routers.map((one, index) => (index === 0 ? { ...one, ports: [...one.ports, port] } : one)),
-    switches: [...switches, switchOf('new', [special('new-r', 'router', port.name)])],
+    ...comparison({ name, unit: 'ms', bar: 3 }, spans('sent', 'painted'), spans('asked', 'answered')),
+    where: [`${median('sent', 'asked')} ms before ELK, ${median('answered', 'painted')} ms after it`],
   };
 }
 

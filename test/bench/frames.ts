@@ -3,12 +3,24 @@ import type { Page } from '@playwright/test';
 /** NaN for no spans. */
 export const mean = (spans: readonly number[]) => spans.reduce((sum, span) => sum + span, 0) / spans.length;
 
-/** Milliseconds between frames during two seconds. The element gets a wheel event in each frame, which zooms to twice the size and back at changing positions. */
-export function frames(page: Page, selector: string): Promise<readonly number[]> {
+/**
+ * Milliseconds between frames during two seconds, in each of which the element gets an event.
+ * @param gesture `zoom` turns the wheel to twice the size and back, at changing positions. `pan` drags in a circle with a diameter of 600 pixels
+ */
+export function frames(page: Page, selector: string, gesture: 'zoom' | 'pan' = 'zoom'): Promise<readonly number[]> {
   return page.evaluate(
-    (target) =>
+    ([target, isPan]) =>
       new Promise<number[]>((resolve) => {
         const element = document.querySelector(target);
+        const common = { bubbles: true, cancelable: true, view: window };
+        const drag = (type: string, angle: number) => {
+          const at = { clientX: 500 + 300 * Math.sin(angle), clientY: 400 + 300 * Math.cos(angle) };
+          if (isPan) element?.dispatchEvent(new MouseEvent(type, { ...common, ...at, buttons: 1 }));
+        };
+        const turn = (angle: number) => {
+          const at = { clientX: 500 + 200 * Math.sin(angle), clientY: 350 };
+          element?.dispatchEvent(new WheelEvent('wheel', { ...common, ...at, deltaY: Math.cos(2 * angle) * -20 }));
+        };
         const spans: number[] = [];
         let begun = 0;
         let last = 0;
@@ -16,21 +28,19 @@ export function frames(page: Page, selector: string): Promise<readonly number[]>
           if (last === 0) begun = at;
           else spans.push(at - last);
           last = at;
-          if (at - begun >= 2000) return resolve(spans);
-          const turn = (at - begun) / 1000;
-          element?.dispatchEvent(
-            new WheelEvent('wheel', {
-              deltaY: Math.cos(turn * 2 * Math.PI) * -20,
-              clientX: 500 + 200 * Math.sin(turn * Math.PI),
-              clientY: 350,
-              bubbles: true,
-              cancelable: true,
-            }),
-          );
+          const angle = ((at - begun) / 1000) * Math.PI;
+          if (at - begun >= 2000) {
+            drag('mousemove', 0);
+            drag('mouseup', 0);
+            return resolve(spans);
+          }
+          if (isPan) drag('mousemove', angle);
+          else turn(angle);
           requestAnimationFrame(frame);
         };
+        drag('mousedown', 0);
         requestAnimationFrame(frame);
       }),
-    selector,
+    [selector, gesture === 'pan'] as const,
   );
 }

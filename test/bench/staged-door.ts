@@ -4,7 +4,6 @@ import { openBrowserDoor } from '../../electron/serve/browser-door.ts';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { recipe } from '../e2e/lab/views.ts';
 
 /** Quorate's web server and WebSocket with a fake lab. The benchmark sends its views. */
@@ -12,7 +11,6 @@ export interface StagedDoor {
   /** URL of the lab's page. */
   readonly url: string;
   push(view: LabView): void;
-  pushNetwork(network: LogicalNetwork): void;
   close(): Promise<void>;
 }
 
@@ -28,19 +26,10 @@ const health: EngineHealth = {
   fix: '',
 };
 
-/**
- * @param folder absolute path of the built page
- * @param network what the Network view shows first
- */
-export async function openStagedDoor(
-  folder: string,
-  view: LabView,
-  events: readonly LabEvent[],
-  network?: LogicalNetwork,
-): Promise<StagedDoor> {
+/** @param folder absolute path of the built page */
+export async function openStagedDoor(folder: string, view: LabView, events: readonly LabEvent[]): Promise<StagedDoor> {
   let now = view;
   const watchers = new Set<(view: LabView) => void>();
-  const networkWatchers = new Set<(network: LogicalNetwork) => void>();
   const still =
     <V>(value: V) =>
     (_input: unknown, push: (value: V) => void) => {
@@ -50,7 +39,7 @@ export async function openStagedDoor(
   const handlers = handlersWith({
     calls: {
       'engine.look': async () => health,
-      'recipe.list': async () => [{ ...recipe, hasNetwork: true }],
+      'recipe.list': async () => [recipe],
       'terminal.list': async () => [],
       'lab.script': async () => ({ script: '#!/bin/sh\n' }),
     },
@@ -59,11 +48,6 @@ export async function openStagedDoor(
       labs: still([]),
       runs: still([]),
       events: still(events),
-      network: (_input, push) => {
-        networkWatchers.add(push);
-        if (network !== undefined) push(network);
-        return () => networkWatchers.delete(push);
-      },
       lab: (_input, push) => {
         watchers.add(push);
         push(now);
@@ -78,7 +62,6 @@ export async function openStagedDoor(
       now = next;
       for (const push of watchers) push(next);
     },
-    pushNetwork: (next) => networkWatchers.forEach((push) => push(next)),
     close: () => door.close(),
   };
 }
