@@ -60,6 +60,8 @@ export class CanaryConnections {
     for (const remote of client.remotes) {
       const links = (this.#links.get(remote) ?? []).filter(({ ended }) => !ended);
       this.#links.set(remote, links);
+      // A forwarder waits for its leader on any connection. More of them would only add reads to its queue.
+      if (links.some((link) => link.open && link.role === 'forwarder')) continue;
       // After an address has moved, it responds to new connections, but old ones hang.
       if (links.some((link) => link.open && !this.#hangs(link))) continue;
       this.options.onSilent(remote);

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Canary } from './canary.ts';
 import { pass } from '../../test/fakes/drills/drill.ts';
 import { TestServers } from '../../test/fakes/drills/servers.ts';
+import type { TestClient } from '../recipes/test-client.ts';
 
 let servers: TestServers;
 let canary: Canary;
@@ -56,6 +57,21 @@ test('opens few new connections during a long election, because they would slow 
   await pass(400);
   const first = canary.attempts.find(({ ok, sentAt }) => ok === true && sentAt >= elected);
   expect((first?.endedAt ?? Infinity) - elected).toBeLessThanOrEqual(200);
+});
+
+test('keeps its one connection to a forwarder that waits for a leader', async () => {
+  canary.close();
+  const never = () => new Promise<never>(() => {});
+  const connect = vi.fn<TestClient['connect']>((_remote, events) => {
+    queueMicrotask(() => events.serves('forwarder'));
+    return { mark: never, write: never, read: never, list: never, cleanUp: never, close: () => {} };
+  });
+  const client = { remotes: [{ address: 'unix:/a', node: 'node-2' }], connect };
+  canary = new Canary({ drill: 'd1', client, now: Date.now, onChange: () => {}, onServer: () => {} });
+  canary.open();
+  canary.write();
+  await pass(5000);
+  expect(connect).toHaveBeenCalledOnce();
 });
 
 test('does not give up the writes of a slow leader for a newer connection', async () => {
