@@ -12,6 +12,7 @@ function card(name: string, state: Card['state'] = 'running'): [string, Card] {
     routes: [],
     weakest: null,
     member: null,
+    history: null,
     holds: null,
     floating: [],
     domain: '',
