@@ -1,5 +1,6 @@
 import svelte from 'eslint-plugin-svelte';
 import tseslint from 'typescript-eslint';
+import { importOrder } from './import-order.js';
 
 /** Packages a room may not use; files of other rooms are kept out by the compiler (tsconfig references). */
 const room = (files, ...patterns) => ({
@@ -45,6 +46,12 @@ export default tseslint.config(
         { selector: earlyReturn, message: 'The test would count as passed. Call `skip(condition, reason)` instead.' },
       ],
     },
+  },
+  {
+    files: ['electron/**/*.{ts,mjs}'],
+    ignores: ['**/*.test.ts'],
+    plugins: { quorate: { rules: { 'import-order': importOrder } } },
+    rules: { 'quorate/import-order': 'error' },
   },
   room(['shared/**/*.ts'], noNode),
   { ...room(['renderer/**/*.{ts,svelte}'], noNode), ignores: ['renderer/**/*.test.ts', 'renderer/vite.config.ts'] },

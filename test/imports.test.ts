@@ -1,0 +1,57 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { expect, it } from 'vitest';
+import { packageRoot } from '../electron/package-root.ts';
+import { wrongWay } from './import-order.js';
+
+const inElectron = (path: string) => join(packageRoot, 'electron', path);
+
+it.each([
+  ['runs/runs.ts', 'engines/engine.ts', null],
+  ['products/postgres/postgres.ts', 'recipes/recipe.ts', null],
+  ['workbench.ts', 'products/index.ts', null],
+  ['engines/engine.ts', 'package-root.ts', null],
+  ['engines/incus/networks.ts', 'labs/labs.ts', 'engines must not import labs'],
+  ['labs/labs.ts', 'drills/drill.ts', 'labs must not import drills'],
+  ['drills/drill.ts', 'products/index.ts', 'drills must not import products'],
+  ['products/lxd/lxd.ts', 'labs/labs.ts', 'products must not import labs'],
+  ['cli/main.ts', 'products/lxd/lxd.ts', 'only imports products/index.ts'],
+  ['unheard/of.ts', 'lib/tar.ts', 'Add unheard/'],
+])('the lint rule decides whether %s may import %s', (file, imported, refusal) => {
+  expect(wrongWay(inElectron(file), inElectron(imported))).toEqual(refusal && expect.stringContaining(refusal));
+});
+
+/** The files that each source file imports, also for types only. */
+function readImports(): Map<string, string[]> {
+  const files = ['shared', 'electron', 'renderer', 'resources']
+    .flatMap((top) =>
+      readdirSync(join(packageRoot, top), { recursive: true, encoding: 'utf8' }).map((path) =>
+        join(packageRoot, top, path),
+      ),
+    )
+    .filter((path) => /(?<!\.test)\.(ts|mjs|svelte)$/.test(path));
+  const importsOf = (file: string) =>
+    [...readFileSync(file, 'utf8').matchAll(/(?:from |import\(?\s*)'(\.[^']+)'/g)].map(([, path = '']) =>
+      join(dirname(file), path),
+    );
+  return new Map(files.map((file) => [file, importsOf(file)]));
+}
+
+it('no source files import each other in a circle', () => {
+  const imports = readImports();
+  const circles: string[] = [];
+  const done = new Set<string>();
+  const visit = (file: string, way: readonly string[]) => {
+    if (way.includes(file)) {
+      circles.push([...way.slice(way.indexOf(file)), file].map((path) => relative(packageRoot, path)).join(' > '));
+    } else if (!done.has(file)) {
+      // A component may contain itself, e.g. for a tree.
+      for (const next of imports.get(file) ?? []) if (next !== file) visit(next, [...way, file]);
+      done.add(file);
+    }
+  };
+  for (const file of imports.keys()) visit(file, []);
+
+  expect(imports.get(inElectron('workbench.ts'))).toContain(inElectron('products/index.ts'));
+  expect(circles).toEqual([]);
+});
