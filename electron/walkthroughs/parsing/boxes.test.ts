@@ -73,8 +73,6 @@ describe('conditions', () => {
     ['nodes.node-1.state > 1', 'is not a number'],
     ['nodes.node-1.cut = yes', 'Available: true, false'],
     ['nodes.node-1 = stopped', 'has no value of its own'],
-    ['nodes.node-1.state', 'always has a value'],
-    ['nodes[state=stopped]', 'exists even if it is empty'],
     ['nodes.node-1.state = “stopped”', 'is not one value'],
     ['node-1$ grep –q a b', 'long dash'],
     ['not warnings.database/spilt', 'Did you mean "database/split"?'],
@@ -88,12 +86,23 @@ describe('conditions', () => {
     ['logical.switches.$name', 'not a name of `find`'],
     ['request.settings.transprt = ssl', 'has no setting "transprt"'],
     ['tunnels.node-1', 'have no names'],
-    ['node-1$ # ls', 'always done'],
     ['node-1$ grep "a b', 'lacks its closing "'],
     ['test -e a', 'is not a condition'],
     ['constructor', 'There is no field'],
   ])('refuse %s', (condition, words) => {
     expect(after(`- [ ] Done \`${condition}\``).mistakes).toEqual([expect.stringContaining(words)]);
+  });
+
+  it.each([
+    ['nodes.node-1.state', 'always has a value'],
+    ['nodes[state=stopped]', 'exists even if it is empty'],
+    ['node-1$ # ls', 'always done'],
+    ['nodes.node-1.answers', 'is always there'],
+  ])('only warn of %s, which is always true and was accepted by the releases', (condition, words) => {
+    expect(after(`- [ ] Done \`${condition}\``)).toMatchObject({
+      mistakes: [],
+      warnings: [expect.stringContaining(words)],
+    });
   });
 
   it.each(['not warnings.replica/cannot-write', 'warnings.node-2', 'tunnels[from=node-1].*.state = up'])(

@@ -1,6 +1,6 @@
 import { whyNoField } from './check-fields.ts';
 import { readCondition } from '../checks/conditions.ts';
-import { whyNeverTrue, whyUnlikely } from './field-values.ts';
+import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from './field-values.ts';
 import { refuseUnknownNode } from './node-names.ts';
 import type { Add } from './problems.ts';
 import type { Reading } from './reading.ts';
@@ -16,7 +16,7 @@ export function checkCondition(text: string, reading: Reading, add: Add, warn: A
     refuseUnknownNode(condition.node, reading, add);
     for (const { why } of whyNotTypable(condition.command)) add(...why);
     const { bare, missing } = scanShell(condition.command);
-    if (bare.trim() === '') add('This command is a comment, so the check is always done.');
+    if (bare.trim() === '') warn('This command is a comment, so the check is always done.');
     else if (missing !== null) add(`This command lacks ${missing}.`);
     else if (isSql(condition.command, '', reading))
       add(
@@ -27,6 +27,6 @@ export function checkCondition(text: string, reading: Reading, add: Add, warn: A
   }
   const why = whyNoField(condition, reading) ?? whyNeverTrue(condition, reading);
   if (why !== null) return add(...why);
-  const doubt = whyUnlikely(condition, reading);
+  const doubt = whyAlwaysTrue(condition, reading) ?? whyUnlikely(condition, reading);
   if (doubt !== null) warn(...doubt);
 }

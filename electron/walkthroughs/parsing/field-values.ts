@@ -86,7 +86,23 @@ function follow({ path, compare }: ViewCondition) {
   return { comparisons, end, fields, key, field };
 }
 
-/** Why a condition whose fields exist gives the same answer whatever happens in the lab. Null if it does not. */
+const answersIsThere: Why = ['"answers" is always there.', 'Write `answers.answers` to ask whether a node responds.'];
+
+/** Why a condition is true whatever happens in the lab. This is only a warning: released versions played such files to their end. */
+export function whyAlwaysTrue(condition: ViewCondition, lab: Lab): Why | null {
+  if (condition.compare !== null) return null;
+  const { end, key } = follow(condition);
+  const name = condition.path.at(-1)?.name ?? '';
+  if (key === 'nodes.answers' && end === 'item') return answersIsThere;
+  if (end === 'list')
+    return [`"${name}" is a list, which exists even if it is empty.`, 'Compare its length, e.g. with `>= 1` or `= 0`.'];
+  const known = valuesOf(key, lab);
+  if (end === 'value' && typeof known === 'object')
+    return [`"${name}" always has a value.`, `Compare it with one of these: ${known.join(', ')}.`];
+  return null;
+}
+
+/** Why a condition whose fields exist cannot become true in the lab. Null if it can. */
 export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
   const { path, compare } = condition;
   const { comparisons, end, fields, key } = follow(condition);
@@ -104,17 +120,11 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
   const setting = path[1]?.name === 'settings' && root === 'request' ? path[2]?.name : undefined;
   if (setting !== undefined && lab.recipe?.parameters.some((one) => one.key === setting) === false)
     return [`${lab.recipe.title} has no setting "${setting}".`];
-  if (key === 'nodes.answers' && end === 'item')
-    return ['"answers" is always there.', 'Write `answers.answers` to ask whether a node responds.'];
+  if (key === 'nodes.answers' && end === 'item' && compare !== null) return answersIsThere;
   if (key === 'nodes.services' && compare !== null && !/^\d+$/.test(compare.value))
     return ['"services" is a list, so it can only be compared with a number of items.'];
-  if (end === 'list' && compare === null)
-    return [`"${name}" is a list, which exists even if it is empty.`, 'Compare its length, e.g. with `>= 1` or `= 0`.'];
   if (end === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
     return [`"${name}" has no value of its own.`, `Compare one of its fields: ${Object.keys(fields).join(', ')}.`];
-  const known = valuesOf(key, lab);
-  if (end === 'value' && compare === null && typeof known === 'object')
-    return [`"${name}" always has a value.`, `Compare it with one of these: ${known.join(', ')}.`];
   return comparisons.map((one) => whyNoValue(one, lab)).find((why) => why !== null) ?? null;
 }
 
