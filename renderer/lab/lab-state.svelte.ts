@@ -7,13 +7,11 @@ import type { NodeLines } from '../../shared/node-lines.ts';
 import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
 import { seconds, tenths } from '../lib/clock.svelte.ts';
 import { cardsOf, noCards, type Card } from './canvas/card.ts';
-import { defaultLayers } from './canvas/layers.ts';
+import { defaultLayers, type Layer } from './canvas/layers.ts';
 import { linksOf, type ReplicationLink } from './canvas/replication/links.ts';
 import { Past } from './past.svelte.ts';
 import { sharedParts } from './shared-parts.ts';
 import { keepStored, layersSchema, readStored, sizesSchema } from './stored.ts';
-
-export type Layer = 'replication' | 'management' | 'tunnels' | 'logical';
 
 /** The views of the canvas. Only labs with OVN have the second one. */
 export type CanvasView = 'cluster' | 'network';

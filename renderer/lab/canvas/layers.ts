@@ -1,9 +1,11 @@
 import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Layer } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { hasLogical } from './logical/logical.ts';
 import { busNetworks } from './wires.ts';
+
+/** What users can show and hide in the Cluster view. */
+export type Layer = 'replication' | 'management' | 'tunnels' | 'logical';
 
 const words = labWords.layers;
 
