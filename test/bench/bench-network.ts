@@ -38,7 +38,8 @@ export async function benchNetwork(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const door = await startDoor();
   try {
-    await subject.deploy({ recipe: 'ovn-raft', name: lab });
+    // With the usual 256 MiB, the kernel kills northd at 4000 ports.
+    await subject.deploy({ recipe: 'ovn-raft', name: lab, memoryMiB: 1536 });
     const scene = { browser, url: `${door.url}&/lab/${lab}`, sh: await shellOf(subject) };
     const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
     const least = await measured(scene, 1, async () => []);
