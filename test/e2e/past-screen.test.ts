@@ -134,3 +134,16 @@ test('the last values of a killed node are marked as such, with their time', asy
   await expect(facts).toContainText('Last known values');
   await expect(node(page, 'node-1')).toContainText(/last seen \d\d:\d\d:\d\d/);
 });
+
+test('the bars of the recorder line up with its marks when a view arrives between two ticks', async ({ page }) => {
+  await page.addInitScript(() => (window.setInterval = (() => 0) as unknown as typeof setInterval));
+  const view = labView(now);
+  const door = new Door(view, record(view, 'node-1'));
+  await door.open(page, folder);
+  await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, running/);
+  door.push({ ...labView(then), at: view.at + 20_000 });
+  await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, killed/);
+  const xOf = async (selector: string) => (await page.getByRole('slider').locator(selector).last().boundingBox())?.x;
+  // The leader was lost 0.3 s after the kill, which is about one pixel.
+  expect(Math.abs(Number(await xOf('.gap')) - Number(await xOf('.line.danger')))).toBeLessThan(4);
+});

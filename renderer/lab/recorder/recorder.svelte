@@ -28,7 +28,9 @@
   const range = $derived(
     drill === null || drill.at === null ? { since: first, least: 60_000 } : { since: drill.at - 1000, least: 10_000 },
   );
-  const view = new RecordWindow(() => ({ present: lab.present, cursor: lab.past.cursor, marks, ...range }));
+  /** The clock is read once for all parts. Otherwise a bar that is drawn between two ticks would not line up with the marks. */
+  const shown = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
+  const view = new RecordWindow(() => shown);
   const under = $derived(lab.past.cursor === null ? [] : eventsAt(lab.events, lab.past.cursor, view.reach / 150));
   const isQuiet = $derived(lab.events.every((event) => event.type === 'recorder'));
 
