@@ -30,6 +30,13 @@ export function endpointOf(text: string): { readonly address: string; readonly p
   return { address: bracketed ?? plain ?? text, port: port === undefined ? null : Number(port) };
 }
 
+/** Whether a host can have a valid IPv4 address with prefix length. With /31 and /32, all addresses are for hosts (RFC 3021). */
+export function isHostAddress(cidr: string): boolean {
+  const [address, length] = ipaddr.IPv4.parseCIDR(cidr);
+  const ends = [ipaddr.IPv4.networkAddressFromCIDR(cidr), ipaddr.IPv4.broadcastAddressFromCIDR(cidr)];
+  return length > 30 || !ends.some((end) => end.match(address, 32));
+}
+
 /** The addresses of an IPv4 subnet that a host can have, lowest first. */
 export function* hostsOf(subnet: string): Generator<string> {
   const numberOf = (address: ipaddr.IPv4) => Buffer.from(address.toByteArray()).readUInt32BE();

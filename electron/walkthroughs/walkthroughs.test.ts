@@ -194,7 +194,9 @@ describe('a walkthrough', () => {
   }
 
   const done = ({ runId }: { runId: string }) =>
-    new Promise<void>((resolve) => toy.client.subscribe('run', { runId }, ({ state }) => state === 'done' && resolve()));
+    new Promise<void>((resolve) =>
+      toy.client.subscribe('run', { runId }, ({ state }) => state === 'done' && resolve()),
+    );
 
   it('does not continue in a new lab that has the name of its old one', async () => {
     const started = await toy.client.call('lab.deploy', await destroyAfterRestart());

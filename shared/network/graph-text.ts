@@ -74,10 +74,20 @@ function connectionOf({ a, b }: Connection): Graph['connections'][number] {
   };
 }
 
-const boxLines = ({ name, subnets, ports }: Graph['boxes'][number]) => [
+/** Such ports are only listed if they are not part of a connection. */
+const isLoose = (kind: 'switch' | 'router', { type }: GraphPort) =>
+  kind === 'router' || type === 'router' || type === 'switch';
+
+const boxLines = ({ kind, name, subnets, ports }: Graph['boxes'][number]) => [
   [name, ...subnets].join(' '),
   ...ports.map((port) =>
-    [port.name, ...port.addresses, port.type, port.node ?? '', port.state === 'up' ? '' : (port.state ?? '')]
+    [
+      port.name,
+      ...port.addresses,
+      isLoose(kind, port) ? 'not connected' : port.type,
+      port.node ?? '',
+      port.state === 'up' ? '' : (port.state ?? ''),
+    ]
       .filter((word) => word !== '')
       .join(' '),
   ),

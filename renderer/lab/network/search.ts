@@ -3,7 +3,7 @@ import { withIds, type Indexed, type NetworkObject } from './objects.ts';
 
 /**
  * The ids of the objects with this text in a name or an address, or at the start of their UUID. Exact matches come first, so that `10.0.0.1` finds
- * that port before `10.0.0.10`. ACLs, routes, NAT rules and load balancers are found as the switch or router that has them.
+ * that port before `10.0.0.10`. ACLs, port groups, routes, NAT rules and load balancers are found as the switch or router that has them.
  */
 export function search(network: Indexed, query: string): readonly string[] {
   const wanted = query.trim().toLowerCase();
@@ -29,7 +29,13 @@ function textsOf(network: Indexed, { kind, owner, port }: NetworkObject): readon
   ]);
   const own =
     kind === 'switch'
-      ? [...owner.subnets, ...withIds(network.acls, owner.acls).map(({ name }) => name)]
+      ? [
+          ...owner.subnets,
+          ...withIds(network.acls, owner.acls).flatMap(({ name, match }) => [name, match]),
+          ...network.portGroups
+            .filter(({ ports }) => owner.ports.some(({ name }) => ports.includes(name)))
+            .map(({ name }) => name),
+        ]
       : [
           ...owner.nat.map(({ externalIp }) => externalIp),
           ...owner.routes.filter((route) => route.kind === 'static').map(({ prefix }) => prefix),

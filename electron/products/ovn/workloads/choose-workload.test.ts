@@ -14,7 +14,7 @@ const port = (name: string, parent: string, addresses: string, more: Partial<Log
   ...more,
 });
 const logical: LogicalView = {
-  switches: ['web', 'flat', 'empty', 'twin', 'twin'].map((name) => ({ name, ports: 0 })),
+  switches: ['web', 'flat', 'empty', 'twin', 'twin', ''].map((name) => ({ name, ports: 0 })),
   routers: [],
   ports: [
     port('edge-web', 'edge', '10.1.0.1/22'),
@@ -36,6 +36,8 @@ it.each([
   [{}, { name: 'web-2', address: '10.1.0.4/22', gateway: '10.1.0.1', mac: '02:42:0a:01:00:04', exists: false }],
   [{ address: '10.1.3.7' }, { address: '10.1.3.7/22', gateway: '10.1.0.1' }],
   [{ address: '10.1.9.7/16' }, { address: '10.1.9.7/16', gateway: null }],
+  [{ address: '10.1.0.255' }, { address: '10.1.0.255/22' }],
+  [{ address: '10.9.0.0/31' }, { address: '10.9.0.0/31' }],
   [{ name: 'chosen' }, { address: '10.1.0.3/22', mac: '0a:00:00:00:00:03', exists: true }],
   [{ name: 'spare' }, { address: '10.1.0.9/22', mac: '02:00:00:00:00:09', exists: true }],
   [{ onSwitch: 'flat' }, { name: 'flat-1', address: '10.0.0.2/24', gateway: null }],
@@ -52,8 +54,16 @@ it.each([
   [{ name: 'spare', address: '10.1.0.8' }, 'spare already has the address 10.1.0.9.'],
   [{ address: '10.1.0.1' }, '10.1.0.1 is in use on web.'],
   [{ address: '10.1.9.7' }, '10.1.9.7 is not in 10.1.0.0/22, so no router could reach it.'],
+  [{ address: '10.1.3.255' }, '10.1.3.255 is the network or broadcast address of 10.1.0.0/22.'],
+  [{ address: '10.1.0.0' }, '10.1.0.0 is the network or broadcast address'],
   [{ address: '10.1.7' }, '"10.1.7" is no IPv4 address.'],
 ])('refuses %j', (wish, message) => expect(() => choose(wish)).toThrow(message));
+
+it('only suggests switches that can be chosen', () => {
+  expect(() => choose({ onSwitch: 'wbe' })).toThrow(
+    expect.objectContaining({ fix: 'Choose e.g. web, flat or empty.' }),
+  );
+});
 
 it('gives an interface another name if Linux or the node cannot have that of the port', () => {
   const names = ['web-1', 'eth0', 'br-int', 'a b', '-x', 'sixteen-letters-'];

@@ -3,7 +3,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
 import { macOf } from '../../../../shared/network/mac-address.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import { contains, hostsOf, isAddress, isIpv6, subnetOf } from '../../../lib/ip.ts';
+import { contains, hostsOf, isAddress, isHostAddress, isIpv6, subnetOf } from '../../../lib/ip.ts';
 import type { Workload } from './workload.ts';
 
 /** The settings of the action. Empty: choose one. */
@@ -57,7 +57,8 @@ function checkSwitch({ switches }: LogicalView, name: string): void {
   const count = switches.filter((one) => one.name === name).length;
   if (count > 1) throw invalid('switch', `${count} switches have the name ${name}.`, 'Rename one of them.');
   if (count === 1) return;
-  const names = switches.slice(0, 8).map((one) => one.name);
+  const all = switches.map((one) => one.name);
+  const names = all.filter((one) => one !== '' && all.indexOf(one) === all.lastIndexOf(one)).slice(0, 8);
   throw new LabError('input/unknown', `There is no switch "${name}".`, {
     field: 'settings.switch',
     fix: names.length === 0 ? 'Create one with `ovn-nbctl ls-add`.' : `Choose e.g. ${listed(names, 'or')}.`,
@@ -97,6 +98,8 @@ function addressOf(wanted: string, routers: readonly string[], taken: readonly s
   const address = wanted.includes('/') ? wanted : `${wanted}/${length}`;
   if (!isIpv4(address) || subnetOf(address) === null)
     throw invalid('address', `"${wanted}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
+  if (!isHostAddress(address))
+    throw invalid('address', `${withoutLength(address)} is the network or broadcast address of ${subnetOf(address)}.`);
   if (!wanted.includes('/') && routers.length > 0 && !routers.some((router) => contains(router, wanted)))
     throw invalid(
       'address',

@@ -41,10 +41,12 @@ export function drawBox(box: Box, bounds: Rect, scale: number): Figure {
 /** Without its rows, the box itself shows what is wrong in them, or found. */
 function frame(box: Box, d: string, hasRows: boolean, scale: number): Shape {
   const parts = hasRows ? [] : [box, ...box.rows];
-  const isFaulty =
-    parts.some(({ step }) => step?.state === 'dropped') ||
-    (!hasRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault'));
-  const isLit = parts.some(({ step, isFound }) => isFound || step?.state === 'passed');
+  const isPassed = parts.some(({ step }) => step?.state === 'passed');
+  const hasFault =
+    !hasRows && [box.detail, ...box.rows.map(({ status }) => status)].some(({ tone }) => tone === 'fault');
+  // On the path of a trace, red would say that the packet was dropped here.
+  const isFaulty = parts.some(({ step }) => step?.state === 'dropped') || (hasFault && !isPassed);
+  const isLit = isPassed || parts.some(({ isFound }) => isFound);
   const [fill, stroke] = isFaulty
     ? ['danger-soft', 'danger-line']
     : isLit

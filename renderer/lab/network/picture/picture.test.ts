@@ -220,3 +220,13 @@ it('the ACL that drops a packet keeps its whole name when the picture is zoomed 
   expect(texts(1)).toContain('Dropped by db-default');
   expect(texts(1.6)).toContain('db-default');
 });
+
+it('a zoomed-out switch with a faulty port is red, unless a traced packet has passed it', async () => {
+  const network = networkOf({ switches: [switchOf('app', [special('loose', 'router', 'nowhere')])] });
+  const trace = { hops: [{ id: 'ls app', state: 'passed', matched: [] }] } as unknown as Trace;
+  const fillOf = async (interest: Interest) =>
+    placedOf(await pictureOf(network, interest))[0]?.draw(3.1).shapes[0]?.attributes['fill'];
+  expect(await fillOf(nothing)).toContain('danger');
+  expect(await fillOf({ ...nothing, trace })).toContain('accent');
+  expect(dotOf(graphOf(network))).toContain('loose not connected');
+});

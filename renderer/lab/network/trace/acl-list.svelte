@@ -73,7 +73,7 @@
   }
   li {
     display: grid;
-    grid-template-columns: 38px minmax(0, 1fr) minmax(0, 1fr) 84px;
+    grid-template-columns: 38px minmax(0, 1fr) auto 84px;
     gap: 2px 8px;
     padding: 4px 8px;
     border-radius: var(--r-4);
