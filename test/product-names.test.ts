@@ -32,7 +32,8 @@ const named = new RegExp(`(?<![a-z])(?:${any(names)})(?![a-z])|['"](?:${any(ids)
 
 /** The lines that name a product outside of comments, each with its number. The lint rule for imports judges those. */
 function namesIn(source: string): readonly string[] {
-  const stringOrComment = /'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\\n])*`|(?<=^|[\s({])(\/\*[^]*?\*\/|\/\/.*)|(<!--[^]*?-->)/gm;
+  const stringOrComment =
+    /'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\\n])*`|(?<=^|[\s({])(\/\*[^]*?\*\/|\/\/.*)|(<!--[^]*?-->)/gm;
   return source
     .replace(stringOrComment, (text, script?: string, markup?: string) =>
       (script ?? markup) === undefined ? text : text.replace(/[^\n]/g, ''),

@@ -42,7 +42,10 @@ const listed = (node: number, sync: string, bytes: number) => ({
   seconds: 0.2,
   stages: { Sent: '0/5A3BB80', Replayed: '0/5A30000' },
 });
-const contents = { databases: [{ name: 'shop', owner: 'app' }], roles: [{ name: 'replicator', replication: true }] };
+const contents = {
+  databases: [{ name: 'shop', owner: 'app' }],
+  roles: [{ name: 'replicator', replication: true, superuser: false }],
+};
 const first = server('node-1', {
   ...contents,
   synchronous: 'a',

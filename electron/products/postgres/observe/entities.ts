@@ -29,8 +29,8 @@ export function readEntities(all: readonly ServerFacts[]): EntitiesView {
     replicated: true,
     entities: [
       ...(report?.databases ?? []).map(({ name, owner }) => entity('database', name, 'Owner', owner)),
-      ...(report?.roles ?? []).map(({ name, replication }) =>
-        entity('role', name, 'For', replication ? 'replication' : 'clients'),
+      ...(report?.roles ?? []).map(({ name, replication, superuser }) =>
+        entity('role', name, 'For', superuser ? 'administration' : replication ? 'replication' : 'clients'),
       ),
     ],
   };

@@ -28,7 +28,7 @@ export const reportQuery = `SELECT json_build_object(
   'receiver', (SELECT status FROM pg_stat_wal_receiver),
   'primary', substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)'),
   'synchronous', current_setting('synchronous_standby_names'),
-  'roles', (SELECT coalesce(json_agg(json_build_object('name', rolname, 'replication', rolreplication) ORDER BY rolname), '[]')
+  'roles', (SELECT coalesce(json_agg(json_build_object('name', rolname, 'replication', rolreplication, 'superuser', rolsuper) ORDER BY rolname), '[]')
     FROM pg_roles WHERE rolcanlogin),
   'databases', (SELECT coalesce(json_agg(json_build_object('name', datname, 'owner', pg_get_userbyid(datdba)) ORDER BY datname), '[]')
     FROM pg_database WHERE NOT datistemplate),
@@ -77,7 +77,7 @@ const report = v.object({
   /** `synchronous_standby_names`, empty if no commit waits for a standby. */
   synchronous: v.string(),
   /** Those that can log in. */
-  roles: v.array(v.object({ name: v.string(), replication: v.boolean() })),
+  roles: v.array(v.object({ name: v.string(), replication: v.boolean(), superuser: v.boolean() })),
   databases: v.array(v.object({ name: v.string(), owner: v.string() })),
   standbys: v.array(standby),
 });
