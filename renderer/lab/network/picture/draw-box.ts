@@ -133,11 +133,15 @@ function drawRows({ kind, rows }: Box, bounds: Rect, scale: number): readonly (T
   const [plain, bold, mono] = [scaled(fonts.plain, scale), scaled(fonts.bold, scale), scaled(fonts.mono, scale)];
   const at = columnsAt(bounds.x, scale);
   const end = bounds.x + bounds.width - side;
-  const statusOf = ({ status }: Row) => shortened(status.text, plain, (end - at.text) * 0.55);
   const ports = rows.filter(({ id }) => id !== null);
   const column = (textOf: (row: Row) => string, font: Font) => widest(ports.map(textOf), font);
+  const names = column(({ name }) => name, bold);
+  // Short names leave more room for the status, whose middle would be the number of a node.
+  const statusRoom = Math.max((end - at.text) * 0.55, end - at.text - names - gap);
+  const statusOf = ({ id, status }: Row) =>
+    shortened(status.text, plain, id === null ? (end - at.text) * 0.55 : statusRoom);
   const room = end - at.text - column(statusOf, plain) - gap;
-  const [names, addresses] = [column(({ name }) => name, bold), column(({ address }) => address, mono)];
+  const addresses = column(({ address }) => address, mono);
   const hasAddresses = addresses > 0 && (scale === 1 || names + gap + addresses <= room);
   const nameRoom = hasAddresses ? Math.min(names, Math.max(room - gap - addresses, room / 3)) : room;
 

@@ -2,7 +2,15 @@ import { DOMParser, onWarningStopParsing } from '@xmldom/xmldom';
 import Elk from 'elkjs/lib/elk.bundled.js';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { aclOf, networkOf, projectsOf, routerPort, special, switchOf } from '../../../../test/fakes/shared/networks.ts';
+import {
+  aclOf,
+  networkOf,
+  projectsOf,
+  routerPort,
+  special,
+  switchOf,
+  workload,
+} from '../../../../test/fakes/shared/networks.ts';
 import { dotOf, graphOf, mermaidOf } from '../../../../shared/network/graph-text.ts';
 import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { Trace } from '../../../../shared/network/trace.ts';
@@ -209,6 +217,13 @@ it('many lines of one box share a bus, which is drawn once and has no gaps', asy
   expect(new Set(drawn.map(({ x }) => x)).size).toBe(1);
   expect(corners).toBeGreaterThanOrEqual(0);
   expect(corners).toBeLessThanOrEqual(bend * courses.length);
+});
+
+it('a port with a short name says which node is down, also when the picture is zoomed out', async () => {
+  const port = { ...workload('vm1', '10.0.0.1', 'node-2'), state: 'node-down' as const };
+  const [box] = placedOf(await pictureOf(networkOf({ switches: [switchOf('app', [port])] })));
+  const texts = box?.draw(1.6).targets.flatMap(({ shapes }) => shapes.map(({ text }) => text));
+  expect(texts).toContainEqual(expect.stringMatching(/^node-2 .*down$/));
 });
 
 it('the ACL that drops a packet keeps its whole name when the picture is zoomed out', async () => {
