@@ -44,6 +44,8 @@
   let keys = $state(false);
   /** The page of the manual that is open. */
   let manual = $state<string | null>(null);
+  /** The heading that the manual opens at, or `''`. */
+  let anchor = $state('');
   let options = $state.raw<Asked | null>(null);
   let script = $state<string | null>(null);
   let documents = $state.raw<{ readonly lab: string; readonly recipe: RecipeCard; readonly file?: string } | null>(
@@ -74,7 +76,10 @@
           script: (name) => (script = name),
           documents: showDocuments,
           importFile: () => onHome((page) => page.pickFile()),
-          manual: (page = firstPage) => (manual = page),
+          manual: (page = firstPage, heading = '') => {
+            manual = page;
+            anchor = heading;
+          },
           keys: () => (keys = true),
           about: () => (about = true),
         },
@@ -212,7 +217,12 @@
   />
 {/if}
 {#if about}<About onClose={() => (about = false)} />{/if}
-{#if manual !== null}<Manual bind:page={manual} onKeys={() => (keys = true)} onClose={() => (manual = null)} />{/if}
+{#if manual !== null}<Manual
+    bind:page={manual}
+    bind:anchor
+    onKeys={() => (keys = true)}
+    onClose={() => (manual = null)}
+  />{/if}
 {#if keys}<KeyList onClose={() => (keys = false)} />{/if}
 {#if palette}<Palette {lab} onClose={() => (palette = false)} />{/if}
 <SnapshotDialogs />

@@ -13,6 +13,8 @@ export interface Action {
   readonly lab?: string;
   /** It changes its lab, so it is never the default while another one is open. */
   readonly changes?: true;
+  /** It is one of hundreds, so it is only listed if it is searched for, and after all others. */
+  readonly lookUp?: true;
   /** Keyboard shortcut, e.g. `B`. */
   readonly keys?: string;
   /** Why the action is not possible now. It is shown, but cannot be run. */

@@ -9,6 +9,7 @@ import type { LabSummary } from '../../shared/model/lab.ts';
 import type { RecipeCard } from '../../shared/rpc/rpc.ts';
 import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
 import { manualPages } from './manual/pages.ts';
+import { sectionActions } from './manual/section-actions.ts';
 
 /** Opens the dialogs of the page. */
 export interface Openers {
@@ -16,7 +17,7 @@ export interface Openers {
   script(lab: string): void;
   documents(lab: string, recipe: RecipeCard): void;
   importFile(): void;
-  manual(page?: string): void;
+  manual(page?: string, anchor?: string): void;
   keys(): void;
   about(): void;
 }
@@ -73,6 +74,7 @@ export function pageActions(shell: Shell, open: Openers, shown: string | null): 
       title: words.manual.page(title),
       run: () => open.manual(path),
     })),
+    ...sectionActions(manualPages, (path, anchor) => open.manual(path, anchor)),
     {
       id: 'look',
       group: groups.page,

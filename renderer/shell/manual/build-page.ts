@@ -2,7 +2,7 @@ import type { Nodes } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { gfmFromMarkdown } from 'mdast-util-gfm';
 import { gfm } from 'micromark-extension-gfm';
-import type { BuiltPage, Piece, Tag } from './tree.ts';
+import type { BuiltPage, Piece, Section, Tag } from './tree.ts';
 
 const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
   paragraph: 'p',
@@ -20,10 +20,21 @@ export function buildPage(markdown: string): BuiltPage {
   const pieces = piecesOf(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
   const tags = tagsIn(pieces);
   const [title = ''] = textOf(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
-  const listed = tagsIn(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : []))).flatMap(
-    ({ url }) => url ?? [],
+  const listed = inFirstCells(tags).flatMap(({ url }) => url ?? []);
+  return { title, listed, sections: sectionsOf(tags), json: JSON.stringify(pieces) };
+}
+
+const inFirstCells = (tags: readonly Tag[]): readonly Tag[] =>
+  tagsIn(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
+
+function sectionsOf(tags: readonly Tag[]): readonly Section[] {
+  const starts = tags.flatMap((tag, at) =>
+    tag.anchor === undefined ? [] : [{ heading: textOf(tag), anchor: tag.anchor, at }],
   );
-  return { title, listed, json: JSON.stringify(pieces) };
+  return starts.map(({ heading, anchor, at }, index) => {
+    const keys = inFirstCells(tags.slice(at, starts[index + 1]?.at)).filter(({ tag }) => tag === 'code');
+    return { heading, anchor, keys: keys.map(textOf).join(' ') };
+  });
 }
 
 /** All elements, at any depth. */

@@ -9,21 +9,29 @@
   interface Props {
     /** Path of the page that is shown. */
     page: string;
+    /** A heading of that page to scroll to. It is `''` again afterwards. */
+    anchor: string;
     onKeys: () => void;
     onClose: () => void;
   }
-  let { page = $bindable(), onKeys, onClose }: Props = $props();
+  let { page = $bindable(), anchor = $bindable(), onKeys, onClose }: Props = $props();
 
   let text = $state<HTMLElement | null>(null);
   const shown = $derived(pageAt(page));
 
-  async function go(path: string, anchor = ''): Promise<void> {
+  async function go(path: string, heading = ''): Promise<void> {
     page = path;
     await tick();
     text?.scrollTo({ top: 0 });
-    text?.querySelector(`[data-anchor="${CSS.escape(anchor)}"]`)?.scrollIntoView();
+    text?.querySelector(`[data-anchor="${CSS.escape(heading)}"]`)?.scrollIntoView();
     text?.focus();
   }
+
+  $effect(() => {
+    if (anchor === '' || text === null) return;
+    void go(page, anchor);
+    anchor = '';
+  });
 </script>
 
 <Dialog open title={words.manual.title} width={1120} {onClose} focus={() => text}>

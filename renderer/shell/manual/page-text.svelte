@@ -96,6 +96,11 @@
       text-align: left;
       vertical-align: top;
     }
+    td:first-child code,
+    td:first-child code span {
+      overflow-wrap: break-word;
+      word-break: normal;
+    }
     th {
       font-weight: var(--strong);
     }

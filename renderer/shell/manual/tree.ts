@@ -12,12 +12,21 @@ export interface Tag {
   readonly picture?: { readonly url: string; readonly alt: string };
 }
 
+/** The part of a page from one heading to the next. */
+export interface Section {
+  readonly heading: string;
+  readonly anchor: string;
+  /** The code in the first cells of its table rows, e.g. settings and warning codes. Separated by spaces. */
+  readonly keys: string;
+}
+
 /** A Markdown file as the build puts it into the page. */
 export interface BuiltPage {
   /** The first heading, up to a colon. */
   readonly title: string;
   /** Where the first cells of its table rows link to, in their order. */
   readonly listed: readonly string[];
+  readonly sections: readonly Section[];
   /** Its {@link Piece}s as JSON, which costs nothing until the page is opened. */
   readonly json: string;
 }

@@ -1,0 +1,41 @@
+import { expect, test, vi } from 'vitest';
+import { findActions } from '../find-actions.ts';
+import { buildPage } from './build-page.ts';
+import { sectionActions } from './section-actions.ts';
+
+const text = `# Guide
+
+## Uninstalling
+
+## Keys
+
+| key | meaning |
+|---|---|
+| \`electionTimer\` | not \`this\` |
+| \`database/no-quorum\` | |
+
+${'## Destroy\n\n'.repeat(20)}`;
+const open = vi.fn();
+const entries = sectionActions([{ ...buildPage(text), path: 'docs/guide.md' }], open);
+const destroy = { id: 'destroy', title: 'Destroy other…', group: 'Labs', lab: 'other', run: () => undefined };
+const find = (query: string) => findActions([...entries, destroy], query, 'own').map(({ action }) => action);
+
+test.each([
+  ['uninstall', 'Uninstalling'],
+  ['electionTimer', 'Keys'],
+  ['no-quorum', 'Keys'],
+])('"%s" leads to its heading', (query, heading) => {
+  const found = find(query);
+  expect(found.map(({ title }) => title)).toEqual([`Manual: Guide, ${heading}`]);
+  found[0]?.run();
+  expect(open).toHaveBeenLastCalledWith('docs/guide.md', heading.toLowerCase());
+});
+
+test.each(['', 'de', 'dstry', 'this'])('"%s" finds no heading', (query) => {
+  expect(find(query).filter(({ lookUp }) => lookUp)).toEqual([]);
+});
+
+test('only a few headings are listed, after all other entries, each with its own id', () => {
+  const found = find('destroy');
+  expect([found[0], new Set(found.map(({ id }) => id)).size]).toEqual([destroy, 9]);
+});
