@@ -10,3 +10,10 @@ it('prints an error once if its details begin with the same line', () => {
     '  fix: service docker start',
   ]);
 });
+
+it('does not repeat a message that the product printed as its error', () => {
+  expect(errorLines({ code: 'command/failed', message: 'no', detail: 'Error: no\nmore' })).toEqual([
+    'quorate: no',
+    '  more',
+  ]);
+});

@@ -71,7 +71,7 @@ export function errorLines(error: WireError): string[] {
       ...error.detail
         .trimEnd()
         .split('\n')
-        .filter((line) => line !== error.message)
+        .filter((line) => line !== error.message && line !== `Error: ${error.message}`)
         .map((line) => `  ${line}`),
     );
   if (error.fix !== undefined && error.fix !== '') lines.push(`  fix: ${error.fix}`);

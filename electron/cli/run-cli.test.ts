@@ -52,6 +52,9 @@ it.each([
   ['rm', 'Did you mean `quorate destroy`?'],
   ['version', 'Did you mean `quorate --version`?'],
   ['snapshot create', 'Did you mean `quorate snapshot take`?'],
+  ['help ssh', 'Did you mean `quorate shell`?'],
+  ['kill a node-2 node-3', 'Name one node at a time.'],
+  ['logs a --tail 5', 'Use --since'],
   ['deploy a --nam b', 'Did you mean --name?'],
 ])('suggests what `quorate %s` means', async (line, fix) => {
   const { code, stderr } = await run(...line.split(' '));
@@ -69,6 +72,19 @@ it.each([
   const [verb = '', ...rest] = line.split(' ');
   const stderr = `quorate: ${message}\n  fix: See \`quorate ${verb} --help\`.\n`;
   expect(await run(verb, ...rest)).toEqual({ code: 2, stdout: '', stderr });
+});
+
+it.each([
+  ['help', 'quorate [options]'],
+  ['help deploy', 'quorate deploy '],
+  ['help exec', 'quorate exec '],
+  ['help snapshot take', 'quorate snapshot take '],
+  ['member help add', 'quorate member add '],
+])('prints the help for `quorate %s`, and succeeds', async (line, usage) => {
+  // As `main.ts` sets it.
+  process.exitCode = 1;
+  const { code, stdout } = await run(...line.split(' ')).finally(() => (process.exitCode = undefined));
+  expect([code, stdout]).toEqual([0, expect.stringContaining(`Usage: ${usage}`)]);
 });
 
 it('has a help that fits into 80 columns', async () => {

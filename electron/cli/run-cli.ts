@@ -8,7 +8,7 @@ import { errorLines } from './cli.ts';
 import { exitCodeOf } from './process/exit-code.ts';
 import { guardOutput } from './process/guard-output.ts';
 import { createProgram } from './program/program.ts';
-import { withOptionNames } from './program/usage.ts';
+import { withHelpOption, withOptionNames } from './program/usage.ts';
 
 /**
  * Runs one command line and returns its exit code: 0 done, 1 failed, 2 bad input, 3 no engine; `exec` and
@@ -47,7 +47,7 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
     version(),
   );
   try {
-    await program.parseAsync(words, { from: 'user' });
+    await program.parseAsync(withHelpOption(program, words), { from: 'user' });
     return code;
   } catch (thrown) {
     // Commander has already printed the message. `--help` and `--version` also end here, with exit code 0.

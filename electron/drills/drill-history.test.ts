@@ -87,3 +87,11 @@ test('uses the state folder of each operating system', () => {
   expect(drillsFile(host('darwin'))).toBe('/u/Library/Application Support/Quorate/drills.jsonl');
   expect(drillsFile(host('win32', { LOCALAPPDATA: '/l' }))).toBe('/l/Quorate/drills.jsonl');
 });
+
+test('has one line for a drill that is saved twice, with the later result', async () => {
+  const file = join(folder, 'drills.jsonl');
+  const history = new DrillHistory(file);
+  await history.keep(drill('a', 1));
+  await history.keep({ ...drill('a', 1), outcome: 'limit' });
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ lab: 'a', outcome: 'limit' });
+});

@@ -25,12 +25,16 @@ export class DrillHistory {
     this.#file = new StateFile(path);
   }
 
-  /** Adds a result, and drops the oldest beyond {@link maxStoredDrills}. Lines of later versions stay. @throws Error of the file system */
+  /** Adds a result or replaces that of the same drill, and drops the oldest beyond {@link maxStoredDrills}. Lines of later versions stay. @throws Error of the file system */
   async keep(drill: DrillView): Promise<void> {
     const kept = storedResult(drill);
     if (kept === null) return;
     await this.#file.change((text) => {
-      const lines = [...linesOf(text), JSON.stringify(kept)];
+      const others = linesOf(text).filter((line) => {
+        const stored = parsed(line);
+        return !(v.is(exactDrill, stored) && stored.lab === kept.lab && stored.at === kept.at);
+      });
+      const lines = [...others, JSON.stringify(kept)];
       const whole = lines.filter((line) => parsed(line) !== undefined);
       const old = new Set(whole.filter((line) => v.is(exactDrill, parsed(line))).slice(0, -maxStoredDrills));
       const rest = whole.filter((line) => !old.has(line));

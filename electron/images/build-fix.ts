@@ -10,6 +10,10 @@ const fixes: readonly (readonly [RegExp, string])[] = [
     /Temporary failure resolving|Could not resolve|Could not connect|Unable to connect|Failed to fetch/,
     'Containers cannot download Debian packages. Check the network, DNS and proxy of the engine, then deploy again.',
   ],
+  [
+    /stat dist\/|"\/dist": not found/,
+    'The programs for the nodes are not built. Run `npm run build` in the clone, then deploy again.',
+  ],
 ];
 
 /** Adds a remedy to the error of a failed build. Returns any other error as it is. */

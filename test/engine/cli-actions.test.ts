@@ -73,7 +73,7 @@ describe('an action of a lab', () => {
     const says = "cannot set 'cluster.max_voters' to '4': Value must be an odd number equal to or higher than 3";
     const { exitCode, stdout, stderr } = await quorate('do', own, 'max-voters', '--set', 'value=4');
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
-    expect(stderr).toContain(`quorate: ${says}\n  Error: ${says}\n  fix: Allowed: an odd number`);
+    expect(stderr).toContain(`quorate: ${says}\n  fix: Allowed: an odd number`);
     const { stdout: document } = await quorate('do', own, 'max-voters', '--set', 'value=4', '--json');
     expect(JSON.parse(document)).toMatchObject({ error: { code: 'command/failed', message: says } });
   });

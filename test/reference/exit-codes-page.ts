@@ -24,7 +24,10 @@ export function exitCodesPage(wireError: JsonType): string {
       [
         ['0', 'The command did what was asked. `inspect` also returns 0 for a cluster that is broken.'],
         ['1', 'It failed or was cancelled.'],
-        ['2', 'The command line or a file has a mistake. Nothing was created.'],
+        [
+          '2',
+          'The command line or a file has a mistake, or the state of the lab does not allow the command, e.g. `start` on a paused node, or `member remove` without a quorum.',
+        ],
         ['3', 'No engine responds, or you have no permission to use it.'],
       ],
     ),
@@ -34,6 +37,10 @@ export function exitCodesPage(wireError: JsonType): string {
       [
         ['`exec`', 'That of the command on the node, or 130 after Ctrl-C.'],
         ['`shell`', 'That of the shell.'],
+        [
+          '`drill`',
+          '0 even if writes were lost or the limit was reached: see [its JSON](../drills.md#in-a-script). 1 if a step failed, e.g. that of `--restore`.',
+        ],
         ['`trace`', '1 if the packet is not delivered.'],
         ['`logs`', 'Without `--follow`, 1 if a log could not be read.'],
         ['`validate`, `walkthrough validate`', '2 if the file has mistakes.'],

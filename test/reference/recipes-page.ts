@@ -49,10 +49,11 @@ function actionLines({ id, on, title, help, whichNode, loses, where, parameters 
     ...(where === undefined ? [] : [`  - Needs a lab with ${code(`${where.setting}=${where.is}`)}.`]),
     ...(loses === undefined ? [] : [`  - Loses: ${prose(loses)}`]),
     ...(whichNode === undefined ? [] : [`  - \`NODE\`: ${prose(whichNode)}`]),
-    ...parameters.map(
-      (one) =>
-        `  - ${code(one.key)} (${valuesOf(one)}; ${needsValue(one) ? 'required' : `default: ${defaultOf(one)}`}): ${meaningOf(one)}`,
-    ),
+    ...parameters.map((one) => {
+      const values = `${valuesOf(one)}; ${needsValue(one) ? 'required' : `default: ${defaultOf(one)}`}`;
+      const meaning = one.help !== '' && help.includes(one.help) ? '' : meaningOf(one);
+      return `  - ${code(one.key)} (${values})${meaning === '' ? '' : `: ${meaning}`}`;
+    }),
   ];
 }
 

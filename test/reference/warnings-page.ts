@@ -14,7 +14,7 @@ export function warningsPage(recipes: readonly RecipeInfo[]): string {
     groups.set(heading, { ...groups.get(heading), [warning[0]]: warning[1] });
   }
   return page('Warning codes', [
-    'Each warning in [`quorate inspect --json`](inspect.md#warnings) has a code. Its `message` says what was observed, and its `fix` what to do. Released codes do not change, so scripts and walkthroughs can rely on them, e.g. with the condition `not warnings.database/no-quorum`.',
+    'Each warning in [`quorate inspect --json`](inspect.md#warnings) has a code. Without `--json`, it is in brackets at the end of the line. The `message` says what was observed, and the `fix` what to do. The fix depends on the recipe and on the state of the nodes, so look for it there, or in the side panel of the app. Released codes do not change, so scripts and walkthroughs can rely on them, e.g. with the condition `not warnings.database/no-quorum`.',
     ...[...groups].flatMap(([heading, warnings]) => [
       `## ${heading}`,
       table(

@@ -1,5 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import type { FoundNode } from '../../engines/engine.ts';
+import { isCut } from '../../labs/lab-view.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
@@ -21,10 +23,39 @@ const done: Readonly<Record<NodeAction, string>> = {
 export async function change(cli: Cli, action: NodeAction, lab: string, node: string | undefined): Promise<void> {
   await needEngine(cli);
   const nodes = node === undefined ? await allNodes(cli, lab) : [node];
+  const needsStates = !cli.json && ['kill', 'stop', 'start', 'restart'].includes(action);
+  const found = needsStates ? (await cli.engine.list(lab)).nodes : [];
+  const before = found.filter((one) => nodes.includes(one.node));
   if (node === undefined && (action === 'stop' || action === 'start'))
     await cli.client.call('lab.act', { lab, action });
-  else await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action })));
-  print(cli, { lab, nodes, action }, () => nodes.map((name) => `${lab} ${name}: ${done[action]}`));
+  else
+    await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action }))).catch(
+      (error: unknown) => {
+        throw action === 'restore' && node !== undefined ? withSnapshotHint(error, lab, node) : error;
+      },
+    );
+  const resultOf = (name: string) =>
+    unchanged(
+      action,
+      before.find((one) => one.node === name),
+    ) ?? done[action];
+  print(cli, { lab, nodes, action }, () => nodes.map((name) => `${lab} ${name}: ${resultOf(name)}`));
+  if (action !== 'start' && action !== 'restart') return;
+  for (const { node: name } of before.filter((one) => one.state !== 'created' && isCut(one)))
+    note(cli, `${name} is still disconnected: \`quorate reconnect ${lab} ${name}\` connects it.`);
+}
+
+/** What is printed if the node already had the wanted state. Otherwise null. */
+function unchanged(action: NodeAction, before: FoundNode | undefined): string | null {
+  if (action === 'start' && before?.state === 'running') return 'was already running';
+  return (action === 'kill' || action === 'stop') && before?.state === 'stopped' ? 'was not running' : null;
+}
+
+/** `restore` is another name of `reconnect`, so a word that is not a node may be meant as a snapshot. */
+function withSnapshotHint(error: unknown, lab: string, word: string): unknown {
+  if (!(error instanceof LabError) || error.code !== 'input/unknown' || error.field !== 'node') return error;
+  const fix = `${error.fix ?? ''} To restore a snapshot: \`quorate snapshot restore ${lab} ${word}\``;
+  return new LabError(error.code, error.message, { field: 'node', fix: fix.trim() });
 }
 
 /** Adds a node to a lab with the product's own commands. */

@@ -59,6 +59,14 @@ test('prints the number of each lost write, and counts the writes that exist wit
   ]);
 });
 
+test('prints one write in the singular, and zero without a sign', () => {
+  const writes = { ...drill.writes, lost: [{ n: 4, ms: -2 }], unacknowledged: 1 };
+  expect(drillLines({ ...drill, writes }).slice(-2)).toEqual([
+    '1 acknowledged write was lost: 4 (0.00 s)',
+    '1 write exists that was never acknowledged.',
+  ]);
+});
+
 test('prints at the limit why the last write failed, what is unknown, and which rows are left', () => {
   const writes = { ...drill.writes, lost: null, unacknowledged: null, longestGap: null };
   const left = "The canary's rows are still in OVN Northbound: no leader.";

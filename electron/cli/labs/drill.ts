@@ -84,10 +84,12 @@ export function drillLines(drill: DrillView): readonly string[] {
       ? 'It is unknown whether acknowledged writes were lost, because they could not be checked.'
       : lost.length === 0
         ? 'No acknowledged write was lost.'
-        : `${lost.length} acknowledged writes were lost: ${lost.map(({ n, ms }) => `${n} (${seconds(ms)})`).join(', ')}`,
+        : `${lost.length} acknowledged ${lost.length === 1 ? 'write was' : 'writes were'} lost: ${lost.map(({ n, ms }) => `${n} (${seconds(ms)})`).join(', ')}`,
     ...(writes.unacknowledged === null || writes.unacknowledged === 0
       ? []
-      : [`${writes.unacknowledged} writes exist that were never acknowledged.`]),
+      : [
+          `${writes.unacknowledged} ${writes.unacknowledged === 1 ? 'write exists that was' : 'writes exist that were'} never acknowledged.`,
+        ]),
     ...(path === null || at === null
       ? []
       : [
@@ -112,4 +114,4 @@ function outcomeLine({ outcome }: DrillView): string {
   }
 }
 
-const seconds = (ms: number) => `${(ms / 1000).toFixed(2)} s`;
+const seconds = (ms: number) => `${(ms / 1000).toFixed(2).replace('-0.00', '0.00')} s`;

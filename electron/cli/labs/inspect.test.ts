@@ -153,3 +153,8 @@ it('prints the headline and what repairs the lab', async () => {
     '   or: quorate reconnect a node-2',
   ]);
 });
+
+it('prints the code of a warning, to look it up', async () => {
+  const warnings = [{ code: 'database/no-quorum', message: 'No quorum.', fix: 'Start node-1.' }] as const;
+  expect(await printed([], { warnings })).toContain('warning: No quorum. (Start node-1.) [database/no-quorum]\n');
+});

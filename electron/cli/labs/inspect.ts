@@ -48,7 +48,7 @@ function viewLines(view: Inspection): string[] {
     ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
     ...entityLines(view.entities?.entities ?? []),
     ...(view.warnings.length === 0 ? [] : ['']),
-    ...view.warnings.map((warning) => `warning: ${warning.message}${warning.fix ? ` (${warning.fix})` : ''}`),
+    ...view.warnings.map(({ message, fix, code }) => `warning: ${message}${fix ? ` (${fix})` : ''} [${code}]`),
   ];
 }
 

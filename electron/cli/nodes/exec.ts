@@ -14,6 +14,11 @@ const interruptedCode = 128 + constants.signals.SIGINT;
  * @throws LabError 'input/unknown' | 'node/not-running' if the node stopped while the command ran
  */
 export async function exec(cli: EngineCli, lab: string, nodeName: string, command: readonly string[]): Promise<number> {
+  if (nodeName === '--')
+    throw new LabError('input/invalid', 'The node is missing.', {
+      field: 'node',
+      fix: `Name it before the command: \`quorate exec ${lab} NODE -- COMMAND\``,
+    });
   // Commander passes on everything after the node, including an optional `--`.
   const words = command[0] === '--' ? command.slice(1) : command;
   if (words.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });

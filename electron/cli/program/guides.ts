@@ -30,7 +30,10 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   list: {
-    notes: ['The state is `complete` if every node has joined. `quorate inspect` shows whether a lab is healthy.'],
+    notes: [
+      'The state is `complete` if every node has joined, and `incomplete` if a deploy or another change was interrupted or has failed. It is `unknown` if no node runs, or the nodes have not told within 2.5 seconds, e.g. on a busy machine. `unreachable` means that the engine or the hosts do not respond. `quorate inspect` waits longer, and shows whether a lab is healthy.',
+      'With `--json`, it prints a list. Each lab has `name`, `recipe`, `recipeTitle`, `state`, `createdAt` (milliseconds since 1970), and `nodes` with `name`, `state` and `cut`. `owner` and `place` can be missing. For databases and warnings, use `quorate inspect`.',
+    ],
   },
   inspect: {
     notes: ['Waits until every node has responded or timed out. The exit code is 0 even if the lab is broken.'],
@@ -69,7 +72,9 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   events: {
-    notes: ['With `--json`, each line is one JSON object, with the keys that containerlab uses for its events.'],
+    notes: [
+      'With `--json`, each line is one JSON object, with the keys that containerlab uses for its events: `timestamp` (UTC), `type` (`node`, `database`, `member`, `entity`, `run`, `terminal` or `recorder`), `action` (e.g. `die` or `leader`), `actor_id` and `actor_name` (what it happened to), and `attributes` (details, all as text).',
+    ],
     examples: { 'events demo --json > events.jsonl': 'record a failover' },
   },
   do: {
@@ -84,7 +89,10 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   member: {
-    examples: { 'member add demo': 'one more node', 'member remove demo node-2 --force': 'a node that is dead' },
+    notes: [
+      'A stopped or killed node is removed without `--force`, unless it has data of its own, or may have. The error then says what would be lost (`docs/data-safety.md`).',
+    ],
+    examples: { 'member add demo': 'one more node', 'member remove demo node-2': 'one less' },
   },
   trace: {
     notes: [

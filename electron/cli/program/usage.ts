@@ -38,7 +38,38 @@ function errorText(text: string, command: Command, path: string): string {
   const meant = word === undefined ? [] : meantBy(word, command);
   const near = meant.length > 0 ? `Did you mean ${meant.map((one) => `\`${path} ${one}\``).join(' or ')}? ` : '';
   const option = word === undefined && hint !== undefined ? `${hint.replaceAll(/[()]/g, '')} ` : '';
-  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${near}${option}See \`${path} --help\`.\n`;
+  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${near}${option}${otherWay(first, command)}See \`${path} --help\`.\n`;
+}
+
+/** What to type instead of something that other programs accept. */
+function otherWay(mistake: string, command: Command): string {
+  if (mistake.startsWith('too many arguments') && command.registeredArguments.at(-1)?.name() === 'node')
+    return 'Name one node at a time. ';
+  const isTail = command.name() === 'logs' && /^unknown option '(--tail|-n)\b/.test(mistake);
+  return isTail ? 'Use --since, e.g. `--since 5m`, or pipe the output into `tail`. ' : '';
+}
+
+/**
+ * Turns `help snapshot take` into `snapshot take --help`. Commander's own `help` reads only one word, and ends with the exit code that the
+ * process has so far, which is a failure until the command has ended.
+ */
+export function withHelpOption(program: Command, words: readonly string[]): readonly string[] {
+  const path: string[] = [];
+  let command = program;
+  let isAsked = false;
+  for (const word of words) {
+    if (command.commands.length === 0 || word.startsWith('-')) break;
+    if (word === 'help') {
+      isAsked = true;
+      continue;
+    }
+    path.push(word);
+    const below = command.commands.find((one) => one.name() === word || one.aliases().includes(word));
+    // Without `--help`, so that the unknown command is reported.
+    if (below === undefined) return isAsked ? path : words;
+    command = below;
+  }
+  return isAsked ? [...path, '--help'] : words;
 }
 
 function meantBy(word: string, command: Command): readonly string[] {

@@ -72,7 +72,7 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .description('remove a node from the cluster and delete it')
     .argument('<lab>')
     .argument('<node>')
-    .option('--force', 'remove the node even if it does not respond, or has the only copy of something')
+    .option('--force', 'remove the node even if it runs but does not respond, or may have the only copy of something')
     .addOption(yes())
     .addOption(json())
     .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>

@@ -82,7 +82,7 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
     {
       key: 'instances',
       title: 'Run instances',
-      help: 'Allows instances to start. With Docker or Podman, this needs more privileges. Without it you can still create instances, and everything else in the cluster works.',
+      help: 'Allows instances to start. With Docker or Podman, this needs more privileges: root in a node can take over your machine. Without it you can still create instances, and everything else in the cluster works.',
       type: 'boolean',
       default: false,
     },

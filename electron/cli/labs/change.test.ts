@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { commandLine } from '../../../test/fakes/cli/command-line.ts';
+import { label } from '../../engines/labels.ts';
+import { unknownNode } from '../../lib/unknown.ts';
+
+/** Runs a command line on a lab with one node. */
+function run(line: string, state: string, attached: readonly object[] = [{ network: 'a-mgmt' }]) {
+  const labels = { [label.addresses]: JSON.stringify({ 'a-mgmt': '172.28.0.11' }) };
+  const nodes = [{ node: 'node-1', state, attached, labels }];
+  const call = (_method: string, { node = 'node-1' }: { node?: string }) =>
+    node === 'node-1' ? Promise.resolve({ state: 'ready' }) : Promise.reject(unknownNode('a', node, nodes));
+  return commandLine({ client: { call }, engine: { list: () => Promise.resolve({ nodes }) } }, ...line.split(' '));
+}
+
+it.each([
+  ['kill', 'running', 'killed'],
+  ['kill', 'stopped', 'was not running'],
+  ['stop', 'stopped', 'was not running'],
+  ['start', 'stopped', 'started'],
+  ['start', 'running', 'was already running'],
+])('`%s` on a node that is %s prints "%s"', async (verb, state, result) => {
+  expect(await run(`${verb} a node-1`, state)).toMatchObject({ code: 0, stdout: `a node-1: ${result}\n`, stderr: '' });
+});
+
+it('says that a start does not reconnect a node', async () => {
+  expect((await run('start a node-1', 'running', [])).stderr).toContain('`quorate reconnect a node-1`');
+});
+
+it.each([
+  ['restore a snap0', 'It has node-1. To restore a snapshot: `quorate snapshot restore a snap0`'],
+  ['kill a snap0', 'It has node-1.'],
+  ['exec a -- hostname', 'Name it before the command: `quorate exec a NODE -- COMMAND`'],
+])('has a fix for `%s`, which names no node', async (line, fix) => {
+  expect((await run(line, 'running')).error).toMatchObject({ field: 'node', fix });
+});
