@@ -1,5 +1,5 @@
-import { connectionsOf, type Connection } from './graph.ts';
-import { titleOf, type LogicalNetwork, type SwitchPort } from './network.ts';
+import { connectionsOf, isDisabled, type Connection } from './graph.ts';
+import { titleOf, type ChassisPlace, type LogicalNetwork, type RouterPort, type SwitchPort } from './network.ts';
 
 /** The switches and routers with their connections, as `quorate graph` prints them. */
 export interface Graph {
@@ -8,6 +8,8 @@ export interface Graph {
     readonly kind: 'switch' | 'router';
     readonly name: string;
     readonly subnets: readonly string[];
+    /** Why a router passes no packets, e.g. `disabled`, `node-2 down`. */
+    readonly faults: readonly string[];
     /** Without those that are drawn as a connection. */
     readonly ports: readonly GraphPort[];
   }[];
@@ -20,6 +22,8 @@ export interface Graph {
     readonly addresses: readonly string[];
     /** The node of its gateway, if it is a distributed gateway port. */
     readonly gateway: string | null;
+    /** E.g. `edge-db disabled`, `no gateway`. */
+    readonly faults: readonly string[];
   }[];
 }
 
@@ -38,6 +42,7 @@ export function graphOf(network: LogicalNetwork): Graph {
     kind: 'switch' as const,
     name: titleOf(one),
     subnets: one.subnets,
+    faults: [],
     ports: free(one.ports).map(({ name, type, state, ips, boundTo }) => ({
       name,
       type,
@@ -51,18 +56,31 @@ export function graphOf(network: LogicalNetwork): Graph {
     kind: 'router' as const,
     name: titleOf(one),
     subnets: [],
-    ports: free(one.ports).map(({ name, networks }) => ({
+    faults: [...(one.enabled ? [] : ['disabled']), ...placeFaults(one.pinnedTo)],
+    ports: free(one.ports).map(({ name, networks, enabled }) => ({
       name,
       type: '',
-      state: null,
+      state: enabled ? null : ('disabled' as const),
       addresses: networks,
       node: null,
     })),
   }));
-  return { boxes: [...routers, ...switches], connections: connections.map(connectionOf) };
+  return {
+    boxes: [...routers, ...switches],
+    connections: connections.map((one) => connectionOf(one, network.southbound.answers)),
+  };
 }
 
-function connectionOf({ a, b }: Connection): Graph['connections'][number] {
+const placeFaults = (place: ChassisPlace | null) =>
+  place?.runs === false ? [`${place.node ?? place.chassis} down`] : [];
+
+function gatewayFaults({ gateways, activeOn }: RouterPort, southboundAnswers: boolean): readonly string[] {
+  if (gateways.length === 0) return [];
+  if (!southboundAnswers) return ['gateway unknown'];
+  return activeOn === null ? ['no gateway'] : placeFaults(activeOn).map((fault) => `gateway ${fault}`);
+}
+
+function connectionOf({ a, b }: Connection, southboundAnswers: boolean): Graph['connections'][number] {
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? [one.port] : []));
   return {
     from: a.owner.id,
@@ -70,7 +88,11 @@ function connectionOf({ a, b }: Connection): Graph['connections'][number] {
     fromPort: a.port.name,
     toPort: b.port.name,
     addresses: routerPorts.flatMap(({ networks }) => networks),
-    gateway: routerPorts.find(({ activeOn }) => activeOn?.runs === true)?.activeOn?.node ?? null,
+    gateway: routerPorts.find(({ activeOn }) => southboundAnswers && activeOn?.runs === true)?.activeOn?.node ?? null,
+    faults: [
+      ...[a, b].filter(isDisabled).map(({ port }) => `${port.name} disabled`),
+      ...routerPorts.flatMap((port) => gatewayFaults(port, southboundAnswers)),
+    ],
   };
 }
 
@@ -78,8 +100,9 @@ function connectionOf({ a, b }: Connection): Graph['connections'][number] {
 const isLoose = (kind: 'switch' | 'router', { type }: GraphPort) =>
   kind === 'router' || type === 'router' || type === 'switch';
 
-const boxLines = ({ kind, name, subnets, ports }: Graph['boxes'][number]) => [
+const boxLines = ({ kind, name, subnets, faults, ports }: Graph['boxes'][number]) => [
   [name, ...subnets].join(' '),
+  ...faults,
   ...ports.map((port) =>
     [
       port.name,
@@ -93,9 +116,10 @@ const boxLines = ({ kind, name, subnets, ports }: Graph['boxes'][number]) => [
   ),
 ];
 
-const connectionLines = ({ addresses, gateway }: Graph['connections'][number]) => [
+const connectionLines = ({ addresses, gateway, faults }: Graph['connections'][number]) => [
   ...addresses,
   ...(gateway === null ? [] : [`gateway on ${gateway}`]),
+  ...faults,
 ];
 
 /** For Graphviz. In its labels a backslash begins an escape, and `&` an entity. */

@@ -36,4 +36,8 @@ export function connectionsOf(network: LogicalNetwork): readonly Connection[] {
   return [...found.values()];
 }
 
+/** The port itself, whatever its router is. */
+export const isDisabled = ({ kind, port }: OwnedPort): boolean =>
+  kind === 'router' ? !port.enabled : port.state === 'disabled';
+
 const peerKind = (one: OwnedPort) => (one.kind === 'switch' && one.port.type === 'switch' ? 'switch' : 'router');

@@ -150,6 +150,8 @@ export interface Acl {
   readonly priority: number;
   /** Lower tiers are evaluated first. */
   readonly tier: number;
+  /** A `from-lport` ACL with `options:apply-after-lb`. It is evaluated after all others of that direction. */
+  readonly afterLb: boolean;
   readonly match: string;
   /** `allow`, `allow-related`, `allow-stateless`, `drop`, `reject`, `pass` */
   readonly action: string;

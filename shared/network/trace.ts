@@ -57,13 +57,27 @@ export interface Hop {
   readonly stage: string | null;
   /** Ids of the ACLs, routes, policies, NAT rules and load balancers that matched here. */
   readonly matched: readonly string[];
+  /** Only set if the switch or router has such ACLs or policies. */
+  readonly unparsed?: readonly UnparsedRule[];
 }
+
+/** An ACL or policy whose match `ovn-trace` could not parse. */
+export interface UnparsedRule {
+  readonly id: string;
+  /** A whole sentence, with the error. */
+  readonly text: string;
+}
+
+/** What is wrong with the rules on the way of a packet, each sentence once. */
+export const warningsOf = (hops: readonly Hop[]): readonly string[] => [
+  ...new Set(hops.flatMap(({ unparsed = [] }) => unparsed.map(({ text }) => text))),
+];
 
 /** What became of a real packet. */
 export interface SentPacket {
   /** Null if it could not be sent, or there was no place to wait for it. */
   readonly arrived: boolean | null;
-  /** Whether that is what the trace says. Null if `arrived` is. */
+  /** Whether that is what the trace says, apart from the backend that a load balancer picks. Null if `arrived` is. */
   readonly agrees: boolean | null;
   /** Whole sentences. */
   readonly text: string;

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Networks, recipes } from '../../electron/products/index.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
+import { warningsOf } from '../../shared/network/trace.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { build, expectTrace, sync, trace, type Case } from './traces.ts';
 
@@ -80,6 +81,35 @@ describe('the example network, with a second router', () => {
       sent: { arrived: false, agrees: false },
     });
     await lab.on('node-2', 'workload-ports');
+  });
+});
+
+describe('a network with mistakes', () => {
+  const nbctl = (words: string) => lab.on('node-1', 'ovn-nbctl', '--timeout=60', '--wait=hv', ...words.split(' '));
+
+  beforeAll(async () => {
+    await build(lab, 'mistakes');
+    await lab.flow('add-workload', 'node-3', { switch: 'app', name: 'app-1' });
+    await sync(lab);
+  }, 120_000);
+
+  it.each<Case>([
+    ['web-1', '10.66.0.1', 'icmp', 'web-1 web edge r2 edge r2', 'Loop between edge and r2', null],
+    ['app-1', 'web-1', 'udp 9', 'app-1 app', 'ACL 900 (udp) drops', false],
+  ])('%s to %s, %s', check);
+
+  it.each([
+    ['logical_router_port', 'r2-edge', 'app-1 app r2'],
+    ['logical_router', 'r2', 'app-1 app'],
+  ])('names the disabled %s %s', async (table, row, way) => {
+    await nbctl(`set ${table} ${row} enabled=false`);
+    await check('app-1', 'web-1', 'icmp', way, `${row} is disabled`, false);
+    await nbctl(`clear ${table} ${row} enabled`);
+  });
+
+  it('names the rules on the way that cannot be parsed', async () => {
+    const { hops } = await trace(lab, 'web-1', 'web-2', 'tcp 26');
+    expect(warningsOf(hops).join()).toContain('cannot parse ACL 1500 (tcp.dst==26 && bogus.field==1) of web');
   });
 });
 

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { dotOf, graphOf, mermaidOf } from '../../../shared/network/graph-text.ts';
-import type { Hop, TraceInput } from '../../../shared/network/trace.ts';
+import { warningsOf, type Hop, type TraceInput } from '../../../shared/network/trace.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 
 export interface TraceOptions {
@@ -31,6 +31,7 @@ export async function trace(
     ...table(hops.map((hop) => [marks[hop.state], hop.name, kindOf(hop), hop.text])),
     `${headline} (simulated).`,
     ...(sent === null ? [] : [sent.text]),
+    ...warningsOf(hops),
   ]);
   return result.delivered && (sent === null || sent.arrived === true) ? 0 : 1;
 }

@@ -77,7 +77,17 @@ export function routerOf(
 }
 
 export function aclOf(name: string, priority: number, action: string, rest: Partial<Acl> = {}): Acl {
-  return { id: `acl ${name}`, name, direction: 'to-lport', priority, tier: 0, match: 'ip', action, ...rest };
+  return {
+    id: `acl ${name}`,
+    name,
+    direction: 'to-lport',
+    priority,
+    tier: 0,
+    afterLb: false,
+    match: 'ip',
+    action,
+    ...rest,
+  };
 }
 
 export function networkOf(parts: Partial<LogicalNetwork>): LogicalNetwork {

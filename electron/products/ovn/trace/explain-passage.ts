@@ -1,3 +1,4 @@
+import { isDropping, stageOf } from '../../../../shared/network/acl-order.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
 import { titleOf, type Acl, type LogicalNetwork, type LogicalRouter } from '../../../../shared/network/network.ts';
 import { contains, endpointOf, subnetOf } from '../../../lib/ip.ts';
@@ -58,27 +59,36 @@ export const answersPing = ({ flows }: Passage): boolean =>
 /** Whether the packet has ended because a router first has to ask for the MAC address of the next hop. */
 export const asksForMac = ({ flows }: Passage): boolean => flows.at(-1)?.stage === 'lr_in_arp_request';
 
+/** Whether the packet has ended because its TTL has run out. */
+export const expires = ({ flows }: Passage): boolean => flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
+
+/** Whether the match of a flow is that of a rule. ovn-northd may put conditions of its own before it. */
+export const hasMatchOf = (match: string, rule: Pick<Acl, 'match'>): boolean =>
+  match === rule.match || match.endsWith(`(${rule.match})`);
+
+/** E.g. `ACL db-default`, `ACL 900 (udp)`. */
+export const aclTitle = ({ name, priority, match }: Acl): string =>
+  `ACL ${name === '' ? `${priority} (${match})` : name}`;
+
 /** The priority of an ACL's flow is its own plus 1000 (ovn-northd(8), "Ingress Table: from-lport ACL evaluation"). */
 function aclFinding(
   network: LogicalNetwork,
   ids: readonly string[],
   { stage, priority, match }: MatchedFlow,
 ): Finding | null {
-  const [, side] = /^ls_(in|out)_acl(?:_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
+  const [, side, afterLb] = /^ls_(in|out)_acl(_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
   if (side === undefined) return null;
   const fits = (acl: Acl) =>
-    acl.direction === (side === 'in' ? 'from-lport' : 'to-lport') &&
+    stageOf(acl) === (side === 'out' ? 2 : afterLb === undefined ? 0 : 1) &&
     acl.priority + 1000 === priority &&
-    (match === acl.match || match.endsWith(`(${acl.match})`)) &&
+    hasMatchOf(match, acl) &&
     ids.includes(acl.id);
   const acl = network.acls.find(fits);
   if (acl === undefined) return null;
   const does = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
     acl.action
   ];
-  const name = acl.name === '' ? `${acl.priority} (${acl.match})` : acl.name;
-  const drops = acl.action === 'drop' || acl.action === 'reject';
-  return { id: acl.id, stage, text: `ACL ${name} ${does ?? 'allows the packet'}`, drops };
+  return { id: acl.id, stage, text: `${aclTitle(acl)} ${does ?? 'allows the packet'}`, drops: isDropping(acl) };
 }
 
 function routerFinding(router: LogicalRouter, { stage, priority, match, actions }: MatchedFlow): Finding | null {

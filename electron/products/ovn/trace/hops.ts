@@ -8,10 +8,11 @@ import {
   type SwitchPort,
 } from '../../../../shared/network/network.ts';
 import type { Hop } from '../../../../shared/network/trace.ts';
-import { answersPing, explainPassage } from './explain-passage.ts';
+import { disabledCause, disabledRouterBehind, unparsedAt } from './causes.ts';
+import { answersPing, expires, explainPassage } from './explain-passage.ts';
 import { isIpv6 } from '../../../lib/ip.ts';
 import type { Probe } from './probe.ts';
-import type { Passage } from './trace-output.ts';
+import type { Passage, Unparsed } from './trace-output.ts';
 
 /** A hop as if the packet had come so far. `stops`: it ends here. */
 type Draft = Omit<Hop, 'state'> & { readonly stops: boolean };
@@ -27,9 +28,10 @@ export function hopsOf(
   tunnels: readonly TunnelView[],
   probe: Probe,
   passages: readonly Passage[],
+  unparsed: readonly Unparsed[] = [],
 ): readonly Hop[] {
   const ports = portsByName(network);
-  const drafts = [sender(probe)];
+  let drafts = [sender(probe)];
   if ('missing' in probe.next) {
     const { owner, port } = probe.from;
     drafts.push({
@@ -50,14 +52,27 @@ export function hopsOf(
     const wanted = passage.outputs.find((name) => name === probe.to?.port.name);
     // A packet for a NAT address of the router itself enters it again without an output.
     const leaves = wanted ?? passage.outputs.at(-1) ?? (next === undefined ? null : (passage.egress.at(-1) ?? null));
-    drafts.push(crossing(network, at, passage, leaves));
+    const disabled =
+      leaves === null && 'mac' in probe.next
+        ? disabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
+        : null;
+    const rules = unparsedAt(network, at, unparsed);
+    drafts.push({
+      ...crossing(network, at, passage, leaves),
+      ...(disabled === null ? {} : { text: `${disabled} is disabled` }),
+      ...(rules.length === 0 ? {} : { unparsed: rules }),
+    });
+    if (expires(passage)) drafts = oneRound(drafts);
     end = ports.get(leaves ?? passage.egress.at(-1) ?? '') ?? null;
     if (wanted !== undefined && end?.kind === 'switch' && end.port.peer === null) break;
   }
   const destination = end?.kind === 'switch' && end.port.peer === null ? end : probe.to;
   const last = drafts.at(-1);
-  if (last?.stops === false && last.outPort !== null && end !== destination)
-    drafts[drafts.length - 1] = { ...last, text: `${last.outPort} is not connected to anything`, stops: true };
+  if (last?.stops === false && last.outPort !== null && end !== destination) {
+    const router = disabledRouterBehind(ports, last.outPort);
+    const text = router === null ? `${last.outPort} is not connected to anything` : `${router} is disabled`;
+    drafts[drafts.length - 1] = { ...last, text, stops: true };
+  }
   if (destination?.kind === 'switch') drafts.push(receiver(destination.port));
   const hops = withTunnels(network, tunnels, drafts);
   const stop = hops.findIndex(({ stops }) => stops);
@@ -66,6 +81,19 @@ export function hopsOf(
     if (index === stop) return { ...hop, state: 'dropped' };
     return { ...hop, state: 'unreached', text: hop.kind === 'port' && !stops ? 'Not reached' : hop.text };
   });
+}
+
+/** Leaves out the repeated rounds of a packet whose TTL has run out at the last hop. */
+function oneRound(drafts: readonly Draft[]): Draft[] {
+  const last = drafts.at(-1);
+  if (last === undefined) return [];
+  const visits = drafts.flatMap(({ inPort }, index) => (inPort === last.inPort ? index : []));
+  if (visits.length === 1) return drafts.with(-1, { ...last, text: 'The TTL runs out' });
+  const round = new Set(drafts.slice(visits.at(-2)).map(({ id }) => id));
+  const routers = drafts.filter(({ id, kind }) => kind === 'router' && round.has(id));
+  const names = [...new Map(routers.map(({ id, name }) => [id, name])).values()];
+  const where = names.length === 1 ? `at ${last.name}` : `between ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  return [...drafts.slice(0, visits[1]), { ...last, text: `Loop ${where}, until the TTL runs out` }];
 }
 
 function sender({ from: { port }, protocol, destination, port: number }: Probe): Draft {

@@ -13,6 +13,7 @@ import { probeOf, type Probe } from './probe.ts';
 import { sendPacket, type Arrival } from './send-packet.ts';
 import { notSent, sentWords } from './sent-words.ts';
 import { simulate } from './simulate.ts';
+import { readUnparsed } from './trace-output.ts';
 
 /** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
 const limits = { observe: 10_000, command: 60_000 };
@@ -51,8 +52,8 @@ export class Networks {
     const seen = await this.#see(lab);
     if (![...seen.network.switches, ...seen.network.routers].some((one) => one.id === id))
       throw new LabError('input/unknown', 'This switch or router does not exist any more.', { field: 'id' });
-    const { output, ...ran } = await this.#askSouthbound(seen, 'ovn-sbctl', ['lflow-list', id], signal);
-    return { ...ran, flows: readLogicalFlows(output) };
+    const { command, node, stdout } = await this.#askSouthbound(seen, 'ovn-sbctl', ['lflow-list', id], signal);
+    return { command, node, flows: readLogicalFlows(stdout) };
   }
 
   async trace(lab: string, asked: TraceInput, signal: AbortSignal): Promise<Trace> {
@@ -104,9 +105,13 @@ export class Networks {
   }
 
   async #simulate(seen: Seen, probe: Probe, signal: AbortSignal) {
-    const ovnTrace = (words: readonly string[]) => this.#askSouthbound(seen, 'ovn-trace', words, signal);
+    const ovnTrace = async (words: readonly string[]) => {
+      const { stdout, stderr, ...ran } = await this.#askSouthbound(seen, 'ovn-trace', words, signal);
+      return { ...ran, output: stderr + stdout };
+    };
     const { passages, simulation } = await simulate(seen.network, probe, ovnTrace);
-    return { passages, simulation, hops: hopsOf(seen.network, seen.view.tunnels, probe, passages) };
+    const unparsed = readUnparsed(simulation?.output ?? '');
+    return { passages, simulation, hops: hopsOf(seen.network, seen.view.tunnels, probe, passages, unparsed) };
   }
 
   async #send(seen: Seen, probe: Probe, hops: readonly Hop[], signal: AbortSignal): Promise<Arrival | { why: string }> {
@@ -135,6 +140,6 @@ export class Networks {
       throw new LabError('command/failed', `${program} on ${on.node} ended with exit code ${exitCode}.`, {
         detail: stderr,
       });
-    return { command: shellLine(words), node: on.node, output: stdout };
+    return { command: shellLine(words), node: on.node, stdout, stderr };
   }
 }

@@ -1,5 +1,6 @@
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { Hop, SentPacket } from '../../../../shared/network/trace.ts';
+import { contains, endpointOf } from '../../../lib/ip.ts';
 import type { Packet } from './probe.ts';
 import type { Arrival } from './send-packet.ts';
 
@@ -17,24 +18,33 @@ export function sentWords(
   { destination, protocol }: Pick<Packet, 'destination' | 'protocol'>,
   arrival: Arrival,
 ): SentPacket {
-  const [first] = hops;
+  const [first, last] = [hops[0], hops.at(-1)];
   if (arrival === 'no-sender') return notSent(`${first?.name} is no internal port of Open vSwitch`);
   if (arrival === 'no-post')
     return notSent(`no running node has an interface where a packet for ${destination} could arrive`);
   const arrived = arrival !== 'lost';
-  const agrees = arrived === hops.every(({ state }) => state === 'passed');
+  const delivered = hops.every(({ state }) => state === 'passed');
+  const agrees = arrived === delivered;
   // Any other packet that comes to its sender was sent there by NAT or a load balancer.
-  const pinger = protocol === 'icmp' ? first?.name : undefined;
+  const pinger = protocol === 'icmp' && !(delivered && last?.kind === 'port') ? first?.name : undefined;
   const what = arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${whereTo(arrival, pinger)}`;
-  if (agrees) return { arrived, agrees, text: `${what}, as the trace says.` };
   const matched = new Set(hops.flatMap((hop) => hop.matched));
-  const picks = network.loadBalancers.some(
-    ({ id, vips }) => matched.has(id) && vips.some(({ backends }) => backends.length > 1),
-  );
-  const hint = picks
-    ? 'The load balancer may have picked another backend.'
-    : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up.';
-  const answer = !arrived && hops.at(-1)?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
+  const choices = network.loadBalancers
+    .flatMap(({ id, vips }) => (matched.has(id) ? vips : []))
+    .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => endpointOf(one).address) : []));
+  const port = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
+  if (delivered && port !== null && port !== (last?.kind === 'port' ? last.name : pinger)) {
+    const ips = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === port)?.ips ?? [];
+    return choices.some((one) => ips.some((ip) => contains(one, ip)))
+      ? { arrived, agrees: true, text: `${what}, another backend of the load balancer.` }
+      : { arrived, agrees: false, text: `${what}, although the trace delivers it to ${last?.name}.` };
+  }
+  if (agrees) return { arrived, agrees, text: `${what}, as the trace says.` };
+  const hint =
+    choices.length > 0
+      ? 'The load balancer may have picked another backend.'
+      : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up.';
+  const answer = !arrived && last?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
   const text = `${what}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${answer}${hint}`;
   return { arrived, agrees, text };
 }

@@ -61,6 +61,18 @@ export function readTrace(output: string): readonly Passage[] {
   return passages;
 }
 
+/** A logical flow that ovn-trace has left out. */
+export interface Unparsed {
+  readonly match: string;
+  readonly error: string;
+}
+
+/** Reads the warnings that ovn-trace prints as it loads the flows of all switches and routers. */
+export const readUnparsed = (output: string): readonly Unparsed[] =>
+  [...output.matchAll(/\|ovntrace\|WARN\|(.*): parsing expression failed \((.*)\)$/gm)].map(
+    ([, match = '', error = '']) => ({ match, error }),
+  );
+
 function flowOf(line: string): MatchedFlow | null {
   const [, stage, match = '', priority = '0'] =
     /^\d+\. (\w+) \([^)]*\): (.*), priority (\d+), uuid [\da-f]+$/.exec(line) ??

@@ -1,4 +1,4 @@
-import type { Connection, OwnedPort } from '../../../../shared/network/graph.ts';
+import { isDisabled, type Connection, type OwnedPort } from '../../../../shared/network/graph.ts';
 import { titleOf, type LogicalRouter, type LogicalSwitch } from '../../../../shared/network/network.ts';
 import type { Hop, Trace } from '../../../../shared/network/trace.ts';
 import { withIds, type Indexed } from '../objects.ts';
@@ -144,7 +144,7 @@ function routerBox(context: Context, owner: LogicalRouter): Box {
     id: owner.id,
     kind: 'router',
     name: titleOf(owner),
-    detail: { text: parts.filter(Boolean).join(' · '), tone: pinnedTo?.runs === false ? 'fault' : 'idle' },
+    detail: { text: parts.filter(Boolean).join(' · '), tone: !enabled || pinnedTo?.runs === false ? 'fault' : 'idle' },
     isUplink: false,
     rows: portRows(context, ports),
     step: hopAt(context, owner.id),
@@ -208,9 +208,8 @@ function portRow(context: Context, owned: OwnedPort): Row {
 function lineOf({ network, hops, found }: Context, { id, a, b }: Connection): Line {
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? one.port : []));
   const gateway = routerPorts.find(({ gateways }) => gateways.length > 0);
-  const isDisabled = [a, b].some(({ kind, port }) => (kind === 'router' ? !port.enabled : port.state === 'disabled'));
   const disabled = { text: networkWords.states.disabled, tone: 'fault' } as const;
-  const status = isDisabled ? disabled : gateway === undefined ? null : gatewayStatus(network, gateway);
+  const status = [a, b].some(isDisabled) ? disabled : gateway === undefined ? null : gatewayStatus(network, gateway);
   const addresses = routerPorts.flatMap(({ networks }) => networks[0]?.replace(/\/\d+$/, '') ?? []);
   const leaves = ({ owner, port }: OwnedPort) =>
     hops.find((hop) => hop.state === 'passed' && hop.id === owner.id && hop.outPort === port.name)?.number ?? null;

@@ -35,7 +35,7 @@
   const shown = $derived(network.shown);
   const object = $derived(shown?.objects.get(id));
   const isLive = $derived(lab.past.shown === null);
-  const matched = $derived((isLive && network.trace.current?.hops.flatMap((hop) => hop.matched)) || []);
+  const hops = $derived((isLive && network.trace.current?.hops) || []);
   const addWorkload = $derived(lab.recipe?.flows.find((flow) => flow.id === 'add-workload'));
   /** The nodes whose failure moves a gateway. */
   const gatewayNodes = $derived.by(() => {
@@ -100,7 +100,7 @@
     </Section>
   {/snippet}
   {#if port !== null}{@render details()}{/if}
-  {#each tablesOf(shown, object) as table (`${table.title} ${table.note}`)}<Table {table} {matched} />{/each}
+  {#each tablesOf(shown, object) as table (`${table.title} ${table.note}`)}<Table {table} {hops} />{/each}
   {#if isLive && node !== undefined}
     <TryCommands {node} commands={commandsOf(shown, object, lab.recipe)} {onTry} />
   {/if}

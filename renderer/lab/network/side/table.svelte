@@ -1,40 +1,41 @@
 <script lang="ts">
+  import type { Hop } from '../../../../shared/network/trace.ts';
   import Button from '../../../parts/button.svelte';
   import WholeWords from '../../../parts/whole-words.svelte';
   import Section from '../../side/section.svelte';
   import { getNetwork } from '../network-state.svelte.ts';
   import { networkWords } from '../words.ts';
-  import type { Table, TableRow } from './tables.ts';
+  import { markOf, type Table, type TableRow } from './tables.ts';
 
   interface Props {
     table: Table;
-    /** Ids of the rows that the traced packet has matched. */
-    matched: readonly string[];
+    /** Of the traced packet. */
+    hops: readonly Hop[];
   }
-  let { table, matched }: Props = $props();
+  let { table, hops }: Props = $props();
 
   /** The lists below it should stay within reach. */
   const most = 12;
   const network = getNetwork();
   const words = networkWords.side;
   let showsAll = $state(false);
-  const isMatched = ({ id }: TableRow) => matched.includes(id ?? '');
-  const rows = $derived(table.rows.filter((row, index) => showsAll || index < most || isMatched(row)));
+  const rows = $derived(table.rows.filter((row, index) => showsAll || index < most || markOf(row, hops) !== null));
 </script>
 
 {#snippet content(row: TableRow)}
+  {@const mark = markOf(row, hops)}
   {#each row.cells.filter(({ text }) => text !== '') as { text, tone = 'plain' }, index (index)}
     <span class="cell {tone}"><WholeWords {text} /></span>
   {/each}
   {#if row.below !== undefined}<code class="below"><WholeWords text={row.below} /></code>{/if}
-  {#if isMatched(row)}<small class="below">{words.matched}</small>{/if}
+  {#if mark !== null}<small class="below">{words[mark]}</small>{/if}
 {/snippet}
 
 <Section title={table.title} note={table.note ?? ''}>
   <ul>
     {#each rows as row, index (index)}
       {@const { opens } = row}
-      <li class:matched={isMatched(row)}>
+      <li class={markOf(row, hops)}>
         {#if opens === undefined}<div>{@render content(row)}</div>
         {:else}<button onclick={() => network.select(opens)}>{@render content(row)}</button>{/if}
       </li>
@@ -67,11 +68,16 @@
   button:hover {
     background: var(--hover);
   }
-  .matched {
-    background: var(--accent-soft);
+  .matched,
+  .drops {
+    --ground: var(--accent-soft);
+    background: var(--ground);
     box-shadow:
-      -6px 0 var(--accent-soft),
-      6px 0 var(--accent-soft);
+      -6px 0 var(--ground),
+      6px 0 var(--ground);
+  }
+  .drops {
+    --ground: var(--danger-soft);
   }
   .cell {
     max-width: 100%;
@@ -88,7 +94,9 @@
   .idle {
     color: var(--ink-3);
   }
-  .fault {
+  .fault,
+  .drops small,
+  .unparsed small {
     color: var(--danger);
   }
   .leads,

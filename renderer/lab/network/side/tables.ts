@@ -1,6 +1,8 @@
+import { inEvaluationOrder, isDropping } from '../../../../shared/network/acl-order.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
 import { titleOf } from '../../../../shared/network/network.ts';
 import type { Acl, LogicalRouter, NatRule, PortGroup, RouterPort } from '../../../../shared/network/network.ts';
+import type { Hop } from '../../../../shared/network/trace.ts';
 import { withIds, type Indexed, type NetworkObject } from '../objects.ts';
 import { placeName, portStatus, type Status } from '../status.ts';
 import { networkWords } from '../words.ts';
@@ -17,6 +19,8 @@ export interface Table {
 export interface TableRow {
   /** Of the row in the Northbound, which a trace may have matched. */
   readonly id?: string;
+  /** It drops the packets that it matches. */
+  readonly drops?: boolean;
   /** Id of the object that a click selects. */
   readonly opens?: string;
   /** Empty ones are left out. */
@@ -33,6 +37,14 @@ export interface Cell {
 const mono = (text: string): Cell => ({ text, tone: 'mono' });
 const dim = (text: string): Cell => ({ text, tone: 'idle' });
 
+/** What the traced packet shows about a row. Null if nothing. */
+export function markOf({ id = '', drops }: TableRow, hops: readonly Hop[]): 'matched' | 'drops' | 'unparsed' | null {
+  if (hops.some(({ unparsed }) => unparsed?.some((rule) => rule.id === id))) return 'unparsed';
+  const hop = hops.findLast(({ matched }) => matched.includes(id));
+  if (hop === undefined) return null;
+  return drops === true && hop.state === 'dropped' ? 'drops' : 'matched';
+}
+
 /** The lists about an object. Empty ones are left out. */
 export function tablesOf(network: Indexed, object: NetworkObject): readonly Table[] {
   return allTables(network, object).filter(({ rows }) => rows.length > 0);
@@ -41,7 +53,7 @@ export function tablesOf(network: Indexed, object: NetworkObject): readonly Tabl
 function allTables(network: Indexed, { kind, owner, port }: NetworkObject): readonly Table[] {
   if (kind === 'router' && port !== null) {
     const routes = owner.routes.filter((route) => route.port === port.name);
-    return [gateways(network, port), routeTable(routes)];
+    return [gateways(network, port), routeTable(owner, routes)];
   }
   if (kind === 'router')
     return [
@@ -50,7 +62,7 @@ function allTables(network: Indexed, { kind, owner, port }: NetworkObject): read
         owner.ports.map((one) => ({ kind, owner, port: one })),
       ),
       ...owner.ports.map((one) => gateways(network, one)),
-      routeTable(owner.routes),
+      routeTable(owner, owner.routes),
       policies(owner),
       nat(owner.nat),
       balancers(network, owner.loadBalancers),
@@ -106,22 +118,25 @@ function gateways({ southbound }: Indexed, { name, gateways, activeOn }: RouterP
   return { title: words.gateways, note: words.of(name), rows };
 }
 
-function routeTable(routes: LogicalRouter['routes']): Table {
-  const rows = routes.map(({ id, kind, prefix, nextHop, port, bySource, table }) => ({
+function routeTable(router: LogicalRouter, routes: LogicalRouter['routes']): Table {
+  const disabled = new Set(router.ports.flatMap(({ name, enabled }) => (enabled ? [] : name)));
+  const rows = routes.map(({ id, kind, prefix, nextHop, port, bySource, table }): TableRow => ({
     id,
+    drops: nextHop === 'discard',
     cells: [
       mono(prefix),
       mono(nextHop ?? ''),
-      { text: port ?? '' },
+      port !== null && disabled.has(port) ? { text: words.isDisabled(port), tone: 'fault' } : { text: port ?? '' },
       dim([kind, bySource ? words.bySource : '', table === '' ? '' : words.table(table)].filter(Boolean).join(', ')),
     ],
   }));
-  return { title: words.routes, rows };
+  return { title: words.routes, note: router.enabled ? '' : words.isDisabled(titleOf(router)), rows };
 }
 
 function policies(router: LogicalRouter): Table {
   const rows = router.policies.map(({ id, priority, match, action, nextHops }) => ({
     id,
+    drops: isDropping({ action }),
     cells: [{ text: action }, mono(nextHops.join(' ')), dim(words.priority(priority))],
     below: match,
   }));
@@ -152,12 +167,14 @@ function balancers(network: Indexed, ids: readonly string[]): Table {
 
 /** OVN applies the ACLs of a port group to the whole switch, so a port has the same ones as its switch. */
 function aclTable(acls: readonly Acl[], name: string): Table {
-  const rows = acls.map(({ id, name, direction, priority, tier, action, match }) => ({
+  const rows = inEvaluationOrder(acls).map(({ id, name, direction, priority, tier, afterLb, action, match }) => ({
     id,
+    drops: isDropping({ action }),
     cells: [
       { text: name },
       { text: action },
       dim(direction),
+      dim(afterLb ? words.afterLb : ''),
       dim(tier === 0 ? '' : words.tier(tier)),
       mono(`${priority}`),
     ],

@@ -1,8 +1,9 @@
 <script lang="ts">
+  import { isDropping } from '../../../../shared/network/acl-order.ts';
   import type { LogicalNetwork } from '../../../../shared/network/network.ts';
   import type { Hop } from '../../../../shared/network/trace.ts';
   import { networkWords } from '../words.ts';
-  import { aclsAt, resultOf } from './acl-results.ts';
+  import { aclsAt, actionOf, resultOf } from './acl-results.ts';
 
   interface Props {
     network: LogicalNetwork;
@@ -36,15 +37,15 @@
       <small class="cut">{[direction, ...groups.map(({ name }) => words.group(name))].join(' · ')}</small>
     </h3>
     <ol>
-      {#each all.filter((acl) => acl.direction === direction).toSorted((a, b) => a.tier - b.tier) as acl (acl.id)}
+      {#each all.filter((acl) => acl.direction === direction) as acl (acl.id)}
         {@const result = resultOf(acl, all, hop)}
-        {@const drops = acl.action === 'drop' || acl.action === 'reject'}
+        {@const drops = isDropping(acl)}
         <li class={result} class:drops title={acl.match} {@attach result === 'matches' ? scrollTo : undefined}>
           <code>{acl.priority}</code>
-          <span class="cut name">{acl.name === '' ? acl.match : acl.name}</span>
-          <span class="cut">{acl.action}{acl.tier === 0 ? '' : `, ${networkWords.side.tier(acl.tier)}`}</span>
+          <span class="name" class:cut={result !== 'matches'}>{acl.name === '' ? acl.match : acl.name}</span>
+          <span class="cut">{actionOf(acl)}</span>
           <span class="result">{words.results[result]}</span>
-          {#if result === 'matches'}<code class="match">{acl.match}</code>{/if}
+          {#if result === 'matches' && acl.name !== ''}<code class="match">{acl.match}</code>{/if}
         </li>
       {/each}
     </ol>
@@ -99,6 +100,12 @@
   }
   .matches .result {
     color: var(--mark);
+  }
+  .unparsed .result {
+    color: var(--danger);
+  }
+  .name {
+    overflow-wrap: anywhere;
   }
   .match {
     grid-column: 1 / -1;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { aclOf, networkOf, switchOf } from '../../../../test/fakes/shared/networks.ts';
 import type { Hop } from '../../../../shared/network/trace.ts';
-import { decidingHop, resultOf } from './acl-results.ts';
+import { aclsAt, actionOf, decidingHop, resultOf } from './acl-results.ts';
 
 const inbound = { direction: 'from-lport' };
 const acls = [
@@ -33,9 +33,26 @@ it('only says "no match" of ACLs that come before the one that matched', () => {
   expect(results).toEqual(['no-match', 'unknown', 'matches', 'skipped', 'unknown', 'unknown', 'unknown']);
 });
 
-it('a packet that is dropped as it enters meets no to-lport ACL, and perhaps no other from-lport one', () => {
+it('a packet that is dropped as it enters meets no to-lport ACL', () => {
   const results = resultsAt(hop('db', { state: 'dropped', stage: 'ls_in_acl_eval', matched: ['acl in'] }));
-  expect(results).toEqual(['skipped', 'skipped', 'skipped', 'skipped', 'skipped', 'unknown', 'matches']);
+  expect(results).toEqual(['skipped', 'skipped', 'skipped', 'skipped', 'skipped', 'no-match', 'matches']);
+});
+
+it('an ACL after the load balancers comes after the others, and does not compete with them', () => {
+  const all = [...acls, aclOf('late', 8, 'drop', { ...inbound, afterLb: true })];
+  const network = networkOf({ acls: all, switches: [switchOf('db', [], { acls: all.map(({ id }) => id) })] });
+  const at = hop('db', { state: 'dropped', stage: 'ls_in_acl_after_lb_eval', matched: ['acl in-high', 'acl late'] });
+  const listed = aclsAt(network, at);
+  expect(listed.map(({ name }) => name).join(' ')).toBe('in-high in late high same out low later');
+  expect(listed.slice(0, 3).map((acl) => `${actionOf(acl)}: ${resultOf(acl, listed, at)}`)).toEqual([
+    'allow: matches',
+    'drop: skipped',
+    'drop, after load balancers: matches',
+  ]);
+});
+
+it('does not say "no match" of an ACL that was not parsed', () => {
+  expect(resultsAt(hop('db', { matched: ['acl low'], unparsed: [{ id: 'acl high', text: '' }] }))[0]).toBe('unparsed');
 });
 
 it('explains the last switch with a matching ACL, and never one that the packet did not reach', () => {

@@ -1,6 +1,7 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import { onMount } from 'svelte';
+  import { warningsOf } from '../../../../shared/network/trace.ts';
   import Button from '../../../parts/button.svelte';
   import Mark from '../../../parts/mark.svelte';
   import RichText from '../../../parts/rich-text.svelte';
@@ -61,6 +62,9 @@
         <Mark kind={agrees === true ? 'ok' : 'warn'} size={14} /><span><Unbroken {text} /></span>
       </p>
     {/if}
+    {#each warningsOf(last?.trace.hops ?? []) as text (text)}
+      <p class="note warn"><Mark kind="warn" size={14} /><span>{text}</span></p>
+    {/each}
   </div>
   {#if last !== null}
     <div class="body" class:both={explainedHop !== undefined}>

@@ -21,6 +21,9 @@ export function readNetwork(
       direction: text(row['direction']),
       priority: integer(row['priority']),
       tier: integer(row['tier']),
+      afterLb:
+        text(row['direction']) === 'from-lport' &&
+        stringMap(row['options']).get('apply-after-lb')?.toLowerCase() === 'true',
       match: text(row['match']),
       action: text(row['action']),
     })),
