@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import { dockerLines } from '../engines/docker/lines.ts';
 import type { Ability } from '../engines/engine.ts';
 import { ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 function toyWithout(...abilities: readonly Ability[]): ToyRuns {
   const toy = new ToyRuns();
-  Object.assign(toy.engine.traits, { lacks: [{ abilities, message: 'It cannot.', why: 'No way.', fix: '' }] });
+  const lacks = [{ abilities, message: 'It cannot.', why: 'No way.', fix: '' }];
+  Object.assign(toy.engine.traits, { lacks, lines: dockerLines('docker', lacks) });
   return toy;
 }
 
