@@ -84,6 +84,21 @@ const faults: readonly Fault[] = [
     canLose: 'broken',
     warning: 'replica/behind',
   },
+  {
+    title: 'commits wait until a standby has applied them, and replay is paused',
+    strike: async (lab) => {
+      for (const node of lab.followers) await lab.sh(node, "psql -c 'SELECT pg_wal_replay_pause()'");
+      await lab.sh(lab.leader, "psql -c 'ALTER SYSTEM SET synchronous_commit = remote_apply'");
+      await makeSynchronous(lab);
+      return [];
+    },
+    canLose: 'broken',
+  },
+  onPrimary(
+    'the synchronous standby does not exist, but commits are local',
+    `psql -c 'ALTER SYSTEM SET synchronous_commit = local' -c "ALTER SYSTEM SET synchronous_standby_names = 'typo'" -c 'SELECT pg_reload_conf()'`,
+    { canLose: 'backups', inSync: 2 },
+  ),
 ];
 
 faultSuite({

@@ -29,6 +29,8 @@ const report: ServerReport = {
   error: null,
   neededLimits: {},
   synchronous: '',
+  commit: 'on',
+  applyDelay: 0,
   standbys: [],
   roles: [],
   databases: [],

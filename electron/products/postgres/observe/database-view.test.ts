@@ -109,3 +109,29 @@ it('advises the standby with least to replay, among those that have received the
   const all = [waiting('node-2', '0/100'), waiting('node-3', '0/900')];
   expect(failoverAdvice('pg', view(...all), all).fix).toBe('Promote node-3 or node-2: `quorate do pg promote node-3`');
 });
+
+describe('synchronous_commit', () => {
+  const synchronous = 'ANY 1 (*)';
+
+  it.each(['local', 'off'])('%s lets commits wait for no standby', (commit) => {
+    expect(readCommits([primary('node-1', [], { synchronous, commit })], place)).toEqual({});
+    const { replicas, commitsNeed } = view(primary('node-1', [2], { synchronous, commit }), standby('node-2', 1));
+    expect([commitsNeed, replicas[1]?.sync?.synchronous]).toEqual([undefined, undefined]);
+  });
+
+  it.each([
+    [{ paused: true }, 'its replay is paused'],
+    [{ applyDelay: 3_600_000 }, 'its replay is delayed by 3600 s'],
+  ])('remote_apply needs a standby that applies, not one with %j', (held, why) => {
+    const commitsOf = (commit: string, standbys: number[]) =>
+      readCommits(
+        [primary('node-1', standbys, { synchronous, commit }), standby('node-2', 1, held), standby('node-3', 1)],
+        place,
+      );
+    expect(commitsOf('remote_apply', [2]).outage?.why).toBe(
+      `Commits wait until node-2 has applied them (remote_apply), but ${why}`,
+    );
+    expect(commitsOf('remote_apply', [2, 3])).toEqual({ commitsNeed: ['node-3'] });
+    expect(commitsOf('on', [2])).toEqual({ commitsNeed: ['node-2'] });
+  });
+});

@@ -8,7 +8,7 @@ import {
 } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { WatchedNode } from '../../../observe/node-sources.ts';
-import { commitsWaitFor, type ServerReport } from './report.ts';
+import { commitsWaitFor, waitsForStandbys, type ServerReport } from './report.ts';
 import type { Absence } from './server-source.ts';
 import { streamOf } from './stream.ts';
 
@@ -139,22 +139,38 @@ export function readCommits(
   const hung = all.find(({ isStalled, report }) => isStalled === true && report?.recovery === false);
   if (primary === undefined && hung !== undefined)
     return { outage: { why: `${hung.node.name} is the primary, but does not respond` } };
-  const needed = commitsWaitFor(primary?.report?.synchronous ?? '');
-  if (primaries.length !== 1 || primary === undefined || needed === 0) return {};
-  const confirming = (primary.report?.standbys ?? []).filter(
-    ({ state, sync, address }) =>
-      state === 'streaming' &&
-      sync !== null &&
-      sync !== 'async' &&
-      isReachable(all, address === null ? null : nodeAt(address)),
-  );
+  const report = primary?.report ?? null;
+  if (primaries.length !== 1 || report === null || !waitsForStandbys(report)) return {};
+  const needed = commitsWaitFor(report.synchronous);
+  if (needed === 0) return {};
+  const connected = report.standbys.flatMap(({ state, sync, address }) => {
+    const node = address === null ? null : nodeAt(address);
+    if (state !== 'streaming' || sync === null || sync === 'async' || !isReachable(all, node)) return [];
+    return [{ node, sync, held: report.commit === 'remote_apply' ? whyNotApplying(all, node) : null }];
+  });
+  const confirming = connected.filter(({ held }) => held === null);
+  // A `potential` standby only replaces a `sync` one that has lost its connection.
+  const blocking = connected.find(({ sync, held }) => held !== null && (sync === 'sync' || confirming.length < needed));
+  if (blocking !== undefined)
+    return {
+      outage: { why: `Commits wait until ${blocking.node} has applied them (remote_apply), but ${blocking.held}` },
+    };
   if (confirming.length > needed) return {};
-  if (confirming.length === needed)
-    return { commitsNeed: confirming.flatMap(({ address }) => (address === null ? [] : (nodeAt(address) ?? []))) };
+  if (confirming.length === needed) return { commitsNeed: confirming.flatMap(({ node }) => node ?? []) };
   const outage: Outage = {
     why: `Commits wait for ${needed === 1 ? 'a synchronous standby' : `${needed} synchronous standbys`}: ${confirming.length} connected`,
   };
   return { outage };
+}
+
+/** Commits that take this many milliseconds count as hanging. */
+const longDelay = 5000;
+
+function whyNotApplying(all: readonly ServerFacts[], name: string | null): string | null {
+  const report = all.find(({ node }) => node.name === name)?.report;
+  if (report?.paused === true) return 'its replay is paused';
+  const delay = report?.applyDelay ?? 0;
+  return delay >= longDelay ? `its replay is delayed by ${Math.round(delay / 1000)} s` : null;
 }
 
 /** The primary notices only after a minute that a standby is gone. The engine knows it at once. */

@@ -16,3 +16,14 @@ test('a superuser is not called a role for replication, although it may replicat
   const { entities } = readEntities([primary('node-1', [], { databases: [], roles })]);
   expect(entities.map(({ facts }) => facts[0]?.value)).toEqual(['administration', 'replication']);
 });
+
+test('in a split, the databases of both sides are listed', () => {
+  const side = (node: string, own: string) =>
+    primary(node, [], { databases: ['app', own].map((name) => ({ name, owner: 'app' })) });
+  const { entities } = readEntities([side('node-1', 'left'), side('node-3', 'right')]);
+  expect(entities.map(({ name, on }) => [name, ...on.map(({ node }) => node)])).toEqual([
+    ['app', 'node-1', 'node-3'],
+    ['left', 'node-1'],
+    ['right', 'node-3'],
+  ]);
+});

@@ -1,12 +1,14 @@
 import type { EntitiesView, EntityView } from '../../../../shared/model/lab.ts';
 import type { ServerFacts } from './database-view.ts';
 
-/** The databases and login roles, as the primary lists them, or a standby while there is no primary. */
+/** The databases and login roles, as the primary lists them, all primaries in a split, or a standby while there is no primary. */
 export function readEntities(all: readonly ServerFacts[]): EntitiesView {
   const known = all.filter(({ report }) => report !== null);
   const rank = ({ answers, report }: ServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
   const [best] = known.toSorted((a, b) => rank(b) - rank(a));
   const report = best?.report ?? null;
+  const primaries = known.filter((one) => one !== best && rank(one) === 3);
+  const reports = [best, ...primaries].flatMap((one) => one?.report ?? []);
   // A standby that is behind, or on the other side of a split, may lack an object.
   const holders = (kind: string, name: string) =>
     known
@@ -28,10 +30,15 @@ export function readEntities(all: readonly ServerFacts[]): EntitiesView {
     answers: best?.answers === true,
     replicated: true,
     entities: [
-      ...(report?.databases ?? []).map(({ name, owner }) => entity('database', name, 'Owner', owner)),
-      ...(report?.roles ?? []).map(({ name, replication, superuser }) =>
+      ...once(reports.flatMap(({ databases }) => databases)).map(({ name, owner }) =>
+        entity('database', name, 'Owner', owner),
+      ),
+      ...once(reports.flatMap(({ roles }) => roles)).map(({ name, replication, superuser }) =>
         entity('role', name, 'For', superuser ? 'administration' : replication ? 'replication' : 'clients'),
       ),
     ],
   };
 }
+
+const once = <T extends { readonly name: string }>(all: readonly T[]) =>
+  all.filter(({ name }, index) => all.findIndex((one) => one.name === name) === index);

@@ -28,6 +28,8 @@ export const reportQuery = `SELECT json_build_object(
   'receiver', (SELECT status FROM pg_stat_wal_receiver),
   'primary', substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)'),
   'synchronous', current_setting('synchronous_standby_names'),
+  'commit', current_setting('synchronous_commit'),
+  'applyDelay', (SELECT setting::int FROM pg_settings WHERE name = 'recovery_min_apply_delay'),
   'roles', (SELECT coalesce(json_agg(json_build_object('name', rolname, 'replication', rolreplication, 'superuser', rolsuper) ORDER BY rolname), '[]')
     FROM pg_roles WHERE rolcanlogin),
   'databases', (SELECT coalesce(json_agg(json_build_object('name', datname, 'owner', pg_get_userbyid(datdba)) ORDER BY datname), '[]')
@@ -76,6 +78,10 @@ const report = v.object({
   primary: v.nullable(v.string()),
   /** `synchronous_standby_names`, empty if no commit waits for a standby. */
   synchronous: v.string(),
+  /** `synchronous_commit` of the server, e.g. `on`, `local`, `remote_apply`. Roles and sessions can override it. */
+  commit: v.string(),
+  /** `recovery_min_apply_delay`, in milliseconds. */
+  applyDelay: v.number(),
   /** Those that can log in. */
   roles: v.array(v.object({ name: v.string(), replication: v.boolean(), superuser: v.boolean() })),
   databases: v.array(v.object({ name: v.string(), owner: v.string() })),
@@ -101,3 +107,6 @@ export function commitsWaitFor(names: string): number {
   if (names.trim() === '') return 0;
   return Number(/^\s*(?:FIRST|ANY)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1);
 }
+
+/** With `synchronous_commit` `off` or `local`, commits wait for no standby, whatever `synchronous_standby_names` says (19.5.1). */
+export const waitsForStandbys = ({ commit }: ServerReport): boolean => commit !== 'off' && commit !== 'local';

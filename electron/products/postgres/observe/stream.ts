@@ -1,5 +1,5 @@
 import type { Lag, Sync } from '../../../../shared/model/database.ts';
-import type { ServerReport } from './report.ts';
+import { waitsForStandbys, type ServerReport } from './report.ts';
 import { readPosition } from './wal-position.ts';
 
 interface Server {
@@ -33,11 +33,12 @@ export function streamOf(
   const sender = all.find((one) => (source === null ? one.answers && listedBy(one) : one.node.name === source));
   const listed = sender === undefined ? undefined : listedBy(sender);
   const mode = listed?.sync ?? null;
+  const isAwaited = (mode === 'sync' || mode === 'quorum') && sender?.report != null && waitsForStandbys(sender.report);
   const lacks = lacksOf(standby, all);
   return {
     lag: listed === undefined || sender?.answers !== true ? null : lagOf(listed),
     ...(mode === null ? {} : { mode }),
-    ...(mode === 'sync' || mode === 'quorum' ? { synchronous: true } : {}),
+    ...(isAwaited ? { synchronous: true } : {}),
     ...(lacks === null ? {} : { lacks }),
   };
 }
