@@ -30,6 +30,8 @@ interface Scene {
   readonly url: string;
   /** Runs a script on a node, and returns its output. */
   readonly sh: (script: string, ...words: readonly string[]) => Promise<string>;
+  /** Returns when northd and all chassis have finished their work, which would otherwise be measured too. */
+  readonly settle: () => Promise<unknown>;
 }
 
 /** The Network view of a real lab with 10 routers, 40 switches and 400 ports, and with ten times as many. */
@@ -38,13 +40,17 @@ export async function benchNetwork(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const door = await startDoor();
   try {
-    // With the usual 256 MiB, the kernel kills northd at 4000 ports.
-    await subject.deploy({ recipe: 'ovn-raft', name: lab, memoryMiB: 1536 });
-    const scene = { browser, url: `${door.url}&/lab/${lab}`, sh: await shellOf(subject) };
+    await subject.deploy({ recipe: 'ovn-raft', name: lab });
+    const shells = await shellsOf(subject);
+    const [sh] = shells;
+    if (sh === undefined) throw new Error('The lab has no nodes.');
+    const scene = { browser, url: `${door.url}&/lab/${lab}`, sh, settle: () => sh('ovn-nbctl --wait=hv sync') };
     const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
     const least = await measured(scene, 1, async () => []);
     const large = await measured(scene, 10, timesOf);
-    const huge = await measured(scene, 100, timesOf);
+    // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports.
+    for (const shell of shells) await shell('ovn-appctl -t ovn-northd pause');
+    const huge = await measured({ ...scene, settle: async () => {} }, 100, timesOf);
     const perPort = ({ heapKiB, ports }: typeof least) => [(heapKiB - least.heapKiB) / (ports - least.ports)];
     const memory = { name: 'heap of the page for each port, 4000 ports against 400', unit: 'KiB', bar: 1.3 };
     const starts = { name: 'start of the Cluster view, 4000 ports against 40', unit: 'ms', bar: 1.3 };
@@ -62,17 +68,13 @@ export async function benchNetwork(): Promise<Result[]> {
   }
 }
 
-async function shellOf({ workbench: { engine } }: Subject): Promise<Scene['sh']> {
-  const id = (await engine.list(lab)).nodes[0]?.id ?? '';
-  return async (script, ...words) => {
+async function shellsOf({ workbench: { engine } }: Subject): Promise<Scene['sh'][]> {
+  return (await engine.list(lab)).nodes.map(({ id }) => async (script, ...words) => {
     const { exitCode, stdout, stderr } = await engine.exec(id, ['sh', '-ec', script, 'sh', ...words], { timeout });
-    if (exitCode !== 0) throw new Error(`A command ended with exit code ${exitCode}: ${stderr}`);
+    if (exitCode !== 0) throw new Error(`\`${script.split('\n')[0]}\` ended with exit code ${exitCode}: ${stderr}`);
     return stdout;
-  };
+  });
 }
-
-/** Returns when northd and all chassis have finished their work, which would otherwise be measured too. */
-const settle = ({ sh }: Scene) => sh('ovn-nbctl --wait=hv sync');
 
 /** Milliseconds from the navigation until the frame that shows the nodes, with an empty cache. */
 async function startOf(browser: Browser, url: string): Promise<number> {
@@ -102,7 +104,7 @@ async function measured(scene: Scene, routers: number, measure: typeof timesOf) 
   const { browser, url, sh } = scene;
   const script = await readFile(join(import.meta.dirname, '..', 'test', 'fixtures', 'networks', 'projects.sh'), 'utf8');
   await sh(script, String(routers));
-  await settle(scene);
+  await scene.settle();
   const ports = 40 * routers;
   const page = await browser.newPage({ viewport });
   try {
@@ -163,7 +165,7 @@ async function changeOf(scene: Scene, page: Page, size: string): Promise<Result>
       timeout,
       polling: 100,
     });
-    await settle(scene);
+    await scene.settle();
     return { sent, ...((await timed.jsonValue()) as Timed) };
   };
   const all: (Timed & { sent: number })[] = [];
