@@ -91,6 +91,8 @@ export const parts = [
   // Each runs alone: one compares the images of the whole engine, and the other keeps both processors busy.
   { name: 'rounds', files: 'endurance/rounds', images: 'ovn lxd ovn-active-backup pacemaker' },
   { name: 'large-lab', files: 'endurance/large-lab', images: 'ovn' },
+  // These need no containers, but would add five minutes to every commit.
+  { name: 'layout', files: 'e2e/layout-* e2e/shell-look', images: '' },
   { name: 'browser', files: 'e2e/*' },
   { name: 'backend', files: '*', packages: podman },
 ];
