@@ -278,7 +278,7 @@ export type SnapshotWork = 'take' | 'restore';
 
 /** A snapshot as the engine holds it. */
 export interface FoundSnapshot extends SnapshotId {
-  /** The text passed to `beginSnapshot`; null if only parts of the snapshot are left. */
+  /** The text passed to `snapshots.begin`; null if only parts of the snapshot are left. */
   readonly record: string | null;
   /** Saved nodes, with the disk space that each one uses. With `unmeasured`, their volumes use more than that. */
   readonly saved: readonly { readonly node: string; readonly bytes: number; readonly unmeasured?: true }[];

@@ -12,7 +12,7 @@ beforeEach(async () => {
   toy.closed = 0;
 });
 
-describe('a action', () => {
+describe('an action', () => {
   it('runs the commands of its plan, and is in the event history of the lab', async () => {
     const run = await toy.flow({ flow: 'set', settings: { value: '5' } });
     expect(run).toMatchObject({ state: 'done', kind: 'flow', title: 'set' });

@@ -40,7 +40,7 @@ it.each([
   expect(isPossible(action(refuses), asked)).toBe(possible);
 });
 
-it('a action that has nothing to do is not possible', () => {
+it('an action that has nothing to do is not possible', () => {
   const start = { ...action(() => null), hasNothingToDo: ({ node }: ActionRequest) => node === 'node-1' };
   expect(isPossible(start, asked)).toBe(false);
   expect(isPossible(start, { ...asked, node: 'node-2' })).toBe(true);

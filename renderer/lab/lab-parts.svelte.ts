@@ -53,7 +53,7 @@ export class LabParts {
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),
-      openFlows: (node) => this.menus.openFlows(node),
+      openNodeActions: (node) => this.menus.openNodeActions(node),
       hasActions: (node) => this.flows.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),
     });

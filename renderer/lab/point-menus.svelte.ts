@@ -71,7 +71,7 @@ export class PointMenus {
   };
 
   /** Called from a menu, like {@link breakNode}. */
-  readonly openFlows = (node: string): void => {
+  readonly openNodeActions = (node: string): void => {
     const { flows } = this.parts;
     const content = () => ({ head: flows.head(node), items: flows.items(node) });
     requestAnimationFrame(() => this.#show({ name: labWords.flows.actionsFor(node), at: placeUnder(node), content }));

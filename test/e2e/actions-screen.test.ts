@@ -23,7 +23,7 @@ test('a lab whose recipe has no actions has no menu for them', async ({ page }) 
   await expect(menuOf(page)).toHaveCount(0);
 });
 
-test('a action can be found, filled in and started with the keyboard, and its steps stay next to the canvas until they are closed', async ({
+test('an action can be found, filled in and started with the keyboard, and its steps stay next to the canvas until they are closed', async ({
   page,
 }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
@@ -81,7 +81,7 @@ test('an invalid setting is explained at its field, which gets the focus, and th
   await expect(field).toHaveAttribute('aria-invalid', 'false');
 });
 
-test('a action for a node starts on the selected one, and says what will be lost', async ({ page }) => {
+test('an action for a node starts on the selected one, and says what will be lost', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   await nodeOn(page, 'node-2').click({ button: 'right', position: { x: 4, y: 4 } });
   await page.getByRole('menuitem', { name: 'Actions' }).click();

@@ -38,7 +38,7 @@ interface NodeDoors {
   openShell(node: string): void;
   openLogs(node: string): void;
   /** The menu of the recipe's actions on a node. */
-  openFlows(node: string): void;
+  openNodeActions(node: string): void;
   hasActions(node: string): boolean;
   openBreak(node: string): void;
 }
@@ -122,7 +122,7 @@ export class NodeTasks {
 
   #recipeItem({ name: node }: NodeView): readonly MenuItem[] {
     if (!this.doors.hasActions(node)) return [];
-    return [{ id: 'do', title: labWords.flows.item, icon: ListChecks, run: () => this.doors.openFlows(node) }];
+    return [{ id: 'do', title: labWords.flows.item, icon: ListChecks, run: () => this.doors.openNodeActions(node) }];
   }
 
   #actionItem(node: NodeView, action: NodeAction): MenuItem {

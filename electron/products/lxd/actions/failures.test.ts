@@ -13,7 +13,7 @@ import {
   type NodeRole,
 } from '../../../../test/fakes/products/lxd-action-plans.ts';
 
-describe('a action that depends on the quorum', () => {
+describe('an action that depends on the quorum', () => {
   it('says that there is no response yet, instead of a reason that nobody knows', () => {
     const view = viewOf(three);
     const databases = view.databases.map((one) => ({
