@@ -1,13 +1,13 @@
 import type { EntitiesView, EntityView } from '../../../../shared/model/lab.ts';
 import type { ServerFacts } from './database-view.ts';
 
-/** The databases and login roles, as the primary lists them, all primaries in a split, or a standby while there is no primary. */
+/** The databases and login roles, as the primary lists them. In a split, those of both sides. Without a primary, those of a standby. */
 export function readEntities(all: readonly ServerFacts[]): EntitiesView {
   const known = all.filter(({ report }) => report !== null);
   const rank = ({ answers, report }: ServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
   const [best] = known.toSorted((a, b) => rank(b) - rank(a));
   const report = best?.report ?? null;
-  const primaries = known.filter((one) => one !== best && rank(one) === 3);
+  const primaries = known.filter((one) => one !== best && one.answers && one.report?.recovery === false);
   const reports = [best, ...primaries].flatMap((one) => one?.report ?? []);
   // A standby that is behind, or on the other side of a split, may lack an object.
   const holders = (kind: string, name: string) =>

@@ -136,7 +136,7 @@ function drawRows({ kind, rows }: Box, bounds: Rect, scale: number): readonly (T
   const ports = rows.filter(({ id }) => id !== null);
   const column = (textOf: (row: Row) => string, font: Font) => widest(ports.map(textOf), font);
   const names = column(({ name }) => name, bold);
-  // Short names leave more room for the status, whose middle would be the number of a node.
+  // The status gets the room that short names leave, since shortening `node-2 down` would cut out the number.
   const statusRoom = Math.max((end - at.text) * 0.55, end - at.text - names - gap);
   const statusOf = ({ id, status }: Row) =>
     shortened(status.text, plain, id === null ? (end - at.text) * 0.55 : statusRoom);
