@@ -23,3 +23,13 @@ export async function readFile(sockets: NodeSockets, path: string, timeout: numb
     stop();
   }
 }
+
+/** The last 16 KiB of a file in a node; null if it does not exist. */
+export function readEnd(sockets: NodeSockets, path: string): Promise<string | null> {
+  return new Promise((resolve) => {
+    const file = sockets.open(`tail:${path}`);
+    let text = '';
+    file.onText((piece) => (text += piece));
+    file.onClose((reason) => resolve(reason === 'end of file' ? text : null));
+  });
+}

@@ -2,7 +2,7 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import type { Warning } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../shared/model/quorum.ts';
-import { quoted, type Advice } from '../../shared/verdict/remedy.ts';
+import { quoted, type AdviceWithRemedy } from '../../shared/verdict/remedy.ts';
 import type { Lasts } from './lasting.ts';
 
 /** Milliseconds that a disagreement must last, since followers do not learn about a new leader at the same time. */
@@ -26,7 +26,7 @@ export function impairments({ id, replicas }: DatabaseView): readonly Warning[] 
 }
 
 /** The advice for a running node that is not a member. */
-export function joinAdvice(lab: string, node: string): Required<Advice> {
+export function joinAdvice(lab: string, node: string): AdviceWithRemedy {
   const remove = quoted(lab, { do: 'remove-member', node });
   return {
     fix: `To let it join: ${quoted(lab, { do: 'finish' })}. Otherwise: ${remove}`,

@@ -112,6 +112,16 @@ export interface Outage {
   readonly initial?: true;
 }
 
+/** A write that was tried on the way that clients take. */
+export interface ClientCheck {
+  /** The node of the client. */
+  readonly from: string;
+  /** What it connected to, e.g. `tcp:172.28.31.11:6641`. */
+  readonly address: string;
+  /** Whether the server would have committed it. */
+  readonly works: boolean;
+}
+
 /** The copy of one database on one node, as reported by that node. Unknown values are null. */
 export interface Replica extends Observed {
   /** Short name of its node. */
@@ -152,6 +162,8 @@ export interface Replica extends Observed {
    * problem.
    */
   readonly impaired?: Impairment;
+  /** Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it leads. */
+  readonly refusesClients?: string;
   /** Raft address, e.g. `ssl:172.28.31.12:6643`. */
   readonly address: string | null;
   /** First and last entry of the log, as printed `[2, 1403]`. */
@@ -262,6 +274,8 @@ export interface DatabaseView extends DatabaseInfo {
   readonly withoutQuorum?: 'continues' | 'freezes';
   /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
   readonly promotedBy?: string;
+  /** The last write that was tried as a client, without committing it. Missing if there was none to the present leader. */
+  readonly clientCheck?: ClientCheck;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */
   readonly outage?: Outage;
   /**

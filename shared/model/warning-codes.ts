@@ -8,6 +8,8 @@ export type WarningCode = `${string}/${string}`;
 
 /** The warnings that are not specific to a product. */
 export const genericWarnings: WarningCodes = {
+  'client/refused': 'A server refuses the login or the write of a client on another node.',
+  'client/unreachable': 'A server works, but clients on other nodes cannot reach it.',
   'database/disagreement': 'Servers name different leaders.',
   'database/even-voters': 'The number of voters is even, so one of them adds no fault tolerance.',
   'database/no-active': 'No server of a database without votes takes writes.',

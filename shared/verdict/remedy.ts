@@ -1,4 +1,5 @@
 import { assertNever } from '../errors.ts';
+import type { Quote } from '../model/quote.ts';
 import type { Setting } from '../model/request.ts';
 
 const nodeRemedies = ['start', 'resume', 'restore', 'restart', 'kill'] as const;
@@ -133,16 +134,20 @@ export interface Advice {
   readonly fix?: string;
   /** What of `fix` can be done right now, the one that loses least first. Later steps are only in `fix`. */
   readonly remedies?: readonly Remedy[];
+  /** The error that shows the cause. */
+  readonly quote?: Quote;
 }
 
+export type AdviceWithRemedy = Required<Pick<Advice, 'fix' | 'remedies'>>;
+
 /** Advice that is one remedy, e.g. "Let it follow node-1: `quorate do …`". */
-export const advise = (lab: string, lead: string, remedy: Remedy): Required<Advice> => ({
+export const advise = (lab: string, lead: string, remedy: Remedy): AdviceWithRemedy => ({
   fix: `${lead}${lead === '' ? '' : ': '}${quoted(lab, remedy)}`,
   remedies: [remedy],
 });
 
 /** Advice that is a command of the product. @param remedy an action that does the same */
-export const adviseCommand = (command: string, remedy: Remedy = { do: 'type', command }): Required<Advice> => ({
+export const adviseCommand = (command: string, remedy: Remedy = { do: 'type', command }): AdviceWithRemedy => ({
   fix: command,
   remedies: [remedy],
 });

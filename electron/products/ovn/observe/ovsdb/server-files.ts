@@ -1,7 +1,8 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { readEnd } from '../../../../nodes/read-file.ts';
 import type { OvnDatabase } from './database-server.ts';
-import { readEnd, readLoggedError, type LoggedError } from './server-log.ts';
+import { readLoggedError, type LoggedError } from './server-log.ts';
 
 /** Milliseconds until the files are read again. */
 const pace = 2000;

@@ -1,5 +1,3 @@
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-
 /** Why an ovsdb-server does not work, as its log file says. */
 export interface LoggedError {
   /** `write`: an entry could not be written. `open`: the database could not be opened, so the server does not start. */
@@ -31,14 +29,4 @@ export function readLoggedError(log: string): LoggedError | null {
     }
   }
   return null;
-}
-
-/** The last 16 KiB of a file in a node; null if it does not exist. */
-export function readEnd(sockets: NodeSockets, path: string): Promise<string | null> {
-  return new Promise((resolve) => {
-    const file = sockets.open(`tail:${path}`);
-    let text = '';
-    file.onText((piece) => (text += piece));
-    file.onClose((reason) => resolve(reason === 'end of file' ? text : null));
-  });
 }

@@ -1,7 +1,7 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
-import { readEnd } from '../ovsdb/server-log.ts';
+import { readEnd } from '../../../../nodes/read-file.ts';
 
 /** Milliseconds until the files are read again. */
 const pace = 2000;

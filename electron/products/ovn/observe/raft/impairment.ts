@@ -1,5 +1,5 @@
 import type { Impairment } from '../../../../../shared/model/database.ts';
-import type { Advice } from '../../../../../shared/verdict/remedy.ts';
+import type { AdviceWithRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { appctl, restart } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
@@ -63,7 +63,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
  * such a file: `record 38 with index 32 skips past expected index 20`. But the running server has them in memory, and a compaction writes them all
  * to a new file.
  */
-export function rewrite(first: string, node: string, database: OvnDatabase): Required<Advice> {
+export function rewrite(first: string, node: string, database: OvnDatabase): AdviceWithRemedy {
   const command = appctl(database, 'ovsdb-server/compact');
   return {
     fix: `${first} Then rewrite the database file on ${node}: \`${command}\``,

@@ -1,0 +1,97 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { LabError } from '../../shared/errors.ts';
+import { raftWords, replicaWith } from '../../shared/model/database.ts';
+import { probeClients, type Attempt } from './client-probe.ts';
+import type { Part } from './observed-lab.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const names = ['node-1', 'node-2', 'node-3'];
+const refused = new LabError('source/unreadable', 'the database is read-only');
+const silent = new LabError('source/silent', 'Connection refused');
+
+const ledBy = (leader: string) => ({
+  id: 'db',
+  title: 'the store',
+  short: 'DB',
+  protocol: 'test',
+  traits: { decides: 'majority', label: 'test', words: raftWords },
+  electionTimer: null,
+  replicas: names.map((node) =>
+    replicaWith({ node, kind: 'voter', source: '', observedAt: 1, answers: true, votes: true, leads: node === leader }),
+  ),
+});
+
+function probing(attempt: (one: Attempt) => unknown) {
+  let part!: Required<Part>;
+  const tried: string[] = [];
+  const lab = {
+    add: (added: Required<Part>) => (part = added),
+    nodes: { named: (id: string) => ({ id }) },
+    sockets: () => ({ timeoutFactor: 1 }),
+    now: Date.now,
+    changed: () => {},
+  };
+  const judge = probeClients(lab as never, {
+    addressOf: ({ node }) => `tcp:${node}`,
+    attempt: async (one) => {
+      tried.push(`${one.from}>${one.node}`);
+      await attempt(one);
+    },
+    explain: () => ({ fix: 'Mend it.' }),
+  });
+  part.follow(names.map((name) => ({ name, id: name, state: 'running', since: 0, detached: [] })));
+  const after = async (ms: number, leader = 'node-1') => {
+    judge(ledBy(leader) as never);
+    await vi.advanceTimersByTimeAsync(ms);
+    return judge(ledBy(leader) as never);
+  };
+  return { after, tried, part };
+}
+
+test('asks each server from another node, and reports the write that worked', async () => {
+  const { after, tried, part } = probing(() => {});
+  const { database, warnings } = await after(1);
+  expect(tried).toEqual(['node-2>node-1', 'node-1>node-2', 'node-1>node-3']);
+  expect(database.clientCheck).toEqual({ from: 'node-2', address: 'tcp:node-1', works: true });
+  expect([warnings, database.outage, part.waiting]).toEqual([[], undefined, false]);
+});
+
+test('a refused write is an outage with the words of the server, once it has lasted', async () => {
+  const { after, part } = probing(({ writes }) => writes && Promise.reject(refused));
+  expect((await after(1500)).warnings).toEqual([]);
+  expect(part.waiting).toBe(true);
+  const { database, warnings } = await after(2000);
+  expect(database.outage?.why).toBe('node-1 refuses clients: the database is read-only');
+  expect(warnings).toMatchObject([{ code: 'client/refused', quote: { node: 'node-2', text: refused.message } }]);
+  expect(part.waiting).toBe(false);
+});
+
+test('a follower that clients cannot reach is marked, and is no outage', async () => {
+  const { after } = probing(({ node }) => node === 'node-3' && Promise.reject(silent));
+  const { database, warnings } = await after(4000);
+  expect(database.outage).toBeUndefined();
+  expect(database.replicas.map((one) => one.refusesClients)).toEqual([
+    undefined,
+    undefined,
+    'clients cannot reach node-3',
+  ]);
+  expect(warnings).toMatchObject([{ code: 'client/unreachable', node: 'node-3' }]);
+});
+
+test('a client that hangs is not taken for a broken server', async () => {
+  const { after } = probing(({ from }) => from === 'node-2' && new Promise(() => {}));
+  const { database, warnings } = await after(4000);
+  expect([warnings, database.clientCheck?.from]).toEqual([[], 'node-3']);
+});
+
+test('a failure is not kept for the next leader, and nothing is asked after the end', async () => {
+  const { after, part, tried } = probing(({ node, writes }) => node === 'node-1' && writes && Promise.reject(refused));
+  expect((await after(4000)).database.outage).toBeDefined();
+  expect((await after(1, 'node-2')).database.outage).toBeUndefined();
+  part.close();
+  const count = tried.length;
+  await after(60_000);
+  expect(tried).toHaveLength(count);
+});

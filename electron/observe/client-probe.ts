@@ -1,0 +1,193 @@
+import type { LabError } from '../../shared/errors.ts';
+import type { DatabaseView, Replica } from '../../shared/model/database.ts';
+import type { Warning } from '../../shared/model/lab.ts';
+import type { Quote } from '../../shared/model/quote.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import type { Advice } from '../../shared/verdict/remedy.ts';
+import type { NodeSockets } from '../nodes/node-sockets.ts';
+import { ClientPath } from './client-path.ts';
+import type { WatchedNode } from './node-sources.ts';
+import type { ObservedLab, Part } from './observed-lab.ts';
+
+/** Milliseconds for an attempt. A login takes several round trips, and a slow link is not a broken one. */
+const attemptLimit = 8000;
+
+/** A server as clients reach it. */
+export interface Target {
+  readonly node: string;
+  /** E.g. `tcp:172.28.31.11:6641`. */
+  readonly address: string;
+  /** It takes the writes now. */
+  readonly writes: boolean;
+}
+
+export interface Attempt extends Target {
+  /** The node of the client. */
+  readonly from: string;
+  /** Those of `from`. */
+  readonly sockets: NodeSockets;
+  /** Milliseconds for the whole attempt. */
+  readonly timeout: number;
+}
+
+export interface Failure extends Target {
+  /** As `attempt` threw it. */
+  readonly error: LabError;
+  readonly quote: Quote;
+}
+
+/** How a product is asked as its clients do: from another node, over the network, with their login and certificates. */
+export interface ClientProbe {
+  /** The address by which clients reach this server. Null if they do not connect to it in this role, or not yet. */
+  addressOf(replica: Replica, writes: boolean): string | null;
+  /**
+   * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server takes the
+   * writes, tries one that is not committed. If this works, it must leave nothing in data, indexes or logs.
+   * @throws LabError 'source/unreadable' with the server's own words if it refuses, 'source/silent' if it is not reached
+   */
+  attempt(attempt: Attempt): Promise<void>;
+  /** See `explain` in `recipes/causes.ts`. */
+  explain(failure: Failure): Advice;
+  /** Whether a node has what a client needs, e.g. certificates. Without this, all nodes with a copy have. */
+  canRunOn?(node: string): boolean;
+}
+
+export interface Probed {
+  /** With `clientCheck`, `outage` and each `refusesClients`. */
+  readonly database: DatabaseView;
+  readonly warnings: readonly Warning[];
+}
+
+/**
+ * Checks the way from clients to each working server of a database.
+ * @returns a function for every `current()`: it takes the database as its servers report it, and adds what clients get
+ */
+export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: DatabaseView) => Probed {
+  const paths = lab.add(new ClientPaths(lab, probe));
+  return (database) => paths.judge(database);
+}
+
+class ClientPaths implements Part {
+  #paths: ReadonlyMap<string, ClientPath> = new Map();
+  #nodes: readonly WatchedNode[] = [];
+  #withCopy: readonly string[] = [];
+  #hasWorked = false;
+  #closed = false;
+
+  constructor(
+    private readonly lab: ObservedLab,
+    private readonly probe: ClientProbe,
+  ) {}
+
+  get waiting(): boolean {
+    return [...this.#paths.values()].some(({ isOpen }) => isOpen);
+  }
+
+  follow(nodes: readonly WatchedNode[]): void {
+    this.#nodes = nodes;
+  }
+
+  close(): void {
+    this.#closed = true;
+    for (const path of this.#paths.values()) path.close();
+  }
+
+  judge(database: DatabaseView): Probed {
+    this.#withCopy = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
+    const seen = this.#follow(this.#closed ? [] : this.#targetsOf(database));
+    const failures = seen.flatMap(({ target, path: { result } }): readonly Failure[] =>
+      result === null || result.error === null
+        ? []
+        : [{ ...target, error: result.error, quote: { node: result.from, text: result.error.message } }],
+    );
+    const writer = seen.find(({ target }) => target.writes);
+    const result = writer?.path.result ?? null;
+    this.#hasWorked ||= result?.error === null;
+    const stopped = failures.find(({ writes }) => writes);
+    const replicas = database.replicas.map((replica) => {
+      const failure = failures.find(({ node }) => node === replica.node);
+      return failure === undefined ? replica : { ...replica, refusesClients: sentenceOf(failure) };
+    });
+    return {
+      database: {
+        ...database,
+        replicas,
+        ...(writer === undefined || result === null
+          ? {}
+          : { clientCheck: { from: result.from, address: writer.target.address, works: result.error === null } }),
+        ...(stopped === undefined || database.outage !== undefined
+          ? {}
+          : { outage: { why: sentenceOf(stopped), ...(this.#hasWorked ? {} : { initial: true }) } }),
+      },
+      warnings: failures.map((failure) => this.#warningOf(database, failure)),
+    };
+  }
+
+  /** None while there is no single leader, or a known outage: clients fail then for a reason that is shown already. */
+  #targetsOf(database: DatabaseView): readonly Target[] {
+    const { state, leader, voting } = quorumOf(database);
+    if (state !== 'quorum' || (database.outage !== undefined && database.outage.partly !== true)) return [];
+    return database.replicas.flatMap((replica) => {
+      const { node, cut, impaired } = replica;
+      const writes = node === leader;
+      if (!voting.includes(node) || cut === true || (impaired !== undefined && !writes)) return [];
+      const address = this.probe.addressOf(replica, writes);
+      return address === null || this.#clientsOf(node).length === 0 ? [] : [{ node, address, writes }];
+    });
+  }
+
+  /** A result only holds for one start of a node in one role. */
+  #follow(targets: readonly Target[]): readonly { readonly target: Target; readonly path: ClientPath }[] {
+    const seen = targets.map((target) => {
+      const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
+      const key = JSON.stringify([target, id, since]);
+      return { key, target, path: this.#paths.get(key) ?? this.#open(target) };
+    });
+    const next = new Map(seen.map(({ key, path }) => [key, path]));
+    for (const [key, path] of this.#paths) if (!next.has(key)) path.close();
+    this.#paths = next;
+    return seen;
+  }
+
+  #open(target: Target): ClientPath {
+    const { lab, probe } = this;
+    return new ClientPath({
+      writes: target.writes,
+      clients: () => this.#clientsOf(target.node),
+      attempt: (from) => {
+        const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');
+        return probe.attempt({ ...target, from, sockets, timeout: attemptLimit * sockets.timeoutFactor });
+      },
+      now: lab.now,
+      onChange: lab.changed,
+    });
+  }
+
+  /** Other nodes if there are any, because the server's own node does not use the network. */
+  #clientsOf(server: string): readonly string[] {
+    const able = this.#nodes
+      .filter(({ state, detached }) => state === 'running' && detached.length === 0)
+      .map(({ name }) => name)
+      .filter((name) => this.probe.canRunOn?.(name) ?? this.#withCopy.includes(name));
+    const others = able.filter((name) => name !== server);
+    return others.length > 0 ? others : able;
+  }
+
+  #warningOf({ id, title }: DatabaseView, failure: Failure): Warning {
+    const { node, address, writes, error, quote } = failure;
+    const isRefusal = error.code === 'source/unreadable';
+    const what = isRefusal && writes ? 'write to' : isRefusal ? 'use' : 'reach';
+    return {
+      code: isRefusal ? 'client/refused' : 'client/unreachable',
+      message: `A client on ${quote.node} cannot ${what} ${title} on ${node} (${address}).`,
+      node,
+      database: id,
+      quote,
+      ...this.probe.explain(failure),
+      ...(this.#hasWorked ? {} : { unfinished: true }),
+    };
+  }
+}
+
+const sentenceOf = ({ node, error }: Failure): string =>
+  error.code === 'source/unreadable' ? `${node} refuses clients: ${error.message}` : `clients cannot reach ${node}`;

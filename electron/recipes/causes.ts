@@ -1,0 +1,33 @@
+import type { LogLine } from '../../shared/model/logs.ts';
+import type { Quote } from '../../shared/model/quote.ts';
+import type { Advice } from '../../shared/verdict/remedy.ts';
+import type { NodeSockets } from '../nodes/node-sockets.ts';
+import { readEnd } from '../nodes/read-file.ts';
+import { readLines, type LogFile } from './log-file.ts';
+
+/** A cause that a product recognises by an error. A test has to follow its advice on a real lab. */
+export interface KnownCause {
+  readonly pattern: RegExp;
+  advice(match: RegExpExecArray): Advice;
+}
+
+/** What a warning says instead of a repair that might do harm. */
+export const unknownCause = 'The cause is not known.';
+
+/** The advice of the first cause that matches the error, with the error itself. */
+export function explain(quote: Quote | null, known: readonly KnownCause[]): Advice {
+  if (quote === null) return { fix: unknownCause };
+  for (const cause of known) {
+    const match = cause.pattern.exec(quote.text);
+    if (match !== null) return { ...cause.advice(match), quote };
+  }
+  return { fix: unknownCause, quote };
+}
+
+export const quoteOf = ({ node, text, file, at }: LogLine): Quote => ({ node, text, log: { file, at } });
+
+/** The lines in the last 16 KiB of a log, as Logs shows them. Null if it cannot be read. */
+export async function lastLines(sockets: NodeSockets, node: string, log: LogFile): Promise<readonly LogLine[] | null> {
+  const text = await readEnd(sockets, log.path);
+  return text === null ? null : readLines(text, log, { node, before: null, changedAt: Date.now() });
+}
