@@ -1,3 +1,4 @@
+import type { NeededFollowers, NeededPart, Prediction } from './dependencies.ts';
 import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
@@ -13,6 +14,8 @@ export interface Traits {
    * more is reported. Otherwise the replicas that vote are counted while there is no list.
    */
   readonly listsVoters?: true;
+  /** Every voter of the majority takes writes, and none leads. A `candidate` is outside the group. */
+  readonly leaderless?: true;
   /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
   readonly startsWithAllVoters?: true;
   /** The product decides which members vote, so a new member may get no vote. */
@@ -164,6 +167,8 @@ export interface Replica extends Observed {
   readonly impaired?: Impairment;
   /** Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it leads. */
   readonly refusesClients?: string;
+  /** Why this backup would not be promoted although nothing is wrong with it, without a full stop, e.g. `node-3 is not a synchronous standby`. */
+  readonly passedOver?: string;
   /** Raft address, e.g. `ssl:172.28.31.12:6643`. */
   readonly address: string | null;
   /** First and last entry of the log, as printed `[2, 1403]`. */
@@ -274,6 +279,14 @@ export interface DatabaseView extends DatabaseInfo {
   readonly withoutQuorum?: 'continues' | 'freezes';
   /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
   readonly promotedBy?: string;
+  /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
+  readonly promotesInSync?: true;
+  /** What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was not asked. */
+  readonly predictions?: readonly Prediction[];
+  /** The programs that its changes need in order to take effect. Missing if there are none. */
+  readonly parts?: readonly NeededPart[];
+  /** How many backups have to confirm a commit. Missing if none has to. */
+  readonly needsFollowers?: NeededFollowers;
   /** The last write that was tried as a client, without committing it. Missing if there was none to the present leader. */
   readonly clientCheck?: ClientCheck;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */

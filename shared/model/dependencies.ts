@@ -1,0 +1,31 @@
+/** A program without a copy of the database that its changes need in order to take effect. One working instance is enough. */
+export interface NeededPart {
+  /** E.g. `northd`. */
+  readonly name: string;
+  /** The nodes on which it works, or would take over without anybody's help. */
+  readonly nodes: readonly string[];
+  /** Why it does not work on the other nodes, without a full stop, e.g. `northd is paused on node-2 and node-3`. */
+  readonly why?: string;
+  /** Not every node has responded yet, so `nodes` can still grow. */
+  readonly asking?: true;
+  /** It has never worked so far, because a run is still setting it up. */
+  readonly initial?: true;
+}
+
+/** What the cluster's own manager says it would do without some nodes. */
+export interface Prediction {
+  /** Usually one node. */
+  readonly without: readonly string[];
+  /** Why clients could not write then, without a full stop, e.g. `Pacemaker would promote no copy: fencing is not configured`. Missing if they could. */
+  readonly fails?: string;
+  /** The node whose copy would take the writes. Missing if the manager does not say. */
+  readonly active?: string;
+}
+
+/** The backups that have to confirm a commit. */
+export interface NeededFollowers {
+  /** With fewer than these, writes fail or wait. */
+  readonly count: number;
+  /** The nodes that can confirm now. Missing if every backup that is in sync can. */
+  readonly among?: readonly string[];
+}
