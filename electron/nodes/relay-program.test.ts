@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
-import { chmodSync, writeFileSync } from 'node:fs';
+import { chmodSync, statfsSync, writeFileSync } from 'node:fs';
 import { createServer, connect, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { localNode, type LocalNode } from '../../test/fakes/engines/local-node.ts';
 import { nodeProgram } from '../engines/commands/program.ts';
+import { freeBytes } from './free-space.ts';
 import { NodeSockets } from './node-sockets.ts';
 
 let node: LocalNode;
@@ -31,6 +32,14 @@ test('reads a whole file or its end, and reports why a file cannot be read', asy
   writeFileSync(path('long'), `${'a'.repeat(20_000)}end`);
   expect((await read(`tail:${path('long')}`)).toString()).toBe(`${'a'.repeat(16_381)}end`);
   await expect(read(`file:${path('none')}`)).rejects.toThrow(/No such file/);
+});
+
+test('reports the free space under a path', async () => {
+  const { bavail, bsize } = statfsSync(node.folder);
+  // Other programs write meanwhile.
+  expect(((await freeBytes(sockets, node.folder)) ?? 0) / (bavail * bsize)).toBeCloseTo(1, 1);
+  expect(await freeBytes(sockets, '/proc')).toBe(0);
+  expect(await freeBytes(sockets, path('none'))).toBeNull();
 });
 
 test.skipIf(process.getuid?.() !== 0)('reads a file as another user, and is root again afterwards', async () => {

@@ -4,12 +4,14 @@
 # What can be opened:
 #   PATH                    a unix socket. If nobody listens, it is tried again every 50 ms for 3 s, then every second.
 #   tcp:ADDRESS:PORT        an address of the node itself.
-#   peer:tcp:ADDRESS:PORT   any address, over the networks of the node.
+#   peer:tcp:ADDRESS:PORT [SECONDS]
+#                           any address, over the networks of the node. Connecting may take that long, or else 1 s.
 #   peer:ssl:ADDRESS:PORT CERTIFICATE KEY AUTHORITY
 #                           the same with TLS, by a "socat" for each. The three are paths without spaces.
 #   file:PATH               the contents of a file.
 #   file-as:USER:PATH       the same, opened as that user. Root in a node may not read the files of others.
 #   tail:PATH               its last 16 KiB.
+#   space:PATH              the number of bytes that are free for files on its file system.
 #   ping:DEVICE:ADDRESS     the output of "ping".
 #   sockets:PIDFILE         a line "LOCAL REMOTE STATE", as in /proc/net/tcp, for each TCP socket of the process in that pid file.
 #   addresses:              the IPv4 addresses of the node, and then every change, as messages of rtnetlink(7).
@@ -39,6 +41,7 @@ sub SO_ERROR () { 4 }
 sub SO_SNDTIMEO () { 21 }
 sub IPPROTO_TCP () { 6 }
 sub TCP_NODELAY () { 1 }
+sub EINPROGRESS () { 115 }
 sub pack_sockaddr_un { pack 'S Z108', AF_UNIX, @_ }
 sub pack_sockaddr_in { pack 'S n a4 x8', AF_INET, @_ }
 sub inet_aton { require Socket; Socket::inet_aton(@_) }
@@ -50,7 +53,7 @@ my $is_answered;
 
 # All by id.
 my %waiting;    # unix sockets on which nobody listens: { path, unsent, tries }
-my %connecting; # TCP connections: { socket, unsent, since }
+my %connecting; # TCP connections: { socket, unsent, until }
 my %open;       # handles that are read
 my %is_timed;   # whether data is sent with its time
 my %process;    # pid of the command behind a handle
@@ -98,13 +101,14 @@ sub connect_to_self {
 
 # Starts to connect to another node. The connection is finished by the main loop.
 sub start_connecting {
-  my ($id, $address, $port) = @_;
+  my ($id, $address, $port, $seconds) = @_;
   socket(my $socket, AF_INET, SOCK_STREAM, 0) or return fail($id, "$!");
   setsockopt $socket, IPPROTO_TCP, TCP_NODELAY, 1;
   fcntl $socket, F_SETFL, O_NONBLOCK;
-  connect $socket, pack_sockaddr_in($port, inet_aton($address));
+  # Without a route it fails at once, and SO_ERROR does not repeat the reason.
+  connect $socket, pack_sockaddr_in($port, inet_aton($address)) or $! == EINPROGRESS or return fail($id, "$!");
   my $unsent = delete($waiting{$id})->{unsent};
-  $connecting{$id} = { socket => $socket, unsent => $unsent, since => time };
+  $connecting{$id} = { socket => $socket, unsent => $unsent, until => time + $seconds };
 }
 
 sub finish_connecting {
@@ -204,7 +208,8 @@ sub try_to_open {
   my ($id) = @_;
   my $path = $waiting{$id}{path};
   return connect_to_unix_socket($id, $path) if $path =~ m{^/};
-  return start_connecting($id, $1, $2) if $path =~ /^peer:tcp:([0-9.]+):([0-9]+)$/;
+  return start_connecting($id, $1, $2, $3 // 1) if $path =~ /^peer:tcp:([0-9.]+):([0-9]+)(?: ([0-9]+))?$/;
+  return send_free_space($id, $1) if $path =~ /^space:(.*)$/s;
   return send_list_of_sockets($id, $1) if $path =~ /^sockets:(.*)$/s;
   my $handle =
       $path =~ /^tcp:([0-9.]+):([0-9]+)$/ ? connect_to_self($1, $2)
@@ -241,6 +246,23 @@ sub send_list_of_sockets {
   my $text = list_sockets($pid_file);
   return fail($id, "cannot read them: $!") unless defined $text;
   send_or_exit('D', $id, $text) if length $text;
+  fail($id, 'end of file');
+}
+
+# Perl has no function for statfs(2). Its number is 43 on ARM, which the ELF header of Perl itself calls machine 183, and 137 on x86-64.
+my $statfs;
+
+sub send_free_space {
+  my ($id, $path) = @_;
+  if (!$statfs) {
+    open(my $program, '<', '/proc/self/exe') or return fail($id, "$!");
+    sysread $program, my $header, 20;
+    $statfs = unpack('x18 S', $header) == 183 ? 43 : 137;
+  }
+  my $facts = "\0" x 120;
+  return fail($id, "$!") if syscall($statfs, "$path", $facts) < 0;
+  my ($block_size, $available) = unpack 'x8 Q x16 Q', $facts;
+  send_or_exit('D', $id, $block_size * $available);
   fail($id, 'end of file');
 }
 
@@ -331,7 +353,7 @@ while (1) {
 
   for my $id (keys %connecting) {
     if (vec $writable, fileno $connecting{$id}{socket}, 1) { finish_connecting($id) }
-    elsif (time > $connecting{$id}{since} + 1) {
+    elsif (time > $connecting{$id}{until}) {
       delete $connecting{$id};
       send_or_exit('E', $id, 'no answer');
     }
