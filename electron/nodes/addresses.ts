@@ -12,6 +12,12 @@ export function labelledAddresses(node: FoundNode): ReadonlyMap<string, string> 
   }
 }
 
+/** The address of a node on the network with this role, e.g. `mgmt`. Null if it has none. */
+export function addressOn(node: FoundNode | undefined, role: string): string | null {
+  const all = node === undefined ? [] : [...labelledAddresses(node)];
+  return all.find(([network]) => network.endsWith(`-${role}`))?.[1] ?? null;
+}
+
 /** Addresses of a node on networks from which it is disconnected now. */
 export function detachedAddresses(node: FoundNode): readonly string[] {
   const attached = new Set(node.attached.map(({ network }) => network));

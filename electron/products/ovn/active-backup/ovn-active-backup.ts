@@ -72,6 +72,7 @@ const sources: OvnSources = {
   ],
   chassis: null,
   sync: {},
+  clients: { tlsOf: () => null, listens: 'by option' },
   daemons: [{ service: 'northd', pidFile: northdPid }],
 };
 

@@ -79,6 +79,12 @@ const server = (base: string, log: string) => ({
   appctl: 'microovn.ovn-appctl',
 });
 
+const clientFiles = {
+  certificate: `${common}/data/pki/client-cert.pem`,
+  key: `${common}/data/pki/client-privkey.pem`,
+  authority: `${common}/data/pki/cacert.pem`,
+};
+
 const sources: OvnSources = {
   databases: [
     { ...cluster, name: 'MicroOVN', ...server('cluster/db', 'cluster') },
@@ -87,6 +93,15 @@ const sources: OvnSources = {
   ],
   membership: (lab, ovn) => lab.add(new MembersWatch(lab, ovn, `${common}/state/control.socket`)),
   hasWorkloads: true,
+  clients: {
+    tlsOf: () => clientFiles,
+    listens: 'by table',
+    renew: (node, owner) => ({
+      do: 'type',
+      node,
+      command: `microovn certificates reissue ${owner === 'client' ? owner : `ovn${owner}`}`,
+    }),
+  },
   chassis: {
     ovsSocket: `${common}/run/switch/db.sock`,
     ovnRun: `${common}/run/ovn`,
@@ -97,12 +112,7 @@ const sources: OvnSources = {
 /** A client has the addresses of all servers, and writes to the leader, with the certificate of its own node. */
 const canary: Canary = {
   database: northbound.id,
-  client: (from) =>
-    northboundClient(from, {
-      certificate: `${common}/data/pki/client-cert.pem`,
-      key: `${common}/data/pki/client-privkey.pem`,
-      authority: `${common}/data/pki/cacert.pem`,
-    }),
+  client: (from) => northboundClient(from, clientFiles),
   workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${common}/run/ovn/ovnnb_db.pid`] }),
 };

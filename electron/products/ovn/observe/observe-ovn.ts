@@ -1,11 +1,13 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { ChassisView, Observed } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { probeClients, type Probed } from '../../../observe/client-probe.ts';
 import { Lasting, type Lasts } from '../../../observe/lasting.ts';
 import type { NodeSources } from '../../../observe/node-sources.ts';
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import type { Observations } from '../../../observe/observer.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
+import { ovsdbProbe } from '../client/probe.ts';
 import { ChassisWatch } from './chassis/watch.ts';
 import { DaemonSource } from './daemon-source.ts';
 import { OvnDatabases } from './databases.ts';
@@ -21,6 +23,8 @@ export function watchOvn(lab: ObservedLab, sources: OvnSources): Watch {
 
 class OvnWatch implements Watch {
   readonly #databases: OvnDatabases;
+  /** By the id of the database. */
+  readonly #probes = new Map<string, (database: DatabaseView) => Probed>();
   readonly #daemons: readonly NodeSources<DaemonSource>[];
   /** Null if the nodes are no chassis. */
   readonly #chassis: ChassisWatch | null;
@@ -44,6 +48,9 @@ class OvnWatch implements Watch {
       isUnjoined: (node) => this.#membership?.unjoined(node) != null,
     });
     this.#databases = lab.add(databases);
+    for (const database of sources.databases)
+      if (sources.clients !== undefined && database.id !== 'cluster')
+        this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, sources.clients)));
     this.#daemons = (sources.daemons ?? []).map((daemon) =>
       lab.sources((options) => new DaemonSource(options, daemon)),
     );
@@ -77,7 +84,10 @@ class OvnWatch implements Watch {
   #build(lasts: Lasts): Observations {
     const { nodes } = this.lab;
     const { names } = nodes;
-    const databases = this.#databases.views();
+    const probed = this.#databases
+      .views()
+      .map((database) => this.#probes.get(database.id)?.(database) ?? { database, warnings: [] });
+    const databases = probed.map(({ database }) => database);
     const members = this.#membership?.all ?? null;
     const { logical, network } = this.#network.read(names);
     const chassis = new Set(logical.chassis.map((view) => this.#nodeOf(view)));
@@ -85,7 +95,11 @@ class OvnWatch implements Watch {
     const { tunnels = [], warnings = [] } =
       this.#chassis?.look({
         registered: chassis,
-        southboundWorks: logical.sb.answers && southbound !== undefined && quorumOf(southbound).leader !== null,
+        southboundWorks:
+          logical.sb.answers &&
+          southbound !== undefined &&
+          southbound.outage === undefined &&
+          quorumOf(southbound).leader !== null,
         isEnabled: (node) =>
           members === null || ['chassis', 'switch'].every((one) => listed(members, node).includes(one)),
       }) ?? {};
@@ -105,7 +119,11 @@ class OvnWatch implements Watch {
       network,
       services: new Map(names.map((node) => [node, servicesOf(node)])),
       answers: new Map(names.map((node) => [node, this.#answers(node)])),
-      warnings: [...this.#databases.warnings((node) => this.#runs('northd', node), lasts), ...warnings],
+      warnings: [
+        ...this.#databases.warnings((node) => this.#runs('northd', node), lasts),
+        ...probed.flatMap((one) => one.warnings),
+        ...warnings,
+      ],
     };
   }
 

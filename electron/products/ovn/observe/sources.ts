@@ -1,5 +1,6 @@
 import type { MemberView, Observed } from '../../../../shared/model/lab.ts';
 import type { ObservedLab } from '../../../observe/observed-lab.ts';
+import type { OvsdbClients } from '../client/causes.ts';
 import type { ChassisPaths } from './chassis/watch.ts';
 import type { Daemon } from './daemon-source.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
@@ -13,6 +14,8 @@ export interface OvnSources {
   readonly chassis: ChassisPaths | null;
   /** Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy`: what makes one active, if the user does not. */
   readonly sync?: { readonly promotedBy?: string };
+  /** Set if clients connect to the servers' own addresses. They are then tried from another node. */
+  readonly clients?: OvsdbClients;
   /** Whether a node is set up as a chassis without database servers. */
   readonly isClient?: (node: string) => boolean;
   /** Whether the recipe connects a workload port on each member, so that a member without one is unfinished. */

@@ -1,6 +1,7 @@
 import { observeWith } from '../../../observe/observed-lab.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
-import { nodeLimits } from '../../../../shared/model/request.ts';
+import { actionRemedy } from '../../../../shared/verdict/remedy.ts';
+import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import {
   demoParameter,
@@ -18,6 +19,8 @@ import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { hasServers } from './servers.ts';
+import { certificateOf, renewCertificate } from './tls.ts';
+import type { OvsdbClients } from '../client/causes.ts';
 import { ovnLogs } from '../logs.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
@@ -71,14 +74,16 @@ const info: Omit<RecipeInfo, 'flows'> = {
   hasNetwork: true,
 };
 
+const clientsOf = (request: LabRequest): OvsdbClients => ({
+  tlsOf: (node) => (readSettings(request).transport === 'tcp' ? null : certificateOf(node)),
+  listens: 'by option',
+  renew: (node) => actionRemedy(renewCertificate.info.id, node),
+});
+
 /** A client of OVN has the addresses of all servers, and writes to the leader. */
 const canary: Canary = {
   database: northbound.id,
-  client: (from) => {
-    const files = `/etc/ovn/${from.node}`;
-    const tls = { certificate: `${files}-cert.pem`, key: `${files}-privkey.pem`, authority: '/etc/ovn/cacert.pem' };
-    return northboundClient(from, readSettings(from.request).transport === 'tcp' ? null : tls);
-  },
+  client: (from) => northboundClient(from, clientsOf(from.request).tlsOf(from.node)),
   workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
@@ -94,9 +99,14 @@ export const ovnRaft = defineRecipe({
   deploy: deploySteps,
   addMember: addSteps,
   removeMember: removeSteps,
-  actions: [addWorkload('')],
+  actions: [addWorkload(''), renewCertificate],
   canary,
   observe: observeWith((lab) =>
-    watchOvn(lab, { ...ovnSources, hasWorkloads: true, isClient: (node) => !hasServers(lab.request, node) }),
+    watchOvn(lab, {
+      ...ovnSources,
+      clients: clientsOf(lab.request),
+      hasWorkloads: true,
+      isClient: (node) => !hasServers(lab.request, node),
+    }),
   ),
 });

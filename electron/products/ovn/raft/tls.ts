@@ -1,5 +1,7 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { nodeAction } from '../../../recipes/recipe.ts';
+import type { Tls } from '../client/test-client.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
-import type { OvnPlace } from '../info.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 
 /** The node with the certificate authority. */
@@ -8,8 +10,45 @@ export const authority = 'node-1';
 const folder = '/etc/ovn';
 const log = '--log=/var/log/ovn/ovs-pki.log';
 
+/** The certificate that a node's programs use. */
+export const certificateOf = (node: string): Tls => ({
+  certificate: `${folder}/${node}-cert.pem`,
+  key: `${folder}/${node}-privkey.pem`,
+  authority: `${folder}/cacert.pem`,
+});
+
+/** Repairs an expired or foreign certificate. */
+export const renewCertificate = nodeAction({
+  info: {
+    id: 'renew-certificate',
+    title: 'Renew the certificate of NODE',
+    help: `Issues a new key and certificate with the authority on ${authority}, and copies them to this node. Its daemons keep running.`,
+    group: 'Servers',
+    parameters: [],
+    where: { setting: 'transport', is: 'ssl' },
+  },
+  check: ({ request }) => {
+    if (request.settings['transport'] !== 'ssl')
+      throw new LabError('input/invalid', `${request.name} uses plain TCP, so it has no certificates.`);
+  },
+  plan: ({ found, node }) => {
+    for (const needed of [node, authority])
+      if (!found.nodes.some((one) => one.node === needed && one.state === 'running'))
+        throw new LabError('node/not-running', `${needed} is not running.`, { field: 'node' });
+    const { certificate, key } = certificateOf(node);
+    return [
+      ...certificateSteps([{ node }], false),
+      // A daemon only loads the pair if it finds a new key and, at that moment, a new certificate.
+      commandsStep('load', `Let the daemons of ${node} load it`, [[on(node, 'touch', certificate, key)]]),
+    ];
+  },
+});
+
 /** Issues certificates for these nodes with `ovs-pki` on node-1, and copies them to the nodes. */
-export function certificateSteps(places: readonly OvnPlace[], withAuthority: boolean): readonly Step[] {
+export function certificateSteps(
+  places: readonly { readonly node: string }[],
+  withAuthority: boolean,
+): readonly Step[] {
   const names = places.map(({ node }) => node).join(', ');
   const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
   return [

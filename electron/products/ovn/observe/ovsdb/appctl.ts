@@ -17,6 +17,12 @@ export function syncStatus(database: OvnDatabase): string {
   return `${control(database)} ovsdb-server/sync-status`;
 }
 
-function control({ appctl: program = 'ovn-appctl', ctl }: OvnDatabase): string {
+/** The start of every command for a database server. */
+export function control({ appctl: program = 'ovn-appctl', ctl }: OvnDatabase): string {
   return `${program} -t ${ctl}`;
+}
+
+/** `ovn-nbctl` or `ovn-sbctl` on the server's own socket, which works while clients cannot connect. */
+export function localCtl({ id, appctl: program = 'ovn-appctl', socket }: OvnDatabase): string {
+  return `${program.replace(/appctl$/, `${id}ctl`)} --db=unix:${socket} --no-leader-only`;
 }

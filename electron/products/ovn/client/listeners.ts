@@ -1,0 +1,44 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { references, text, type Row } from '../../../../shared/ovsdb/rows.ts';
+import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
+import { nodeTimers } from '../../../lib/node-timers.ts';
+import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
+import { resultsOf, rowsIn } from './rows.ts';
+
+/** Where a server is told to listen. */
+export interface Listeners {
+  /** As `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`, or `db:OVN_Northbound,NB_Global,connections` for the table. */
+  readonly remotes: readonly string[];
+  /** The rows of the table `Connection`. */
+  readonly connections: readonly { readonly uuid: string; readonly target: string; readonly readOnly: boolean }[];
+}
+
+/** Milliseconds. */
+const limit = 1000;
+
+/** Asks a server on its own node. @returns null if it does not respond */
+export async function readListeners(sockets: NodeSockets, database: OvnDatabase): Promise<Listeners | null> {
+  const ask = async (socket: string, method: string, params: Json) => {
+    const session = new JsonRpcSession(socket, sockets.open(socket), nodeTimers);
+    return session.call(method, params, limit * sockets.timeoutFactor).finally(() => session.close());
+  };
+  try {
+    const [remotes, selected] = await Promise.all([
+      ask(database.ctl, 'ovsdb-server/list-remotes', []),
+      ask(database.socket, 'transact', [database.name, { op: 'select', table: 'Connection', where: [] }]),
+    ]);
+    const rows: readonly Row[] = rowsIn(resultsOf(selected)[0]);
+    return {
+      remotes: text(remotes).split('\n'),
+      connections: rows.map((row) => ({
+        uuid: references(row['_uuid'])[0] ?? '',
+        target: text(row['target']),
+        readOnly: row['read_only'] === true,
+      })),
+    };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return null;
+  }
+}
