@@ -24,10 +24,10 @@ export async function readFile(sockets: NodeSockets, path: string, timeout: numb
   }
 }
 
-/** The last 16 KiB of a file in a node; null if it does not exist. */
-export function readEnd(sockets: NodeSockets, path: string): Promise<string | null> {
+/** The last 16 KiB of a file in a node; null if it does not exist. @param user who reads it, if root may not */
+export function readEnd(sockets: NodeSockets, path: string, user?: string): Promise<string | null> {
   return new Promise((resolve) => {
-    const file = sockets.open(`tail:${path}`);
+    const file = sockets.open(user === undefined ? `tail:${path}` : `tail-as:${user}:${path}`);
     let text = '';
     file.onText((piece) => (text += piece));
     file.onClose((reason) => resolve(reason === 'end of file' ? text : null));

@@ -47,6 +47,8 @@ test.skipIf(process.getuid?.() !== 0)('reads a file as another user, and is root
   writeFileSync(path('own'), 'text', { mode: 0o600 });
   await expect(read(`file-as:nobody:${path('own')}`)).rejects.toThrow(/Permission denied/);
   await expect(read(`file-as:nobody:${path('none')}`)).rejects.toThrow(/No such file/);
+  await expect(read(`tail-as:nobody:${path('own')}`)).rejects.toThrow(/Permission denied/);
+  expect(Number(await read(`space-as:nobody:${path('own')}`))).toBeGreaterThan(0);
   expect((await read(`file:${path('own')}`)).toString()).toBe('text');
 });
 

@@ -28,6 +28,6 @@ export const quoteOf = ({ node, text, file, at }: LogLine): Quote => ({ node, te
 
 /** The lines in the last 16 KiB of a log, as Logs shows them. Null if it cannot be read. */
 export async function lastLines(sockets: NodeSockets, node: string, log: LogFile): Promise<readonly LogLine[] | null> {
-  const text = await readEnd(sockets, log.path);
+  const text = await readEnd(sockets, log.path, log.owner);
   return text === null ? null : readLines(text, log, { node, before: null, changedAt: Date.now() });
 }

@@ -7,6 +7,8 @@ export interface LogFile {
   readonly name: string;
   /** Absolute, and not a link: an engine does not follow those in a stopped node. */
   readonly path: string;
+  /** Set if only this user may read it in a running node. */
+  readonly owner?: string;
   readonly format: LogFormat;
 }
 

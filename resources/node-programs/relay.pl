@@ -9,9 +9,10 @@
 #   peer:ssl:ADDRESS:PORT CERTIFICATE KEY AUTHORITY
 #                           the same with TLS, by a "socat" for each. The three are paths without spaces.
 #   file:PATH               the contents of a file.
-#   file-as:USER:PATH       the same, opened as that user. Root in a node may not read the files of others.
 #   tail:PATH               its last 16 KiB.
 #   space:PATH              the number of bytes that are free for files on its file system.
+#   file-as:USER:PATH, tail-as:USER:PATH, space-as:USER:PATH
+#                           the same as that user. Root in a node may not read the files of others.
 #   ping:DEVICE:ADDRESS     the output of "ping".
 #   sockets:PIDFILE         a line "LOCAL REMOTE STATE", as in /proc/net/tcp, for each TCP socket of the process in that pid file.
 #   addresses:              the IPv4 addresses of the node, and then every change, as messages of rtnetlink(7).
@@ -189,16 +190,21 @@ sub open_file {
   return $file;
 }
 
-sub open_file_as {
-  my ($user, $path) = @_;
+sub as_user {
+  my ($user, $work) = @_;
   my $uid = getpwnam($user) // return fail_with(22);
-  my ($file, $error);
+  my ($result, $error);
   {
     local $> = $uid;
-    $file = open_file($path, 0);
+    $result = $work->();
     $error = $! + 0;
   }
-  return $file // fail_with($error);
+  return $result // fail_with($error);
+}
+
+sub open_file_as {
+  my ($user, $path, $is_tail) = @_;
+  return as_user($user, sub { open_file($path, $is_tail) });
 }
 
 sub fail_with { $! = shift; return undef }
@@ -209,14 +215,14 @@ sub try_to_open {
   my $path = $waiting{$id}{path};
   return connect_to_unix_socket($id, $path) if $path =~ m{^/};
   return start_connecting($id, $1, $2, $3 // 1) if $path =~ /^peer:tcp:([0-9.]+):([0-9]+)(?: ([0-9]+))?$/;
-  return send_free_space($id, $1) if $path =~ /^space:(.*)$/s;
+  return send_free_space($id, $1, $2) if $path =~ /^space(?:-as:(\w+))?:(.*)$/s;
   return send_list_of_sockets($id, $1) if $path =~ /^sockets:(.*)$/s;
   my $handle =
       $path =~ /^tcp:([0-9.]+):([0-9]+)$/ ? connect_to_self($1, $2)
     : $path =~ /^peer:/                   ? connect_by_socat($id, $path)
     : $path =~ /^ping:(\w[\w.-]*):([0-9.]+)$/ ? start_command($id, 'ping', '-n', '-O', '-i', '0.2', '-I', $1, $2)
     : $path =~ /^(file|tail):(.*)$/s      ? open_file($2, $1 eq 'tail')
-    : $path =~ /^file-as:(\w+):(.*)$/s    ? open_file_as($1, $2)
+    : $path =~ /^(file|tail)-as:(\w+):(.*)$/s ? open_file_as($2, $3, $1 eq 'tail')
     : $path eq 'addresses:'               ? follow_addresses()
     :                                       undef;
   return fail($id, "$!") unless $handle;
@@ -253,14 +259,15 @@ sub send_list_of_sockets {
 my $statfs;
 
 sub send_free_space {
-  my ($id, $path) = @_;
+  my ($id, $user, $path) = @_;
   if (!$statfs) {
     open(my $program, '<', '/proc/self/exe') or return fail($id, "$!");
     sysread $program, my $header, 20;
     $statfs = unpack('x18 S', $header) == 183 ? 43 : 137;
   }
   my $facts = "\0" x 120;
-  return fail($id, "$!") if syscall($statfs, "$path", $facts) < 0;
+  my $ask = sub { syscall($statfs, "$path", $facts) < 0 ? undef : 1 };
+  return fail($id, "$!") unless defined $user ? as_user($user, $ask) : $ask->();
   my ($block_size, $available) = unpack 'x8 Q x16 Q', $facts;
   send_or_exit('D', $id, $block_size * $available);
   fail($id, 'end of file');

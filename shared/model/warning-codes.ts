@@ -10,6 +10,7 @@ export type WarningCode = `${string}/${string}`;
 export const genericWarnings: WarningCodes = {
   'client/refused': 'A server refuses the login or the write of a client on another node.',
   'client/unreachable': 'A server works, but clients on other nodes cannot reach it.',
+  'database/commits-wait': 'Commits wait for synchronous standbys that the lab does not have.',
   'database/disagreement': 'Servers name different leaders.',
   'database/even-voters': 'The number of voters is even, so one of them adds no fault tolerance.',
   'database/no-active': 'No server of a database without votes takes writes.',
@@ -25,8 +26,10 @@ export const genericWarnings: WarningCodes = {
   'replica/cannot-write': 'A server cannot write, e.g. because its disk is full.',
   'replica/damaged': 'A server cannot start, because its database is damaged.',
   'replica/kicked': 'A server was removed from its cluster, but still runs and asks for votes.',
+  'replica/low-on-disk': 'The disk of a server is full, or will be with one of the next writes.',
   'replica/not-in-sync': 'A backup or standby does not replicate.',
   'replica/offline': 'The product counts a server as offline.',
+  'replica/stopped': 'A node runs, but its server is stopped, does not start, or accepts no sessions.',
   'replica/unreachable': 'A server responds, but the leader gets no messages from it.',
 };
 

@@ -4,6 +4,7 @@ import type { LogFile } from '../../recipes/log-file.ts';
 export const serverLog: LogFile = {
   name: 'postgresql',
   path: '/var/log/postgresql/postgresql-17-main.log',
+  owner: 'postgres',
   format: {
     time: /^([\d-]+ [\d:.]+) UTC /,
     level: /\b([A-Z]+): {2}/,
