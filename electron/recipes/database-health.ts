@@ -4,6 +4,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../shared/model/quorum.ts';
 import { plural } from '../../shared/text/sentences.ts';
+import { afterLeaving } from '../../shared/verdict/resizing.ts';
 
 /** Null if exactly one responding server leads. */
 export function missingLeader(database: DatabaseView): string | null {
@@ -104,17 +105,14 @@ export function refuseQuorumLoss(view: LabView, node: string, ids: readonly stri
         { field: 'node', fix: `Start ${missing} more ${plural(missing, 'member', 'members')} first.` },
       );
     }
-    const left = quorum.voting.filter((name) => name !== node).length;
-    // If the server was recreated, the old one is listed, too. Both are removed.
-    const voters = quorum.voters - quorum.members.filter((name) => name === node).length;
+    const { voters, left, needed, hasQuorum } = afterLeaving(quorum, node);
     if (voters === 0) {
       throw new LabError('input/invalid', `${database.short} would lose its quorum: ${node} is its only voter.`, {
         field: 'node',
         fix: 'Add a node first.',
       });
     }
-    const needed = Math.floor(voters / 2) + 1;
-    if (left < needed) {
+    if (!hasQuorum) {
       throw new LabError(
         'input/invalid',
         `Without ${node}, ${database.short} would lose its quorum: ${left} of ${voters} servers would respond, ${needed} are needed.`,

@@ -7,7 +7,13 @@
 export type QuorumState = 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
 
 /** The quorum of one database, calculated from the responses of its replicas. */
-export interface Quorum {
+export interface Quorum extends Tally {
+  /** How many nodes this database can lose, whichever they are, and keep its quorum and its writes. */
+  readonly canLose: number;
+}
+
+/** Which copies of a database work and lead now. */
+export interface Tally {
   readonly state: QuorumState;
   /**
    * Whether the database has votes. If not, `voters` and `needed` are 0, and the lists below contain the nodes
@@ -20,8 +26,6 @@ export interface Quorum {
   readonly needed: number;
   /** Number of voters that respond, are connected to each other, and are not impaired. */
   readonly answering: number;
-  /** How many of these the cluster can lose. */
-  readonly canLose: number;
   /** The leader. If several nodes claim to lead, the one with the newest term, then the newest response. */
   readonly leader: string | null;
   /** The nodes that accept writes: the leader, or all active copies. */

@@ -13,7 +13,7 @@ export function promotionOf(database: DatabaseView): string {
  * Describes a database without votes, in two parts: `1 active, 1 of 2 backups in sync · promotion by hand`,
  * `1 active, 1 of 2 backups can take over · promotion by Pacemaker`, `2 active · split`, `none active · no writes`.
  */
-export function activityWords(database: DatabaseView, { state, leaders }: Quorum): string {
+export function activityWords(database: DatabaseView, { state, leaders, canLose }: Quorum): string {
   const words = copyWords(database);
   const active = words.active(leaders.length);
   if (state === 'split') return `${active} · split`;
@@ -24,7 +24,8 @@ export function activityWords(database: DatabaseView, { state, leaders }: Quorum
   if (backups === 0) return `${active}, no ${words.backup} · can lose 0`;
   const all = words.backups(backups);
   const ofAll = ready < synced ? `${ready} of ${all} can take over` : `${synced} of ${all} in sync`;
-  return `${active}, ${ready === backups ? all : ofAll} · ${promotionOf(database)}`;
+  const isInVain = database.promotedBy !== undefined && ready > 0 && canLose === 0;
+  return `${active}, ${ready === backups ? all : ofAll} · ${isInVain ? 'can lose 0' : promotionOf(database)}`;
 }
 
 /** The active nodes, e.g. `node-1 is active`, `node-1 is active but disconnected`. */
@@ -60,12 +61,8 @@ export function activityProblem(cells: readonly Cell[]): { readonly text: string
   return { text, detail: `No writes · ${first.promotion}` };
 }
 
-/**
- * Why the cluster cannot lose the active node, e.g. `node-1 is active · promotion by hand`. Empty if another
- * copy is promoted automatically.
- */
-export function manualPromotionNote(cells: readonly Cell[]): string {
-  const byHand = cells.filter(({ quorum }) => !quorum.votes && quorum.canLose === 0);
+/** For databases that an operator promotes, e.g. `node-1 is active · promotion by hand`. Empty if there are none. */
+export function manualPromotionNote(byHand: readonly Cell[]): string {
   const nodes = [...new Set(byHand.flatMap(({ quorum }) => quorum.leaders))].toSorted();
   const [first] = byHand;
   if (first === undefined || nodes.length === 0) return '';

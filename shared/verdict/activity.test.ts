@@ -150,7 +150,7 @@ describe('verdictOf databases without votes', () => {
       i === 2 && r.sync !== undefined ? { ...r, sync: { ...r.sync, connected: false } } : r,
     );
     const cell = verdictOf(lab([{ ...one, replicas: lost }]), 0).cells[0];
-    expect(cell).toMatchObject({ words: '1 active, 1 of 2 backups in sync · promotion by hand', ground: 'none' });
+    expect(cell).toMatchObject({ words: '1 active, 1 of 2 backups in sync · promotion by hand', ground: 'warn' });
     expect(verdictOf(lab([activeBackup(['active', 'backup'], 2)], 2), 0).cells[0]).toMatchObject({
       words: '1 active, 0 of 1 backup in sync · promotion by hand',
       ground: 'warn',

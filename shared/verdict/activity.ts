@@ -1,5 +1,5 @@
 import type { DatabaseView, Replica } from '../model/database.ts';
-import type { Quorum, QuorumState } from '../model/quorum.ts';
+import type { QuorumState, Tally } from '../model/quorum.ts';
 
 /** Whether a backup is in sync with its source. */
 export interface Following {
@@ -70,39 +70,34 @@ export function inSync(database: DatabaseView): readonly Replica[] {
   );
 }
 
-/** Nodes whose backups can take over: they copy from the active server, and are not impaired. */
+/** Nodes whose backups can take over: they copy from the active server, nothing is wrong with them, and they are not passed over. */
 export function followers(database: DatabaseView): readonly string[] {
   return inSync(database)
-    .filter(({ impaired }) => impaired === undefined)
+    .filter((replica) => replica.passedOver === undefined && whyUnfit(replica, database) === null)
     .map(({ node }) => node);
 }
 
-/**
- * Whether a manager could promote a backup that lacks rows. It only checks that the servers run, so it does not
- * notice that one replicates nothing, and it may prefer that one to a backup with all rows.
- */
-function mayPromoteStale(database: DatabaseView): boolean {
+/** Whether a backup responds, but does not get or apply the writes. */
+export function hasStaleBackup(database: DatabaseView): boolean {
   return database.replicas.some((replica) => {
-    const { cause } = replica.impaired ?? {};
-    if (cause !== undefined) return cause === 'behind' || cause === 'cannot-write';
-    return followingOf(replica, database)?.state === 'outOfSync';
+    const following = followingOf(replica, database);
+    return following !== null && (following.state === 'outOfSync' || replica.impaired?.cause === 'behind');
   });
 }
 
-/** Why running backups cannot take over, one sentence each. */
-function reasonsAgainst(database: DatabaseView): readonly string[] {
-  return database.replicas.flatMap((replica) => {
-    if (replica.impaired !== undefined) return [replica.impaired.message];
-    const following = followingOf(replica, database);
-    return following?.state === 'outOfSync' ? [`${replica.node} is not in sync: ${following.why}`] : [];
-  });
+/** What is wrong with a copy as a successor, in a sentence without a full stop. Null if nothing is known against it. */
+export function whyUnfit(replica: Replica, database: DatabaseView): string | null {
+  if (replica.impaired !== undefined) return replica.impaired.message;
+  const following = followingOf(replica, database);
+  if (following?.state === 'outOfSync') return `${replica.node} is not in sync: ${following.why}`;
+  return following === null ? null : (replica.refusesClients ?? null);
 }
 
 /**
  * The equivalent of a quorum for databases without votes: exactly one copy is active. A disconnected copy that
  * claims to be active counts, too. It still accepts writes from its own node, so two such copies are a split.
  */
-export function activityOf(database: DatabaseView): Quorum {
+export function activityOf(database: DatabaseView): Tally {
   const copies = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'spare');
   const responding = copies.filter(({ answers, leads }) => answers && leads !== null);
   const claims = responding.filter(({ leads }) => leads === true);
@@ -115,20 +110,17 @@ export function activityOf(database: DatabaseView): Quorum {
   // If no server responds but their nodes report them as stopped, none of them can be active.
   const isKnown = responding.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
   const state = stateOf(responding, active, asking || !isKnown || copies.some(mayBeActive));
-  // Automatic promotion needs a backup that is in sync.
-  const ready = database.promotedBy === undefined || mayPromoteStale(database) ? 0 : followers(database).length;
   return {
     state,
     votes: false,
     voters: 0,
     needed: 0,
     answering: responding.length,
-    canLose: state === 'quorum' && database.outage === undefined ? ready : 0,
     leader: state === 'quorum' ? (one?.node ?? null) : null,
     leaders: active.map(({ node }) => node),
     term: null,
     voting: responding.map(({ node }) => node),
-    impaired: state === 'quorum' ? reasonsAgainst(database) : [],
+    impaired: state === 'quorum' ? database.replicas.flatMap((replica) => whyUnfit(replica, database) ?? []) : [],
     members: copies.map(({ node }) => node),
     asking,
     disagreeing: state === 'split' ? active.map(({ node }) => node) : [],

@@ -1,11 +1,8 @@
 import { listed, plural } from '../text/sentences.ts';
-import { isWhole, type StripCell } from './strip-cell.ts';
+import { isSound, type StripCell } from './strip-cell.ts';
 import type { Judged, Verdict } from './judged.ts';
 
 const plain = (cells: readonly StripCell[]) => cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
-
-/** Whether every server of a database works. It can still be too small to lose one. */
-export const isSound = (cell: StripCell) => isWhole(cell) && cell.quorum.impaired.length === 0;
 
 /**
  * Adds to a verdict what the votes do not show. An interrupted deploy needs attention. A cluster that the user is still forming does not, although
@@ -42,5 +39,14 @@ export function isBroken({ nodes, databases }: Judged): boolean {
 
 /** The verdict while a deploy is forming the cluster. @param step e.g. `Step 3 of 11` */
 export function starting(text: string, step: string, cells: readonly StripCell[]): Verdict {
-  return { text, detail: step, mark: 'run', ground: 'none', expendable: [], cells: plain(cells) };
+  return {
+    text,
+    detail: step,
+    mark: 'run',
+    ground: 'none',
+    expendable: [],
+    margin: 0,
+    healthy: false,
+    cells: plain(cells),
+  };
 }

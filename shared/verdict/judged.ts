@@ -14,11 +14,12 @@ export interface Verdict {
   readonly mark: Mark;
   readonly ground: Ground;
   readonly cells: readonly StripCell[];
-  /**
-   * The running nodes that could fail now, one at a time, without any database losing its majority or its
-   * active copy.
-   */
+  /** The running members without which clients could still write, each taken alone. */
   readonly expendable: readonly string[];
+  /** How many members can fail at once, whichever they are. */
+  readonly margin: number;
+  /** Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to lose a node. */
+  readonly healthy: boolean;
 }
 
 /** The parts of a LabView or LabSummary that the verdict needs. */

@@ -55,7 +55,7 @@ describe('a cluster whose manager does not need a quorum', () => {
 
   it('can lose nodes as long as one is left', () => {
     expect(verdict('continues', ['up', 'up', 'up']).text).toBe('Can lose any 2 nodes');
-    expect(verdict('continues', ['up', 'up', 'silent'], two).expendable).toEqual(['node-1', 'node-2']);
+    expect(verdict('continues', ['up', 'up', 'silent'], two).expendable).toEqual(['node-1', 'node-2', 'node-3']);
     expect(verdict('continues', ['up', 'silent', 'silent'], byHand)).toMatchObject({
       text: 'Cannot lose another node',
       detail: 'Corosync has no quorum: Pacemaker continues without it',
@@ -69,7 +69,7 @@ describe('a cluster whose manager does not need a quorum', () => {
     expect(verdict('freezes', ['up', 'up', 'silent'], two).text).toBe('Can lose only node-2');
     expect(verdict('freezes', ['up', 'silent', 'silent'], byHand)).toMatchObject({
       detail: 'Corosync has no quorum: nothing can be promoted',
-      expendable: [],
+      expendable: ['node-2', 'node-3'],
     });
   });
 });

@@ -1,156 +1,18 @@
 import { activityOf } from './activity.ts';
-import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
-import type { Quorum, QuorumState } from '../model/quorum.ts';
+import { databaseNeeds } from './database-needs.ts';
+import { hasVotes, type DatabaseView } from '../model/database.ts';
+import type { Quorum, Tally } from '../model/quorum.ts';
+import { marginOf } from './needs.ts';
+import { votesOf } from './votes.ts';
+
+/** Which copies of a database work and lead now. */
+export const tallyOf = (database: DatabaseView): Tally =>
+  hasVotes(database) ? votesOf(database) : activityOf(database);
 
 /** Calculates the quorum of a database. */
 export function quorumOf(database: DatabaseView): Quorum {
-  if (!hasVotes(database)) return activityOf(database);
-  const replicas = database.replicas.filter((replica) => replica.votes === true);
-  const awake = replicas.filter((replica) => replica.answers);
-  const leader = leading(awake.some(reachable) ? awake.filter(reachable) : awake);
-  const servers = (listSource(awake, leader)?.servers ?? []).filter(
-    ({ role }) => role === undefined || role === 'voter',
-  );
-  const byId = new Map(replicas.map((replica) => [replica.serverId, replica]));
-
-  // Without the list of voters, counting the servers that responded first would be a guess.
-  const isListed = servers.length > 0 || database.traits.listsVoters !== true;
-  const voters = servers.length > 0 ? servers.length : replicas.length;
-  const voting =
-    servers.length > 0
-      ? servers.flatMap((server) => byId.get(server.id) ?? unknownServerOn(database, server.node))
-      : replicas;
-  const members = servers.length > 0 ? servers.flatMap((s) => s.node ?? byId.get(s.id)?.node ?? []) : nodes(replicas);
-  // This leaves out kicked servers, which still consider themselves voters, and whose term keeps growing.
-  const responding = voting.filter((replica) => replica.answers);
-  const group = largestGroup(responding, leader);
-  const together = group.filter(({ impaired }) => impaired === undefined);
-
-  const needed = database.needed ?? Math.floor(voters / 2) + 1;
-  const majority = together.length >= needed;
-  const known = isListed && awake.length > 0 && !tooEarly(responding, voting, leader, majority);
-  const state = stateOf(known, majority, leader !== null);
-  const dissent = dissenters(responding, leader);
-  return {
-    state,
-    votes: true,
-    voters: state === 'unknown' ? 0 : voters,
-    needed: state === 'unknown' ? 0 : needed,
-    answering: together.length,
-    canLose: state === 'quorum' || state === 'no-leader' ? together.length - needed : 0,
-    leader: leader?.node ?? null,
-    leaders: leader === null ? [] : [leader.node],
-    term: responding.reduce<number | null>((max, { term }) => (max === null || (term ?? 0) > max ? term : max), null),
-    voting: nodes(together),
-    impaired: responding.flatMap(({ impaired }) => impaired?.message ?? []),
-    members,
-    asking: (state === 'unknown' ? database.replicas : voting).some((replica) => replica.asking === true),
-    disagreeing: nodes(dissent),
-    disagreement: dissent.length === 0 ? null : sentence(dissent, leader),
-  };
-}
-
-/**
- * Whether it is too early to report a lost quorum or leader: some voters were never asked, and the others
- * report that they are connected to a majority or have a leader.
- */
-function tooEarly(
-  responding: readonly Replica[],
-  voting: readonly Replica[],
-  leader: Replica | null,
-  majority: boolean,
-): boolean {
-  const unasked = voting.filter(({ kind, observedAt }) => kind === 'unknown' && observedAt === null);
-  if (unasked.length === 0 || (majority && leader !== null)) return false;
-  // A server that does not report whether it is connected must be if it names a leader.
-  if (!majority) return responding.some(({ connected, leader: follows }) => connected ?? follows !== null);
-  return responding.some((replica) => unasked.some(({ node }) => node === replica.leader));
-}
-
-/** The replica on a node whose server id is still unknown. */
-function unknownServerOn(database: DatabaseView, node: string | null): readonly Replica[] {
-  return database.replicas.filter((replica) => replica.node === node && replica.serverId === null);
-}
-
-function stateOf(known: boolean, majority: boolean, led: boolean): QuorumState {
-  if (!known) return 'unknown';
-  if (!majority) return 'lost';
-  return led ? 'quorum' : 'no-leader';
-}
-
-function leading(awake: readonly Replica[]): Replica | null {
-  // A server that cannot write still claims to lead until it is restarted.
-  const claims = awake.filter((replica) => replica.leads === true && replica.impaired === undefined);
-  return claims.reduce<Replica | null>((best, claim) => (best === null || outranks(claim, best) ? claim : best), null);
-}
-
-function outranks(a: Replica, b: Replica): boolean {
-  if (a.term !== b.term) return (a.term ?? -1) > (b.term ?? -1);
-  return (a.observedAt ?? 0) > (b.observedAt ?? 0);
-}
-
-/**
- * The replica with the most reliable list of servers: the leader, then a connected replica, then the one with
- * the longest log.
- */
-function listSource(awake: readonly Replica[], leader: Replica | null): Replica | undefined {
-  const candidates = awake.filter((replica) => replica.servers.length > 0);
-  if (leader !== null && leader.servers.length > 0) return leader;
-  return candidates.sort(
-    (a, b) => Number(b.connected === true) - Number(a.connected === true) || (b.index ?? 0) - (a.index ?? 0),
-  )[0];
-}
-
-/**
- * The replicas connected to the leader. Without a leader, the largest group of connected replicas, because the
- * halves of a split cluster do not add up.
- */
-function largestGroup(awake: readonly Replica[], leader: Replica | null): readonly Replica[] {
-  const around = (centre: Replica) => awake.filter((replica) => replica === centre || linked(replica, centre));
-  if (leader !== null && awake.includes(leader))
-    // Right after an election, followers still report that they are not connected. A candidate does not follow
-    // the leader.
-    return around(leader).filter((replica) => replica.role !== 'candidate');
-  return awake.map(around).reduce<readonly Replica[]>((best, group) => (group.length > best.length ? group : best), []);
-}
-
-/**
- * Whether the replica's node is connected. The engine knows this immediately, while a server only notices it
- * after its election timer.
- */
-function reachable(replica: Replica): boolean {
-  return replica.cut !== true;
-}
-
-/** Whether two replicas are connected. They are asked at different times, so both must report a broken connection. */
-function linked(a: Replica, b: Replica): boolean {
-  if (!reachable(a) || !reachable(b)) return false;
-  if (a.peers === undefined || b.peers === undefined || a.serverId === null || b.serverId === null) return true;
-  return a.peers.includes(b.serverId) || b.peers.includes(a.serverId);
-}
-
-/** The replicas that name another leader. Without a leader, all that name one if they do not agree. */
-function dissenters(awake: readonly Replica[], leader: Replica | null): readonly Replica[] {
-  const naming = awake.filter((replica) => namedLeader(replica) !== null);
-  if (leader !== null) return naming.filter((replica) => namedLeader(replica) !== leader.node);
-  return new Set(naming.map(namedLeader)).size > 1 ? naming : [];
-}
-
-function namedLeader(replica: Replica): string | null {
-  return replica.leads === true ? replica.node : replica.leader;
-}
-
-function sentence(dissent: readonly Replica[], leader: Replica | null): string {
-  const parts = dissent.map((replica) => {
-    const term = replica.term === null ? '' : ` in term ${replica.term}`;
-    return replica.leads === true
-      ? `${replica.node} still claims to lead${term}`
-      : `${replica.node} names ${namedLeader(replica)}${term}`;
-  });
-  if (leader !== null) parts.push(`${leader.node} leads${leader.term === null ? '' : ` in term ${leader.term}`}`);
-  return `${parts.join('; ')}.`;
-}
-
-function nodes(replicas: readonly Replica[]): readonly string[] {
-  return replicas.map((replica) => replica.node);
+  const tally = tallyOf(database);
+  // An election ends by itself, and the votes already say what can fail afterwards.
+  const works = tally.state === 'quorum' || (tally.state === 'no-leader' && tally.votes);
+  return { ...tally, canLose: works ? marginOf(databaseNeeds(database, tally)) : 0 };
 }

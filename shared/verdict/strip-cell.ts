@@ -1,5 +1,5 @@
 import { activeWords, activityWords, promotionOf } from './activity-words.ts';
-import { followers } from './activity.ts';
+import { followers, hasStaleBackup } from './activity.ts';
 import { copyWords } from './copy-words.ts';
 import type { DatabaseView, Traits } from '../model/database.ts';
 import type { Millis } from '../model/lab.ts';
@@ -39,6 +39,14 @@ export function isWhole({ quorum }: StripCell): boolean {
   return quorum.answering === (quorum.votes ? quorum.voters : quorum.members.length);
 }
 
+/** Whether every server of a database works. It can still be too small to lose one. */
+export const isSound = (cell: StripCell): boolean => isWhole(cell) && cell.quorum.impaired.length === 0;
+
+/** Why servers that respond are not counted. Empty if all are. */
+export function impairedWords(cells: readonly StripCell[]): string {
+  return [...new Set(cells.flatMap(({ quorum }) => quorum.impaired))].join('; ');
+}
+
 /** @param isUnformed a run is still forming the database, so that its missing votes are not a problem */
 export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
   const quorum = quorumOf(database);
@@ -62,9 +70,10 @@ function cellGround(database: DatabaseView, quorum: Quorum): Ground {
   if (database.outage !== undefined || quorum.state === 'split') return 'danger';
   if (quorum.asking) return 'none';
   if (quorum.state === 'no-leader') return 'danger';
-  if (!quorum.votes)
-    return quorum.state === 'quorum' && quorum.members.length > 1 && followers(database).length === 0 ? 'warn' : 'none';
-  return quorum.state === 'quorum' && quorum.canLose === 0 && quorum.voters > 1 ? 'warn' : 'none';
+  if (quorum.state !== 'quorum') return 'none';
+  if (quorum.votes) return quorum.canLose === 0 && quorum.voters > 1 ? 'warn' : 'none';
+  const hasSuccessor = database.promotedBy === undefined ? followers(database).length > 0 : quorum.canLose > 0;
+  return (quorum.members.length > 1 && !hasSuccessor) || hasStaleBackup(database) ? 'warn' : 'none';
 }
 
 /** Whether clients cannot write because too few voters respond. */
@@ -94,7 +103,7 @@ export function quorumWords(quorum: Quorum): string {
 }
 
 function leaderWords(database: DatabaseView, quorum: Quorum, now: Millis): string {
-  if (quorum.state === 'unknown') return '';
+  if (quorum.state === 'unknown' || database.traits.leaderless === true) return '';
   if (!quorum.votes && quorum.leaders.length > 0) return activeWords(database, quorum);
   const term = quorum.term === null ? '' : ` · ${database.traits.words.term} ${quorum.term}`;
   if (quorum.leader !== null) return `${quorum.leader} leads${term}`;

@@ -1,4 +1,3 @@
-import { isSound } from './half-formed.ts';
 import type { RecipeInfo } from '../model/recipe.ts';
 import type { Remedy } from './remedy.ts';
 import { repairsOf } from './repairs.ts';
@@ -7,11 +6,11 @@ import type { Judged, Verdict } from './judged.ts';
 /** What is offered beside the headline of a lab in trouble, the best first. A lab that works but cannot lose a node is offered another one. */
 export function stripRepairs(
   lab: Judged,
-  { mark, ground, cells }: Verdict,
+  { mark, ground, healthy }: Verdict,
   recipe: Pick<RecipeInfo, 'flows' | 'canResize'> | undefined,
 ): readonly Remedy[] {
   if (mark === 'ok' || mark === 'run') return [];
   const repairs = repairsOf(lab, recipe?.flows ?? []);
-  const isTooSmall = ground === 'warn' && cells.every(isSound) && recipe?.canResize === true;
+  const isTooSmall = ground === 'warn' && healthy && recipe?.canResize === true;
   return repairs.length === 0 && isTooSmall && lab.state !== 'forming' ? [{ do: 'add-member' }] : repairs;
 }

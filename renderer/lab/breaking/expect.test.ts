@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import { actionsFor, consequences, forecast, removal } from './expect.ts';
+import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import { dqlite } from '../../../test/fakes/shared/traits.ts';
 
 const replica = (node: string, kind: ReplicaKind): Replica => ({
@@ -62,6 +63,34 @@ describe('forecast', () => {
     expect(forecast(degraded, ['node-3'])).toEqual(['OVN NB loses quorum: 1 of 3 responds, 2 are needed']);
     expect(forecast(three, ['node-1', 'node-2'])).toEqual([
       'OVN NB and OVN SB lose quorum: 1 of 3 responds, 2 are needed',
+    ]);
+  });
+
+  it('names what else the writes need', () => {
+    const parts = [{ name: 'northd', nodes: ['node-3'] }];
+    expect(forecast(view(cluster(['up', 'up', 'up'], true, { parts })), ['node-3'])).toEqual([
+      'OVN NB keeps quorum (2 of 3)',
+      'Changes no longer take effect: northd works only on node-3',
+    ]);
+    const synchronous = activeBackup(['active', 'backup'], 1, { needsFollowers: { count: 1 } });
+    expect(forecast(view(synchronous), ['node-2'])).toEqual([
+      'OVN NB stops taking writes',
+      'Commits wait for 1 backup',
+    ]);
+  });
+
+  it('promises no promotion that the manager would not do', () => {
+    const predictions = [{ without: ['node-1'], fails: 'Pacemaker would wait for fencing' }];
+    const managed = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });
+    expect(forecast(view({ ...managed, predictions }), ['node-1'])).toEqual([
+      'OVN NB stops taking writes',
+      'Pacemaker would wait for fencing',
+    ]);
+    const members = { id: 'corosync', short: 'Corosync', protocol: 'corosync', withoutQuorum: 'freezes' } as const;
+    expect(forecast(view(cluster(['up', 'up', 'silent'], true, members), managed), ['node-1'])).toEqual([
+      'Corosync loses quorum (1 of 3), but Pacemaker does not stop what runs',
+      'OVN NB stops taking writes',
+      'Corosync needs 2 of 3 votes to promote a copy',
     ]);
   });
 

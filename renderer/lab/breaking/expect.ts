@@ -2,6 +2,9 @@ import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
+import { needsOf } from '../../../shared/verdict/can-write.ts';
+import { obstaclesOf, type Cause, type Obstacle } from '../../../shared/verdict/needs.ts';
+import { afterJoining, afterLeaving, keepsQuorum } from '../../../shared/verdict/resizing.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { nodeLimits } from '../../../shared/model/request.ts';
@@ -50,45 +53,69 @@ export function leadersOf(
 }
 
 /**
- * What happens to the databases if these nodes stop responding, calculated from the current votes: sentences without a full stop, each for all
- * databases it applies to, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`. Empty if no database loses a vote.
+ * What happens if these nodes stop responding, according to `canWrite`: sentences without a full stop, each for all databases it applies to,
+ * e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, and then the reasons that these do not give. Empty if nothing changes.
  * @param isDrill a drill promotes a copy where otherwise the user has to
  */
 export function forecast(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
-  if (isOnlyWay(view, nodes)) return [words.noClient];
+  if (view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name))) return [words.noClient];
+  const needs = needsOf(view);
+  const obstacles = obstaclesOf(needs, nodes);
   const outcomes = view.databases.flatMap((database) => {
-    const outcome = outcomeOf(database, nodes, isDrill);
+    const own = obstacles.filter((one) => one.database === database.id);
+    const outcome = hasVotes(database) ? voteOutcome(database, nodes, own) : copyOutcome(database, nodes, own, isDrill);
     return outcome === null ? [] : [{ short: database.short, outcome }];
   });
   const different = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
-  return different.map((singular) => {
+  const sentences = different.map((singular) => {
     const alike = outcomes.filter(({ outcome }) => outcome(1) === singular);
     return `${listed(alike.map(({ short }) => short))} ${alike[0]?.outcome(alike.length) ?? singular}`;
   });
+  const already = obstaclesOf(needs, []).map(({ why }) => why);
+  const reasons = obstacles
+    .filter(({ cause, why }) => explained.includes(cause) && !already.includes(why))
+    .map(({ cause, why }) => (cause === 'part' ? words.noEffect(why) : why));
+  return [...sentences, ...new Set(reasons)];
 }
 
 /** The sentence without its subject. The verb depends on the number of databases. */
 type Outcome = (databases: number) => string;
 
-/** Whether all clients connect through one of these nodes. */
-const isOnlyWay = ({ nodes }: LabView, names: readonly string[]): boolean =>
-  nodes.some(({ name, entry }) => entry === true && names.includes(name));
+/** The causes that the numbers of votes and copies do not show. */
+const explained: readonly Cause[] = ['predicted', 'bad-successor', 'no-promotion', 'unconfirmed', 'part'];
 
 /** Null if the nodes have no vote in the database. */
-function outcomeOf(database: DatabaseView, nodes: readonly string[], isDrill: boolean): Outcome | null {
-  const { state, voters, needed, answering, voting, leader } = quorumOf(database);
-  const lost = voting.filter((node) => nodes.includes(node)).length;
-  if (lost === 0) return null;
-  const leads = leader !== null && nodes.includes(leader);
-  if (hasVotes(database)) {
-    const left = answering - lost;
-    if (state === 'unknown') return null;
-    if (left < needed) return (databases) => words.loses(databases, left, voters, needed);
-    return (databases) => words.keeps(databases, left, voters, leads);
-  }
-  // Without votes, writes fail until another copy is promoted.
+function voteOutcome(database: DatabaseView, nodes: readonly string[], obstacles: readonly Obstacle[]): Outcome | null {
+  const quorum = quorumOf(database);
+  const { state, voters, needed, voting, leader } = quorum;
+  const left = voting.filter((node) => !nodes.includes(node)).length;
+  if (left === voting.length || state === 'unknown') return null;
+  if (obstacles.some(({ cause }) => cause === 'no-quorum'))
+    return (databases) => words.loses(databases, left, voters, needed);
+  if (!keepsQuorum(quorum, nodes))
+    return (databases) => words.losesOnlyQuorum(databases, left, voters, database.traits.manager);
+  return (databases) => words.keeps(databases, left, voters, leader !== null && nodes.includes(leader));
+}
+
+/** Null if the nodes have no copy that works. */
+function copyOutcome(
+  database: DatabaseView,
+  nodes: readonly string[],
+  obstacles: readonly Obstacle[],
+  isDrill: boolean,
+): Outcome | null {
+  const { state, voting, leader } = quorumOf(database);
   if (state !== 'quorum') return null;
+  const stops = obstacles.filter(({ cause }) => cause !== 'part' && explained.includes(cause));
+  const leads = leader !== null && nodes.includes(leader);
   const backups = followers(database).filter((node) => !nodes.includes(node)).length;
+  if (stops.length > 0 && (!leads || backups > 0))
+    return (databases) =>
+      words.stops(
+        databases,
+        stops.every(({ maybe }) => maybe === true),
+      );
+  if (!voting.some((node) => nodes.includes(node))) return null;
   const copy = copyWords(database);
   if (!leads) return (databases) => words.keepsActive(databases, backups, copy);
   const by = database.promotedBy ?? (isDrill ? words.theDrill : null);
@@ -120,12 +147,13 @@ export function addition(view: LabView): string {
   const isLarge = view.nodes.length >= nodeLimits.usual && copied.length === 0;
   if (hasHosts || isLarge) return `${words.adds} ${words.noCopy}`;
   const voting = databases.filter(hasVotes);
-  const { voters = 0, answering = 0 } = voting[0] === undefined ? {} : quorumOf(voting[0]);
-  const lose = Math.max(0, answering + 1 - (Math.floor((voters + 1) / 2) + 1));
+  const votes = voting[0] === undefined ? null : quorumOf(voting[0]);
   const shorts = (some: readonly DatabaseView[]) => some.map(({ short }) => short);
   return [
     words.adds,
-    ...(voters === 0 ? [] : [words.grows(shorts(voting), voters, lose)]),
+    ...(votes === null || votes.voters === 0
+      ? []
+      : [words.grows(shorts(voting), votes.voters, afterJoining(votes).canLose)]),
     ...(copied[0] === undefined ? [] : [words.copies(shorts(copied), copyWords(copied[0]).backup)]),
   ].join(' ');
 }
@@ -136,22 +164,23 @@ export function addition(view: LabView): string {
  */
 export function removal(view: LabView, node: string): string {
   const touched = view.databases.flatMap((database) => {
-    const { state, members, voters, votes, voting } = quorumOf(database);
-    const own = members.filter((name) => name === node).length;
+    const quorum = quorumOf(database);
+    const { state, members, voters, votes } = quorum;
     // Before there is a cluster, every node responds and none votes.
     const isSilent = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
-    if (!votes || (own === 0 && !isSilent)) return [];
-    const after = voters - own;
-    const spare = voting.filter((name) => name !== node).length - (Math.floor(after / 2) + 1);
-    return [{ short: database.short, alike: [voters, after, spare].join(' '), voters, after, spare }];
+    if (!votes || (!members.includes(node) && !isSilent)) return [];
+    const after = afterLeaving(quorum, node);
+    return [
+      { short: database.short, alike: [voters, after.voters, after.hasQuorum, after.canLose].join(' '), voters, after },
+    ];
   });
   if (touched.length === 0) return words.notCounted;
   return [...new Map(touched.map((one) => [one.alike, one])).values()]
-    .map(({ alike, voters, after, spare }) => {
+    .map(({ alike, voters, after }) => {
       const names = touched.filter((one) => one.alike === alike).map((one) => one.short);
       if (voters === 0) return words.noAnswer(names);
-      if (after === 0) return words.onlyVoter(node, names);
-      return spare < 0 ? words.endsQuorum(names) : words.shrinks(names, voters, after, spare);
+      if (after.voters === 0) return words.onlyVoter(node, names);
+      return after.hasQuorum ? words.shrinks(names, voters, after.voters, after.canLose) : words.endsQuorum(names);
     })
     .join(' ');
 }

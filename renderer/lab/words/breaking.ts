@@ -73,6 +73,12 @@ export const breakWords = {
       `${verb(databases, 'keeps', 'keep')} quorum (${String(left)} of ${String(voters)})${elects ? ` and ${verb(databases, 'elects', 'elect')} a new leader` : ''}`,
     loses: (databases: number, left: number, voters: number, needed: number) =>
       `${verb(databases, 'loses', 'lose')} quorum: ${String(left)} of ${String(voters)} ${left === 1 ? 'responds' : 'respond'}, ${String(needed)} ${are(needed)} needed`,
+    losesOnlyQuorum: (databases: number, left: number, voters: number, manager = 'the cluster') =>
+      `${verb(databases, 'loses', 'lose')} quorum (${String(left)} of ${String(voters)}), but ${manager} does not stop what runs`,
+    /** @param maybe it depends on which copy is promoted */
+    stops: (databases: number, maybe: boolean) =>
+      maybe ? 'may stop taking writes, or lose some' : `${verb(databases, 'stops', 'stop')} taking writes`,
+    noEffect: (why: string) => `Changes no longer take effect: ${why}`,
     keepsActive: (databases: number, backups: number, words: CopyWords) =>
       `${verb(databases, 'keeps its', 'keep their')} ${words.missing}, and ${canTakeOver(backups, words)}`,
     /** @param by who promotes, e.g. `Pacemaker`; null for the user */

@@ -1,4 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
+import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
@@ -66,7 +67,8 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
 }
 
 function refuseWithoutMajority(lab: ActionRequest, leader: string): void {
-  if ((quorumIn(lab.view)?.canLose ?? 0) > 0) return;
+  const quorum = quorumIn(lab.view);
+  if (quorum?.state === 'quorum' && keepsQuorum(quorum, [leader])) return;
   throw new LabError('input/invalid', `Without ${leader} there is no majority, so no other member can lead.`, {
     field: 'flow',
     fix: 'This needs at least three voters that respond. To see a loss of quorum, kill nodes one by one.',

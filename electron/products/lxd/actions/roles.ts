@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
+import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
 import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
@@ -99,7 +100,7 @@ function moveRole(dialect: Dialect, lab: NodeActionRequest) {
   const { node } = lab;
   const peer = peerOf(lab, node);
   const { view } = lab;
-  const { canLose } = knownQuorum(lab, dialect);
+  const quorum = knownQuorum(lab, dialect);
   const before = votersIn(view);
   if (!before.includes(node)) {
     throw new LabError('input/invalid', `${node} has no vote that another member could take over.`, {
@@ -107,7 +108,7 @@ function moveRole(dialect: Dialect, lab: NodeActionRequest) {
       ...(before.length === 0 ? {} : { fix: `Choose one of the voters: ${before.join(', ')}.` }),
     });
   }
-  if (canLose === 0) {
+  if (!keepsQuorum(quorum, [node])) {
     throw new LabError('input/invalid', `Without ${node} there is no majority, so its role cannot move.`, {
       field: 'node',
       fix: 'Add members, or start those that are down.',

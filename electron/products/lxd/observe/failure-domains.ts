@@ -2,6 +2,7 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { ClusterMember } from './cluster-members.ts';
 
 /** The failure domain of members that were not assigned to one. They do not necessarily fail together. */
@@ -18,14 +19,15 @@ export interface DomainFacts {
 
 /** Warns of a failure domain whose loss would end the majority, and says how to move votes out of it. */
 export function domainWarning({ lab, database, members, nodeAt }: DomainFacts): readonly Warning[] {
-  const { voting, needed, state, leader } = quorumOf(database);
+  const quorum = quorumOf(database);
+  const { voting, state, leader } = quorum;
   const domains = new Map(
     (members ?? []).map(({ address, failureDomain }) => [nodeAt(address), failureDomain || unset] as const),
   );
   const all = [...new Set(domains.values())].toSorted();
   if (state !== 'quorum' || all.length < 2) return [];
   const votesIn = (domain: string) => voting.filter((node) => domains.get(node) === domain);
-  const worst = all.find((domain) => domain !== unset && voting.length - votesIn(domain).length < needed);
+  const worst = all.find((domain) => domain !== unset && !keepsQuorum(quorum, votesIn(domain)));
   if (worst === undefined) return [];
   const held = votesIn(worst);
   return [

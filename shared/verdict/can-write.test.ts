@@ -1,0 +1,202 @@
+import { describe, expect, it } from 'vitest';
+import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
+import {
+  activeBackup,
+  cluster,
+  dqlite,
+  type SyncCondition,
+  type VoterCondition,
+} from '../../test/fakes/shared/replicas.ts';
+import { ovsdbRaft } from '../../test/fakes/shared/traits.ts';
+import { canWrite, canWriteTo } from './can-write.ts';
+import type { Judged } from './judged.ts';
+import type { DatabaseView } from '../model/database.ts';
+import { verdictOf } from './verdict.ts';
+
+const up = (count: number) => Array<VoterCondition>(count).fill('up');
+const copies = (count: number): SyncCondition[] => ['active', ...Array<SyncCondition>(count - 1).fill('backup')];
+const leaderless = { traits: { ...ovsdbRaft.traits, leaderless: true } } as const;
+
+describe('clusters that were killed and written to', () => {
+  const etcd = (votes: readonly VoterCondition[]) => cluster(votes, true, { id: 'etcd', short: 'etcd' });
+  const patroni = (count: number) => activeBackup(copies(count), 1, { promotedBy: 'Patroni', promotesInSync: true });
+  const sentinel = (votes: readonly VoterCondition[], needed = 2) =>
+    cluster(votes, false, { ...leaderless, id: 'sentinel', short: 'Sentinel', withoutQuorum: 'freezes', needed });
+  const valkey = (states = copies(3), facts: Partial<DatabaseView> = {}) =>
+    activeBackup(states, 1, { promotedBy: 'Sentinel', promotesInSync: true, ...facts });
+  const passOver = (database: DatabaseView, ...numbers: readonly number[]) =>
+    withCopies(database, Object.fromEntries(numbers.map((n) => [`node-${n}`, { passedOver: 'It is passed over' }])));
+  const others = 'Can lose only node-2 or node-3';
+  const any = 'Can lose any 1 node';
+
+  it.each<[string, Judged, readonly number[], string | null, string]>([
+    ['healthy Valkey', labOf([sentinel(up(3)), valkey()]), [1], null, any],
+    ['healthy Galera', labOf([cluster(up(3), false, leaderless)]), [2], null, any],
+    [
+      'Patroni with one synchronous standby',
+      labOf([etcd(up(5)), passOver(patroni(5), 3, 4, 5)]),
+      [1, 2],
+      'no-successor',
+      any,
+    ],
+    ['Patroni that is paused', labOf([etcd(up(3)), passOver(patroni(3), 2, 3)]), [1], 'no-successor', others],
+    [
+      'Patroni without etcd on the primary',
+      labOf([etcd(['silent', 'up', 'up']), patroni(3)]),
+      [1],
+      null,
+      'Can lose only node-1',
+    ],
+    ['Valkey with replica-priority 0', labOf([sentinel(up(3)), passOver(valkey(), 2, 3)]), [1], 'no-successor', others],
+    [
+      'Valkey that needs its last replica',
+      labOf(
+        [sentinel(['up', 'silent', 'up']), valkey(['active', 'silent', 'backup'], { needsFollowers: { count: 1 } })],
+        ['node-2'],
+      ),
+      [3],
+      'unconfirmed',
+      'Cannot lose another node',
+    ],
+    [
+      'Valkey with a replica that does not replicate',
+      labOf([sentinel(up(3)), withCopies(valkey(), { 'node-3': notReplicating })]),
+      [1],
+      null,
+      any,
+    ],
+    ['Valkey without Sentinel on the primary', labOf([sentinel(['silent', 'up', 'up']), valkey()]), [1], null, any],
+    [
+      'Valkey without Sentinel on a replica',
+      labOf([sentinel(['up', 'silent', 'up']), valkey()]),
+      [1],
+      'no-promotion',
+      'Can lose only node-3',
+    ],
+    ['Valkey that needs all Sentinels', labOf([sentinel(up(3), 3), valkey()]), [1], 'no-promotion', others],
+    ['Valkey without a majority of Sentinels', labOf([sentinel(up(3)), valkey()]), [2, 3], null, any],
+    [
+      'Galera without a majority',
+      labOf([cluster(['cut', 'silent', 'silent'], false, leaderless)]),
+      [],
+      'no-quorum',
+      'OVN NB has no quorum',
+    ],
+  ])('%s', (_name, lab, lost, cause, text) => {
+    const result = canWrite(
+      lab,
+      lost.map((n) => `node-${n}`),
+    );
+    expect([result.can ? null : result.cause, verdictOf(lab, 0).text]).toEqual([cause, text]);
+  });
+
+  it('does not complain of standbys that are passed over, unless all are', () => {
+    const some = verdictOf(labOf([etcd(up(5)), passOver(patroni(5), 3, 4, 5)]), 0);
+    expect(some).toMatchObject({ mark: 'ok', detail: '', healthy: true });
+    const all = verdictOf(labOf([etcd(up(3)), passOver(patroni(3), 2, 3)]), 0);
+    expect(all).toMatchObject({ mark: 'warn', detail: 'It is passed over' });
+  });
+});
+
+describe('a part that changes need', () => {
+  const lab = (part: object) => labOf([cluster(up(3), true, { parts: [{ name: 'northd', nodes: [], ...part }] })]);
+
+  it('is a red headline if it works nowhere', () => {
+    expect(verdictOf(lab({ why: 'northd is paused' }), 0)).toMatchObject({
+      text: 'Changes do not take effect',
+      detail: 'northd is paused',
+      ground: 'danger',
+      healthy: false,
+    });
+  });
+
+  it('makes its only node indispensable', () => {
+    expect(verdictOf(lab({ nodes: ['node-2'] }), 0)).toMatchObject({
+      text: 'Can lose only node-1 or node-3',
+      detail: 'northd works only on node-2',
+      mark: 'warn',
+    });
+    expect(verdictOf(lab({ nodes: ['node-2', 'node-3'] }), 0)).toMatchObject({ margin: 1, mark: 'ok' });
+  });
+
+  it('is no alarm before it is known, or before a deploy has started it', () => {
+    expect(verdictOf(lab({ asking: true }), 0)).toMatchObject({ text: 'Checking…', detail: 'Waiting for northd' });
+    const during = (part: object) => verdictOf({ ...lab(part), state: 'forming' }, 0).mark;
+    expect([during({ initial: true }), during({})]).toEqual(['run', 'danger']);
+  });
+});
+
+describe('a manager that predicts', () => {
+  const managed = activeBackup(copies(3), 1, { promotedBy: 'Pacemaker' });
+  const stale = withCopies(managed, { 'node-3': notReplicating });
+  const choosing = (active: string) => ({ ...stale, predictions: [{ without: ['node-1'], active }] });
+
+  it('takes a promise away, also for larger sets', () => {
+    const fenced = { ...managed, predictions: [{ without: ['node-1'], fails: 'It would wait for fencing' }] };
+    expect(canWriteTo(fenced, ['node-1', 'node-2'])).toMatchObject({ can: false, cause: 'predicted' });
+    expect(verdictOf(labOf([fenced]), 0)).toMatchObject({
+      text: 'Can lose only node-2 or node-3',
+      detail: 'It would wait for fencing',
+      mark: 'warn',
+      cells: [{ ground: 'warn', words: '1 active, 2 backups · can lose 0' }],
+    });
+  });
+
+  it('decides whether a stale copy matters', () => {
+    expect(canWriteTo(stale, ['node-1'])).toMatchObject({ can: false, maybe: true });
+    expect(canWriteTo(choosing('node-2'), ['node-1'])).toEqual({ can: true });
+    expect(canWriteTo(choosing('node-3'), ['node-1'])).toEqual({
+      can: false,
+      cause: 'bad-successor',
+      database: 'nb',
+      why: 'Pacemaker would promote node-3, but node-3 is not in sync: no connection to node-1',
+    });
+  });
+});
+
+it('cannot lose the leader while a voter that clients cannot use could be elected', () => {
+  const refusing = withCopies(cluster(up(5)), { 'node-3': { refusesClients: 'clients cannot reach node-3' } });
+  expect(canWriteTo(refusing, ['node-1'])).toMatchObject({ can: false, cause: 'bad-successor', maybe: true });
+  expect(canWriteTo(refusing, ['node-1', 'node-3']).can).toBe(true);
+  expect(verdictOf(labOf([refusing]), 0)).toMatchObject({
+    expendable: ['node-2', 'node-3', 'node-4', 'node-5'],
+    detail: 'node-3 could become the leader of OVN NB, but clients cannot reach node-3',
+    mark: 'warn',
+    cells: [{ words: '5 of 5 voting · can lose 0' }],
+  });
+});
+
+describe('the colour of a lab with one primary', () => {
+  const byHand = activeBackup(copies(3));
+  const colour = (...databases: readonly DatabaseView[]) => {
+    const { mark, healthy } = verdictOf(labOf(databases), 0);
+    return [mark, healthy];
+  };
+
+  it('is green while every standby can take over', () => {
+    expect(colour(byHand)).toEqual(['ok', true]);
+    expect(colour({ ...byHand, needsFollowers: { count: 1, among: ['node-2'] } })).toEqual(['ok', true]);
+  });
+
+  it('is amber if a standby is out of sync or refuses clients', () => {
+    expect(colour(withCopies(byHand, { 'node-3': notReplicating }))).toEqual(['warn', false]);
+    expect(colour(withCopies(byHand, { 'node-3': { refusesClients: 'node-3 refuses' } }))).toEqual(['warn', false]);
+    const checked = { ...byHand, promotedBy: 'Sentinel', promotesInSync: true } as const;
+    expect(colour(withCopies(checked, { 'node-3': notReplicating }))).toEqual(['warn', false]);
+  });
+
+  it('is green if the other nodes are only clients, but amber beside a stand-by that cannot take over', () => {
+    expect(colour(withCopies(activeBackup(copies(2)), { 'node-2': { kind: 'none' } }))).toEqual(['ok', true]);
+    expect(colour(dqlite(['up', 'up'], true, ['voter', 'stand-by']))).toEqual(['warn', true]);
+  });
+
+  it('is amber if its manager has stopped promoting', () => {
+    expect(colour(cluster(up(3), true, { id: 'corosync', protocol: 'corosync' }), byHand)[0]).toBe('warn');
+  });
+});
+
+it('has the margin of 50 voters, for which no search through all sets would end', () => {
+  const predictions = up(50).map((_, at) => ({ without: [`node-${at + 1}`], active: at === 0 ? 'node-2' : 'node-1' }));
+  const managed = activeBackup(copies(50), 1, { id: 'sb', promotedBy: 'Pacemaker', predictions });
+  expect(verdictOf(labOf([cluster(up(50)), managed]), 0).text).toBe('Can lose any 24 nodes');
+});

@@ -1,0 +1,104 @@
+import { copyWords } from './copy-words.ts';
+import { databaseNeeds, voteNeed } from './database-needs.ts';
+import type { Judged } from './judged.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Tally } from '../model/quorum.ts';
+import { impossible, obstaclesOf, type Need, type Obstacle } from './needs.ts';
+import { tallyOf } from './quorum.ts';
+import { listed, plural } from '../text/sentences.ts';
+
+/** Whether clients can write, and the first reason if they cannot. */
+export type Writability = { readonly can: true } | ({ readonly can: false } & Obstacle);
+
+/**
+ * Whether clients can write to every database if these nodes fail at once, and nobody helps. A pause for an election or an automatic
+ * promotion does not count. The headline, the margins and all forecasts come from this (docs/verdict.md).
+ */
+export const canWrite = (lab: Judged, lost: readonly string[]): Writability => judgeNeeds(needsOf(lab), lost);
+
+/** {@link canWrite} for one database, whatever happens to the rest of its lab. */
+export const canWriteTo = (database: DatabaseView, lost: readonly string[]): Writability =>
+  canWrite({ state: 'complete', nodes: [], databases: [database] }, lost);
+
+/** {@link canWrite} for many sets of nodes, which share the result of {@link needsOf}. */
+export function judgeNeeds(needs: readonly Need[], lost: readonly string[]): Writability {
+  const [first] = obstaclesOf(needs, lost);
+  return first === undefined ? { can: true } : { can: false, ...first };
+}
+
+interface Counted {
+  readonly database: DatabaseView;
+  readonly tally: Tally;
+}
+
+/** All that writes depend on now. */
+export function needsOf(lab: Judged): readonly Need[] {
+  const all = lab.databases.map((database) => ({ database, tally: tallyOf(database) }));
+  return [
+    ...entryNeeds(lab),
+    ...all.flatMap((one) =>
+      [...ownNeeds(one), ...stateNeeds(one), ...managerNeeds(one, all), ...partNeeds(one.database)].map((need) => ({
+        ...need,
+        database: one.database.id,
+      })),
+    ),
+    ...(all.length === 0 ? [{ cause: 'unknown', why: 'No database was observed yet', ...impossible } as const] : []),
+  ];
+}
+
+function ownNeeds({ database, tally }: Counted): readonly Need[] {
+  const needs = databaseNeeds(database, tally);
+  const others = needs.filter(({ cause }) => cause !== 'no-quorum');
+  if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return others;
+  if (database.withoutQuorum === undefined) return needs;
+  return [{ cause: 'no-quorum', why: `${database.short} needs one member`, among: tally.voting, count: 1 }, ...others];
+}
+
+function stateNeeds({ database, tally: { state, votes, leaders, asking } }: Counted): readonly Need[] {
+  const { short } = database;
+  const now = (cause: Need['cause'], why: string): readonly Need[] => [{ cause, why, ...impossible }];
+  if (state === 'split') return now('split', `${short} is split: ${listed(leaders)} take writes`);
+  if (state === 'no-leader' && !votes) return now('no-active', `${short} has no ${copyWords(database).missing}`);
+  if (state === 'unknown' || asking) return now('unknown', `The state of ${short} is not known`);
+  return state === 'no-leader' ? now('electing', `${short} has no leader`) : [];
+}
+
+/** A manager that freezes without its quorum keeps the active copy running, but cannot replace it. */
+function managerNeeds({ database, tally: { leader } }: Counted, all: readonly Counted[]): readonly Need[] {
+  if (database.promotedBy === undefined || leader === null) return [];
+  return all
+    .filter((manager) => manager.database.withoutQuorum === 'freezes' && manager.tally.state !== 'unknown')
+    .map((manager) => {
+      const votes = voteNeed(manager.database.short, manager.tally);
+      return { ...votes, cause: 'no-promotion', why: `${votes.why} to promote a copy`, when: [leader] };
+    });
+}
+
+function partNeeds({ parts = [] }: DatabaseView): readonly Need[] {
+  return parts.map(({ name, nodes, why, asking }): Need => {
+    if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...impossible };
+    const where = `${name} works ${nodes.length === 0 ? 'on no node' : `${plural(nodes.length, 'only ', '')}on ${listed(nodes)}`}`;
+    return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, among: nodes, count: 1 };
+  });
+}
+
+/** The nodes through which all clients connect. In a lab that is at rest, they are not what is missing. */
+function entryNeeds({ nodes, state }: Judged): readonly Need[] {
+  if (nodes.every((node) => node.state !== 'running')) return [];
+  return nodes
+    .filter(({ entry }) => entry === true)
+    .map((node): Need => {
+      const how = whyAway(node, state === 'forming');
+      if (how !== null) return { cause: 'entry', why: `${node.name} ${how}`, ...impossible };
+      return { cause: 'entry', why: `All clients connect through ${node.name}`, among: [node.name], count: 1 };
+    });
+}
+
+function whyAway({ state, cut, answers }: Judged['nodes'][number], isForming: boolean): string | null {
+  if (state === 'unreachable') return null;
+  if (state === 'paused') return 'is paused';
+  if (state !== 'running') return 'is not running';
+  if (cut === true) return 'is disconnected';
+  // Before the lab has formed, it has no configuration and cannot respond.
+  return !isForming && answers?.answers === false && answers.asking !== true ? 'does not respond' : null;
+}
