@@ -10,8 +10,11 @@ export function search(network: Indexed, query: string): readonly string[] {
   if (wanted === '') return [];
   const exact: string[] = [];
   const partly: string[] = [];
+  const groupsOf = new Map<string, readonly string[]>();
+  for (const { name, ports } of network.portGroups)
+    for (const port of ports) groupsOf.set(port, [...(groupsOf.get(port) ?? []), name]);
   for (const [id, object] of network.objects) {
-    const texts = textsOf(network, object).map((text) => text.toLowerCase());
+    const texts = textsOf(network, object, groupsOf).map((text) => text.toLowerCase());
     // A few digits would be the start of some UUID by chance.
     if (texts.includes(wanted) || (wanted.length >= 6 && id.startsWith(wanted))) exact.push(id);
     else if (texts.some((text) => text.includes(wanted))) partly.push(id);
@@ -19,7 +22,12 @@ export function search(network: Indexed, query: string): readonly string[] {
   return [...exact, ...partly];
 }
 
-function textsOf(network: Indexed, { kind, owner, port }: NetworkObject): readonly string[] {
+/** @param groupsOf the port groups, by the name of each of their ports */
+function textsOf(
+  network: Indexed,
+  { kind, owner, port }: NetworkObject,
+  groupsOf: ReadonlyMap<string, readonly string[]>,
+): readonly string[] {
   if (kind === 'switch' && port !== null) return [port.name, port.mac ?? '', ...port.ips];
   if (kind === 'router' && port !== null)
     return [port.name, port.mac, ...port.networks, ...port.networks.map(withoutLength)];
@@ -32,9 +40,7 @@ function textsOf(network: Indexed, { kind, owner, port }: NetworkObject): readon
       ? [
           ...owner.subnets,
           ...withIds(network.acls, owner.acls).flatMap(({ name, match }) => [name, match]),
-          ...network.portGroups
-            .filter(({ ports }) => owner.ports.some(({ name }) => ports.includes(name)))
-            .map(({ name }) => name),
+          ...new Set(owner.ports.flatMap(({ name }) => groupsOf.get(name) ?? [])),
         ]
       : [
           ...owner.nat.map(({ externalIp }) => externalIp),
