@@ -1,5 +1,6 @@
 import type { Viewport } from '@xyflow/svelte';
 import { untrack } from 'svelte';
+import { drawnPart, type DrawnPart } from './drawn-part.ts';
 import type { Layout } from './layout.ts';
 import { middleOf, type Rect } from './shapes.ts';
 import { anchored, centred, fittingZoom, isWithin, worldOf, zoomRange } from './viewports.ts';
@@ -8,8 +9,6 @@ import { anchored, centred, fittingZoom, isWithin, worldOf, zoomRange } from './
 const leastZoom = { names: 0.3, rows: 0.58 };
 /** Room for the controls at the upper and the lower edge, in CSS pixels. */
 const margin = { top: 44, bottom: 48, side: 16 };
-/** In CSS pixels. What is drawn changes when the picture has moved this far. */
-const tile = 512;
 
 /** Which part of the picture is on the screen. It shows everything until the user moves it. */
 export class Camera {
@@ -17,7 +16,10 @@ export class Camera {
   /** Of the canvas, in CSS pixels. */
   width = $state(0);
   height = $state(0);
+  /** The user is dragging or zooming. */
+  isMoving = $state(false);
   isMoved = false;
+  #lastDrawn: DrawnPart | null = null;
   #before: Layout | null = null;
 
   /**
@@ -29,23 +31,9 @@ export class Camera {
     private readonly tellFlow: (viewport: Viewport) => void,
   ) {}
 
-  /** The screen and its surroundings in world units, as a text so that it only changes now and then. */
-  readonly #near = $derived.by(() => {
-    const { x, y, width, height } = worldOf({ x: 0, y: 0, width: this.width, height: this.height }, this.viewport);
-    const step = tile * 2 ** Math.round(Math.log2(1 / this.viewport.zoom));
-    const ends = [
-      Math.floor(x / step),
-      Math.floor(y / step),
-      Math.ceil((x + width) / step),
-      Math.ceil((y + height) / step),
-    ];
-    return ends.map((end) => end * step).join(' ');
-  });
-
-  /** The part of the world that has to be drawn. */
-  readonly near: Rect = $derived.by(() => {
-    const [x = 0, y = 0, right = 0, bottom = 0] = this.#near.split(' ').map(Number);
-    return { x, y, width: right - x, height: bottom - y };
+  readonly drawn: DrawnPart = $derived.by(() => {
+    const screen = { x: 0, y: 0, width: this.width, height: this.height };
+    return (this.#lastDrawn = drawnPart(this.#lastDrawn, screen, this.viewport, this.isMoving));
   });
 
   get #free(): Rect {

@@ -45,10 +45,9 @@
   $effect(camera.follow);
 
   let element = $state<HTMLElement | null>(null);
-  let isMoving = $state(false);
   let lastFocused = $state<string | null>(null);
   const placed = $derived(placedOf(picture));
-  const scale = $derived(scaleAt(camera.viewport.zoom));
+  const scale = $derived(scaleAt(camera.drawn.zoom));
   const holder = $derived(
     placed.find(({ key, ids }) => key === lastFocused || ids.includes(lastFocused ?? '')) ??
       placed.find(({ kind }) => kind !== 'line'),
@@ -58,7 +57,7 @@
   );
   const selected = $derived(placed.find(({ ids }) => ids.includes(lab.object ?? '')));
   const drawn = $derived(
-    placed.filter((one) => one === holder || one === selected || touches(one.bounds, camera.near)),
+    placed.filter((one) => one === holder || one === selected || touches(one.bounds, camera.drawn.bounds)),
   );
 
   // A port of a large switch only has a place after the next layout, so this waits for it.
@@ -137,7 +136,7 @@
 <!-- svelte-ignore a11y_no_static_element_interactions -->
 <div
   class="picture"
-  class:moving={isMoving}
+  class:moving={camera.isMoving}
   bind:this={element}
   bind:clientWidth={camera.width}
   bind:clientHeight={camera.height}
@@ -157,14 +156,14 @@
     deleteKey={noKey}
     proOptions={{ hideAttribution: true }}
     onmove={(event) => {
-      if (event !== null) camera.isMoved = isMoving = true;
+      if (event !== null) camera.isMoved = camera.isMoving = true;
     }}
-    onmoveend={() => (isMoving = false)}
+    onmoveend={() => (camera.isMoving = false)}
     onpaneclick={() => lab.deselect()}
   >
     <ViewportPortal target="back">
-      <div class="world" style="width:{layout.width}px;height:{layout.height}px">
-        <svg role="presentation">
+      <div class="world" style="width:{layout.width}px;height:{layout.height}px" style:scale={1 / camera.drawn.zoom}>
+        <svg role="presentation" style:scale={camera.drawn.zoom}>
           {#each drawn as one (one.key)}<Figure placed={one} {scale} selected={lab.object} {focused} />{/each}
         </svg>
       </div>
@@ -194,8 +193,14 @@
     cursor: grabbing;
   }
   /* The browser then moves an image instead of drawing each frame. It would stay blurred after zooming, so this ends with the movement. */
-  .moving :global(.svelte-flow__viewport) {
+  .moving :global(.svelte-flow__viewport),
+  .moving .world {
     will-change: transform;
+  }
+  /* Chromium makes that image at 100 % or more. The two opposite scales let it have the size that is on the screen. */
+  .world,
+  svg {
+    transform-origin: 0 0;
   }
   .world {
     position: absolute;
