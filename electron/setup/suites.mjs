@@ -35,7 +35,10 @@ export const testSuites = () => [
 ];
 
 /** The suites of `npm run test:all`. @returns {Suite[]} */
-export const partSuites = () => parts.flatMap((part) => suitesOf(part, part.name, part.name));
+export const partSuites = () => [
+  ...parts.flatMap((part) => suitesOf(part, part.name, part.name)),
+  { name: 'layout', retry: true, packages: browser, run: playwright(['accessibility']) },
+];
 
 /**
  * A suite for each test runner that has files in this part.

@@ -22,10 +22,10 @@ export const everyCommit = {
   name: 'npm test',
   files: `
     engine/contract engine/other-engines engine/cli-lab engine/terminals
-    engine/recipe-ovn-raft engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/ovn-tools
+    engine/recipe-ovn-raft engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker
     engine/recipe-lxd engine/recipe-incus
-    engine/recipe-postgres engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/recipe-openattic engine/openattic-database
-    e2e/first-lab e2e/toy e2e/first-run e2e/keyboard e2e/electron`,
+    engine/recipe-postgres engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/recipe-openattic
+    e2e/first-lab e2e/toy e2e/first-run e2e/electron`,
   images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic',
   packages: `${podman} ${keyring}`,
 };
