@@ -4,6 +4,7 @@ import { chromium, type Browser, type Page } from '@playwright/test';
 import { chromiumPath } from '../chromium.ts';
 import { startDoor } from './bench-backend.ts';
 import { frames, mean } from './frames.ts';
+import { untilIdle } from './idle-machine.ts';
 import { compare, comparison, format, line, roundsOr, spread, type Result } from './measure.ts';
 import { openPage } from './open-page.ts';
 import { openSubject, type Subject } from './subject.ts';
@@ -44,13 +45,19 @@ export async function benchNetwork(): Promise<Result[]> {
     const shells = await shellsOf(subject);
     const [sh] = shells;
     if (sh === undefined) throw new Error('The lab has no nodes.');
-    const scene = { browser, url: `${door.url}&/lab/${lab}`, sh, settle: () => sh('ovn-nbctl --wait=hv sync') };
+    const scene = {
+      browser,
+      url: `${door.url}&/lab/${lab}`,
+      sh,
+      settle: () => sh('ovn-nbctl --wait=hv sync').then(untilIdle),
+    };
+    await scene.settle();
     const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
     const least = await measured(scene, 1, async () => []);
     const large = await measured(scene, 10, timesOf);
     // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports.
     for (const shell of shells) await shell('ovn-appctl -t ovn-northd pause');
-    const huge = await measured({ ...scene, settle: async () => {} }, 100, timesOf);
+    const huge = await measured({ ...scene, settle: untilIdle }, 100, timesOf);
     const perPort = ({ heapKiB, ports }: typeof least) => [(heapKiB - least.heapKiB) / (ports - least.ports)];
     const memory = { name: 'heap of the page for each port, 4000 ports against 400', unit: 'KiB', bar: 1.3 };
     const starts = { name: 'start of the Cluster view, 4000 ports against 40', unit: 'ms', bar: 1.3 };
@@ -93,7 +100,7 @@ async function startAgainst({ browser, url }: Scene, dist: string): Promise<Resu
   return compare({
     name: 'start of the Cluster view, against the other version',
     unit: 'ms',
-    rounds: roundsOr(6),
+    rounds: roundsOr(15),
     bar: 1.1,
     subject: () => startOf(browser, url),
     reference: () => startOf(browser, `${door.url}&/lab/${lab}`),
@@ -112,7 +119,8 @@ async function measured(scene: Scene, routers: number, measure: typeof timesOf) 
     await openPage(page, url);
     await page.locator('[data-node]').first().waitFor();
     const starts: number[] = [];
-    while (starts.length < roundsOr(3)) starts.push(await startOf(browser, url));
+    await untilIdle();
+    while (starts.length < roundsOr(7)) starts.push(await startOf(browser, url));
     await page.getByRole('button', { name: 'Network', exact: true }).click();
     await page.locator('g.switch').first().waitFor({ timeout });
     const session = await page.context().newCDPSession(page);
