@@ -100,6 +100,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
       'lab.drill': ({ lab, ...asked }) => runs.drill(lab, asked),
       'drill.repair': ({ runId }) => runs.repair(runId),
+      'proof.preview': ({ lab, nodes }) => runs.previewProof(lab, nodes),
+      'lab.prove': ({ lab, ...asked }) => runs.prove(lab, asked),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
       'snapshot.take': ({ lab, name }) => runs.takeSnapshot(lab, name),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),

@@ -13,6 +13,7 @@ export { list } from './labs/labs.ts';
 export { link } from './labs/link.ts';
 export { logs } from './nodes/logs.ts';
 export { graph, trace } from './labs/network.ts';
+export { prove } from './labs/prove.ts';
 export { shell } from './nodes/shell.ts';
 export { recipes, script } from './labs/show.ts';
 export { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './labs/snapshot.ts';

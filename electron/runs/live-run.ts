@@ -8,7 +8,7 @@ import { undoExecution } from '../steps/execute.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { compare, takeInventory, type Inventory } from './lab-inventory.ts';
 import { PlannedSteps } from './planned-steps.ts';
-import type { RunPlan } from './run-plan.ts';
+import type { Conducted, RunPlan } from './run-plan.ts';
 
 export interface RunDeps extends ExecutionDeps {
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
@@ -82,6 +82,7 @@ export class LiveRun {
   /** Runs all steps. Never throws: the result is its state. */
   async run(): Promise<void> {
     this.#record('start');
+    if (this.plan.conducted !== undefined) return this.#conduct(this.plan.conducted);
     // Terminals end with their nodes, so they have to be counted before.
     if (this.kind === 'destroy') this.#closedTerminals += this.plan.closeTerminals();
     try {
@@ -128,6 +129,7 @@ export class LiveRun {
   /** Cancels the run. Resolves when nothing of it is still running, and it was undone. */
   async cancel(): Promise<void> {
     if (this.#state === 'running') this.#abort.abort();
+    if (this.#state === 'running' && this.plan.conducted !== undefined) this.#become('undoing');
     await this.settled();
   }
 
@@ -159,6 +161,22 @@ export class LiveRun {
       this.#error = asLabError(thrown);
     }
     this.#end(this.#error === null ? 'undone' : 'failed');
+  }
+
+  async #conduct(conducted: Conducted): Promise<void> {
+    try {
+      await conducted.conduct({
+        run: (steps) => this.#steps.add(steps, this.#abort.signal),
+        finish: (steps) => this.#steps.add(steps, new AbortController().signal),
+      });
+      this.#end('done');
+    } catch (thrown) {
+      const error = asLabError(thrown);
+      const fix = `The lab is not as it began. \`quorate finish ${this.lab}\` puts it back.`;
+      if (!conducted.isBack) this.#error = new LabError(error.code, error.message, { ...toWireError(error), fix });
+      else if (error.code !== 'cancelled') this.#error = error;
+      this.#end(conducted.isBack ? 'undone' : 'kept');
+    }
   }
 
   /** Starts what a failed run has stopped. @returns the run's error, which also says if that has failed */
@@ -255,6 +273,7 @@ export class LiveRun {
       made: { containers: made('nodes'), networks: made('networks') },
       ...(this.#receipt === null ? {} : { receipt: this.#receipt }),
       ...(this.plan.drill === undefined ? {} : { drill: this.plan.drill() }),
+      ...(this.plan.proof === undefined ? {} : { proof: this.plan.proof() }),
     };
   }
 }

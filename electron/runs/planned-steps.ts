@@ -3,6 +3,7 @@ import type { Found } from '../engines/engine.ts';
 import type { ExecutionRecord, StepRecord } from '../steps/execution-record.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { execute, undoExecution } from '../steps/execute.ts';
+import type { Step } from '../steps/step.ts';
 import type { RunPlan } from './run-plan.ts';
 
 /** How many subnets a run tries if they turn out to be in use. */
@@ -44,6 +45,13 @@ export class PlannedSteps {
       this.#nextPlanned = true;
       await this.#runOpen(signal);
     }
+  }
+
+  /** Adds steps, and runs only these. @throws LabError of the failed step, or 'cancelled' */
+  async add(steps: readonly Step[], signal: AbortSignal): Promise<void> {
+    const from = this.record.steps.length;
+    this.record.append(steps);
+    await execute(this.record, this.deps, { ...this.hooks, signal, from });
   }
 
   /** Plans the remaining steps again, from what exists now. @throws LabError */

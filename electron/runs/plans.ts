@@ -3,7 +3,6 @@ import { LabError } from '../../shared/errors.ts';
 import { actionTitle } from '../../shared/text/action-title.ts';
 import { memberActions } from '../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../shared/model/request.ts';
-import { finishRestoreTitle } from '../../shared/model/snapshot.ts';
 import { planDrill } from '../drills/plan-drill.ts';
 import { refuseLacking } from '../engines/lacks.ts';
 import type { Step } from '../steps/step.ts';
@@ -26,7 +25,7 @@ import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
 import { clearInterrupted } from './snapshots/kept.ts';
-import { planRestore } from './snapshots/restore.ts';
+import { planWayBack } from './recovery/way-back.ts';
 import type { ActionRequest } from '../recipes/recipe.ts';
 import { recipeOf } from '../recipes/recipe-of.ts';
 import { requestOf } from '../labs/request-of.ts';
@@ -83,12 +82,8 @@ export class Plans {
 
   /** Completes a lab; `recovery/finish.ts` explains how. */
   async finish(lab: string, from?: number): Promise<RunPlan> {
-    const restoring = (await this.deps.engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'restore');
-    if (restoring !== undefined)
-      return {
-        ...(await planRestore(this.deps, lab, restoring.name)),
-        title: finishRestoreTitle(lab, restoring.name),
-      };
+    const back = await planWayBack(this.deps, lab);
+    if (back !== null) return back;
     await clearInterrupted(this.deps.engine, lab);
     const waited = new Set<string>();
     const steps = () => finishSteps(this.deps, this.subnets, lab, waited);

@@ -1,10 +1,26 @@
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { LabError } from '../../shared/errors.ts';
+import type { ProofView } from '../../shared/model/proof.ts';
 import type { RunKind } from '../../shared/model/run.ts';
 import type { Found } from '../engines/engine.ts';
 import type { Step } from '../steps/step.ts';
 import type { FollowUps } from './follow-ups.ts';
 import type { Inventory } from './lab-inventory.ts';
+
+/** Adds steps to a run and runs them. Their ids must be new. */
+export interface Conductor {
+  /** @throws LabError of the failed step, or 'cancelled' */
+  run(steps: readonly Step[]): Promise<void>;
+  /** Also runs them to their end if the run is cancelled. @throws LabError of the failed step */
+  finish(steps: readonly Step[]): Promise<void>;
+}
+
+/** A run whose steps depend on the results of earlier ones. It is never retried or undone: it puts the lab back itself before it throws. */
+export interface Conducted {
+  conduct(conductor: Conductor): Promise<void>;
+  /** False if putting the lab back has failed. */
+  readonly isBack: boolean;
+}
 
 /** Everything a run needs to start. */
 export interface RunPlan {
@@ -21,6 +37,8 @@ export interface RunPlan {
   readonly replan: (failed: LabError | null) => Promise<readonly Step[] | null>;
   /** The plan after these steps, if it can only be made then. */
   readonly becomes?: () => Promise<RunPlan>;
+  /** Takes the place of `steps`. */
+  readonly conducted?: Conducted;
   /** The actions of a lab file after the deploy. Each is planned when the previous one is done. */
   readonly next?: FollowUps;
   /** Called as soon as the nodes of this plan are running, to store data on them. */
@@ -35,6 +53,8 @@ export interface RunPlan {
   readonly drill?: () => DrillView;
   /** For a drill: a run that repairs the broken node; null if nothing is broken. */
   readonly after?: () => RunPlan | null;
+  /** For a proof: its results so far. */
+  readonly proof?: () => ProofView;
   /** Closes the terminals that cannot be used after this run. @returns their number */
   readonly closeTerminals: () => number;
 }

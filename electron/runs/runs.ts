@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
+import { proofTitle, type ProofAsked, type ProofPreview } from '../../shared/model/proof.ts';
 import type { FollowUp, LabRequest, RequestInput } from '../../shared/model/request.ts';
 import type { RunKind, RunView } from '../../shared/model/run.ts';
 import { takeTitle, type Snapshot } from '../../shared/model/snapshot.ts';
@@ -9,7 +10,14 @@ import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
 import { readRequest } from '../requests/request.ts';
 import { unknownNode } from '../lib/unknown.ts';
-import { clearInterrupted, findSnapshot, forgetRestore, listSnapshots, nameOfNew } from './snapshots/kept.ts';
+import {
+  clearInterrupted,
+  findSnapshot,
+  forgetRestore,
+  listSnapshots,
+  nameOfNew,
+  refuseDuringProof,
+} from './snapshots/kept.ts';
 import { planRestore } from './snapshots/restore.ts';
 import { planTake } from './snapshots/take.ts';
 import type { RunsDeps } from './deps.ts';
@@ -22,6 +30,8 @@ import { labScript, planDeploy } from './lab-script.ts';
 import { LiveRun } from './live-run.ts';
 import type { RunPlan } from './run-plan.ts';
 import { Plans } from './plans.ts';
+import { planProof } from './proofs/plan-proof.ts';
+import { previewProof } from './proofs/preview.ts';
 import { inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
 import { SubnetChoice } from './subnet-choice.ts';
@@ -128,6 +138,17 @@ export class Runs {
     return { runId: await this.#begin(run.lab, () => Promise.resolve(after)) };
   }
 
+  /** @throws LabError that {@link prove} would throw */
+  async previewProof(lab: string, nodes: readonly string[]): Promise<ProofPreview> {
+    this.#refuseBusy(lab);
+    return previewProof({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab, nodes);
+  }
+
+  /** Tests the headline with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
+  async prove(lab: string, asked: ProofAsked): Promise<{ readonly runId: string }> {
+    return { runId: await this.#change('prove', lab, proofTitle(lab), (_plans, deps) => planProof(deps, lab, asked)) };
+  }
+
   /** Removes everything with the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
     return { runId: await this.#begin(lab, (plans) => plans.destroy(lab, keepSnapshots)) };
@@ -142,6 +163,7 @@ export class Runs {
   async takeSnapshot(lab: string, asked?: string): Promise<{ readonly runId: string; readonly name: string }> {
     this.#refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
+    await refuseDuringProof(engine, lab);
     await clearInterrupted(engine, lab);
     const name = await nameOfNew(engine, lab, asked);
     const runId = await this.#change('take-snapshot', lab, takeTitle(lab, name), (_plans, deps) =>
@@ -217,6 +239,7 @@ export class Runs {
   /** Starts a run whose plan depends on the nodes. @param title for the time until it is planned */
   #change(kind: RunKind, lab: string, title: string, plan: Prepare): Promise<string> {
     return this.#begin(lab, async (plans, deps) => {
+      if (kind !== 'finish') await refuseDuringProof(deps.engine, lab);
       const planned = await planWhenIdle(deps, { kind, lab, title }, () => plan(plans, deps));
       if (kind !== 'finish') await forgetRestore(deps.engine, lab);
       return planned;
@@ -279,7 +302,7 @@ export class Runs {
   #failed(runId: string): LiveRun {
     const run = this.#run(runId);
     this.#refuseBusy(run.lab);
-    if (run.state === 'failed' || run.state === 'kept') return run;
+    if (run.kind !== 'prove' && (run.state === 'failed' || run.state === 'kept')) return run;
     throw new LabError('input/invalid', `This run cannot be retried, kept or undone: its state is ${run.state}.`, {
       field: 'runId',
     });

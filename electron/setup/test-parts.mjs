@@ -64,6 +64,8 @@ export const parts = [
     images: 'pacemaker haproxy',
   },
   { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus', images: 'lxd incus' },
+  { name: 'prove', files: 'engine/prove*', images: 'ovn postgres' },
+  { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',
     files: 'endurance/kill-ovn-raft endurance/kill-microovn endurance/kill-active-backup',

@@ -24,11 +24,13 @@ export async function execute(
     readonly onStep?: (step: StepRecord) => void;
     /** What the engine has of this lab, if the caller already knows. */
     readonly found?: Found;
+    /** Index of the first step to run. Earlier ones stay as they are, also if they have failed. */
+    readonly from?: number;
   },
 ): Promise<void> {
   const cancellable = await openExecution(record, deps, options);
   let execution = cancellable;
-  const open = record.steps.filter(({ state }) => state !== 'done' && state !== 'skipped');
+  const open = record.steps.slice(options.from).filter(({ state }) => state !== 'done' && state !== 'skipped');
   for (let next = open.shift(); next !== undefined; next = open.shift()) {
     if (next.step.kind === 'wait') execution = cancellable;
     else if (next.step.kind === 'commands' && next.step.noWayBack?.mustFinish === true && !execution.signal.aborted)

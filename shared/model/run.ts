@@ -1,6 +1,7 @@
 import type { DrillView } from './drill.ts';
 import type { WireError } from '../errors.ts';
 import type { Millis } from './lab.ts';
+import type { ProofView } from './proof.ts';
 
 export type StepState = 'todo' | 'running' | 'done' | 'skipped' | 'failed' | 'cancelled' | 'undone';
 
@@ -46,6 +47,7 @@ export type RunKind =
   | 'remove-node'
   | 'flow'
   | 'drill'
+  | 'prove'
   | 'take-snapshot'
   | 'restore-snapshot'
   | 'destroy';
@@ -89,4 +91,6 @@ export interface RunView {
   readonly receipt?: Receipt;
   /** The state or result of a drill. */
   readonly drill?: DrillView;
+  /** The state or result of a proof. */
+  readonly proof?: ProofView;
 }

@@ -16,6 +16,8 @@ export interface Snapshot {
   readonly complete: boolean;
   /** Set while a restore to it is running, or after one was interrupted. */
   readonly restoring?: true;
+  /** A proof took it, and is running or was interrupted. `finish` restores and removes it. */
+  readonly proof?: true;
 }
 
 /** The state of a node when the snapshot was taken. A restore returns it to this state. */

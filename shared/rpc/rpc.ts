@@ -14,6 +14,7 @@ import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
 import type { NodeLines } from '../node-lines.ts';
 import type { RunView } from '../model/run.ts';
+import { proofInput, type ProofPreview } from '../model/proof.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
@@ -114,6 +115,10 @@ export const callSchemas = {
   'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
   /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
   'drill.repair': runId,
+  /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
+  'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes }),
+  /** Kills one node after the other while a client writes, and puts the lab back. The run's `proof` has the result. */
+  'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
   /** The snapshots of one lab or of all, newest first, including those of destroyed labs. */
   'snapshot.list': v.strictObject({ lab: v.optional(v.string()) }),
   /** Saves all nodes of a lab at the same moment. The default name is the next free one, e.g. `snapshot-2`. */
@@ -228,6 +233,8 @@ interface Outputs {
   'lab.possibleActions': readonly string[];
   'lab.drill': { readonly runId: string };
   'drill.repair': { readonly runId: string };
+  'proof.preview': ProofPreview;
+  'lab.prove': { readonly runId: string };
   'snapshot.list': readonly Snapshot[];
   'snapshot.take': { readonly runId: string; readonly name: string };
   'snapshot.restore': { readonly runId: string };

@@ -17,6 +17,7 @@ export interface OpenLab {
   readonly name: string;
   readonly engine: Engine;
   readonly labs: Labs;
+  readonly images: Images;
   readonly runs: Runs;
   /** Resolves when a run is done. @throws with its error when it ends otherwise */
   done(started: Promise<{ readonly runId: string }>): Promise<RunView>;
@@ -67,6 +68,7 @@ export async function openLab(
     name,
     engine,
     labs,
+    images,
     runs,
     printLogs,
     done: async (started) => {

@@ -3,6 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { confirm, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
+import { readLimit } from './read-limit.ts';
 
 export interface DrillOptions {
   readonly fault: Fault;
@@ -26,13 +27,7 @@ const remedies: Readonly<Record<Fault, string | null>> = {
  * @throws LabError 'input/*' before anything was broken; the error of the run; 'cancelled'
  */
 export async function drill(cli: Cli, lab: string, options: DrillOptions): Promise<void> {
-  const limit = Number(options.limit);
-  const { least, most } = drillLimit;
-  if (!Number.isInteger(limit) || limit < least || limit > most)
-    throw new LabError('input/invalid', `"${options.limit}" is not a valid limit.`, {
-      field: 'limit',
-      fix: `Use whole seconds from ${least} to ${most}.`,
-    });
+  const limit = readLimit(options.limit, drillLimit);
   await needEngine(cli);
   const { fault, target, restore } = options;
   const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore: restore === true });

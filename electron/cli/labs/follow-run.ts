@@ -77,6 +77,7 @@ const cancelled: Readonly<Record<RunKind, string>> = {
   'remove-node': 'Cancelled; the node may be partly removed.',
   flow: 'Cancelled; the steps that can be undone were undone.',
   drill: "Cancelled; the broken node was brought back, and the canary's rows were removed.",
+  prove: 'Cancelled; the lab was put back.',
   'take-snapshot': 'Cancelled; no snapshot was taken.',
   'restore-snapshot': 'Cancelled; the lab is only partly restored. Run `quorate finish`, or restore it again.',
   destroy: 'Cancelled; the lab may be partly removed.',
@@ -96,15 +97,19 @@ function progress(cli: Cli): Reporter {
     for (const [at, step] of run.steps.entries()) {
       if (reported.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
       reported.set(step.id, step.state);
-      for (const line of stepLines(step, `${at + 1}/${run.steps.length}`)) note(cli, line);
+      for (const line of stepLines(step, placeOf(run, at))) note(cli, line);
     }
     const current = run.steps.findIndex((step) => step.state === 'running');
     const step = run.steps[current];
     if (!isTerminal || !step) return;
-    const line = `… ${current + 1}/${run.steps.length} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
+    const line = `… ${placeOf(run, current)} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
     cli.stderr.write(line.slice(0, (cli.stderr.columns || 80) - 1));
   };
 }
+
+/** A proof does not know in advance how many steps it has. */
+const placeOf = ({ kind, steps }: RunView, at: number) =>
+  kind === 'prove' ? `${at + 1}` : `${at + 1}/${steps.length}`;
 
 const signs: Readonly<Record<string, string>> = { done: '✓', failed: '✗', skipped: '–', cancelled: '✗', undone: '↶' };
 

@@ -1,9 +1,11 @@
 import { Option, type Command } from 'commander';
 import { drillLimit, faults } from '../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { proofLimit } from '../../../shared/model/proof.ts';
 import type { DrillOptions } from '../labs/drill.ts';
 import type { LinkOptions } from '../labs/link.ts';
-import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+import type { ProveOptions } from '../labs/prove.ts';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
 /** In the order of the help. */
 const actionHelp: Readonly<Record<NodeAction, string>> = {
@@ -62,5 +64,16 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .addOption(json())
     .action((lab: string, options: Options<DrillOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.drill(cli, lab, options)),
+    );
+  program
+    .command('prove')
+    .description('test the headline: kill each node while a client writes, and put the lab back')
+    .argument('<lab>')
+    .argument('[node...]', 'the nodes to kill; default: all')
+    .option('--limit <seconds>', 'time in which writes must work again after a kill', String(proofLimit.usual))
+    .addOption(yes())
+    .addOption(json())
+    .action((lab: string, nodes: readonly string[], options: Options<ProveOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.prove(cli, lab, nodes, options)),
     );
 }

@@ -114,6 +114,16 @@ export const guides: Readonly<Record<string, Guide>> = {
       'link demo node-1 node-2': 'repair it',
     },
   },
+  prove: {
+    notes: [
+      'Takes a snapshot, and kills one node at a time while a test client on another node writes and reads its earlier rows back. The table compares this with the headline as it was just before each kill. The exit code is 1 if the headline promised too much.',
+      'Each node is started again, and the snapshot is restored if that does not bring the lab back, also after Ctrl-C. If Quorate is killed, `quorate finish` restores it. A snapshot holds disks, not processes: daemons that you stopped or paused run again afterwards. The result lists what is different.',
+    ],
+    examples: {
+      'prove demo': 'try every node',
+      'prove demo node-2 --yes --json': 'only one node, for a script',
+    },
+  },
   drill: {
     notes: [
       "A test client, the canary, writes to the database every 200 ms. Once its writes succeed, the node is broken. The result has the last good write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault. The drill ends when writes work again and the roles are stable, or at the limit. Then it removes the canary's rows.",

@@ -36,6 +36,7 @@ function describe(found: FoundSnapshot, recipes: ReadonlyMap<string, Recipe>): S
     bytes: totalBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
     complete: isComplete(found),
     ...(found.underWay === 'restore' ? { restoring: true } : {}),
+    ...(isOfProof(found) ? { proof: true } : {}),
   };
 }
 
@@ -43,6 +44,18 @@ function describe(found: FoundSnapshot, recipes: ReadonlyMap<string, Recipe>): S
 export function isComplete({ record, saved }: FoundSnapshot): boolean {
   const nodes = parseRecord(record)?.nodes;
   return nodes !== undefined && nodes.every(({ spec }) => saved.some(({ node }) => node === spec.node));
+}
+
+/** Whether a proof took this snapshot. It is then running, maybe in another process, or was interrupted. */
+export const isOfProof = ({ record }: FoundSnapshot): boolean => parseRecord(record)?.purpose === 'proof';
+
+/** The end of a proof can restore its snapshot, which would discard any other change. @throws LabError 'lab/busy' */
+export async function refuseDuringProof(engine: SnapshotEngine, lab: string): Promise<void> {
+  const snapshot = (await engine.snapshots.list(lab)).find(isOfProof);
+  if (snapshot === undefined) return;
+  throw new LabError('lab/busy', `A proof of ${lab} is running, or was interrupted.`, {
+    fix: `If it was interrupted, \`quorate finish ${lab}\` puts the lab back. \`quorate snapshot remove ${lab} ${snapshot.name}\` keeps it as it is now.`,
+  });
 }
 
 /** @throws LabError 'input/unknown' with the names of the existing snapshots */

@@ -17,6 +17,8 @@ export interface SnapshotRecord {
   readonly networks: readonly NetworkSpec[];
   readonly nodes: readonly SavedNode[];
   readonly settled: Settled;
+  /** A proof took it, and removes it at its end. Until then, `finish` restores it. */
+  readonly purpose?: 'proof';
 }
 
 export interface SavedNode {

@@ -10,7 +10,7 @@ import { overlaps } from '../../engines/subnets.ts';
 import type { RunsDeps } from '../deps.ts';
 import { takeInventory, type Inventory } from '../lab-inventory.ts';
 import type { RunPlan } from '../run-plan.ts';
-import { findSnapshot } from './kept.ts';
+import { clearInterrupted, findSnapshot, isOfProof } from './kept.ts';
 import { readRecord, type SavedNode, type SnapshotRecord } from './record.ts';
 import { missingAfterSnapshotRestore } from './settled.ts';
 
@@ -25,24 +25,23 @@ const settleTimeout = 300_000;
  */
 export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
   const { engine } = deps;
-  const plan = async () => {
-    const found = await findSnapshot(engine, lab, name);
-    const record = readRecord(lab, name, found.record);
-    const lost = record.nodes
-      .map(({ spec }) => spec.node)
-      .filter((node) => !found.saved.some((one) => one.node === node));
-    if (lost.length > 0)
-      throw new LabError(
-        'input/invalid',
-        `The snapshot ${name} of ${lab} is incomplete: ${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} missing.`,
-        {
-          field: 'name',
-          fix: `Remove it: \`quorate snapshot remove ${lab} ${name}\``,
-        },
-      );
-    const inventory = await takeInventory(engine, lab);
-    await refuseTaken(engine, record.networks, inventory);
-    return restoreSteps(engine, found, record, inventory);
+  const plan = async (): Promise<readonly Step[]> => {
+    const steps = await stepsToRestore(deps, { lab, name });
+    const { settled } = readRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
+    // Otherwise a later `finish` would go back to it.
+    const ofProofs = (await engine.snapshots.list(lab)).filter(isOfProof);
+    return [
+      ...steps,
+      ...ofProofs.map((snapshot) => removeStep(engine, snapshot)),
+      {
+        kind: 'wait',
+        id: 'settled',
+        title: 'Wait until everything works as before',
+        timeout: settleTimeout,
+        unmet: (view) => missingAfterSnapshotRestore(settled, view),
+        script: [],
+      },
+    ];
   };
   return {
     kind: 'restore-snapshot',
@@ -55,6 +54,45 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
   };
 }
 
+/** The steps of a restore until its nodes run. @throws LabError of {@link planRestore} */
+export async function stepsToRestore(
+  { engine }: Pick<RunsDeps, 'engine'>,
+  { lab, name }: SnapshotId,
+): Promise<readonly Step[]> {
+  const found = await findSnapshot(engine, lab, name);
+  const record = readRecord(lab, name, found.record);
+  const lost = record.nodes
+    .map(({ spec }) => spec.node)
+    .filter((node) => !found.saved.some((one) => one.node === node));
+  if (lost.length > 0)
+    throw new LabError(
+      'input/invalid',
+      `The snapshot ${name} of ${lab} is incomplete: ${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} missing.`,
+      {
+        field: 'name',
+        fix: `Remove it: \`quorate snapshot remove ${lab} ${name}\``,
+      },
+    );
+  const inventory = await takeInventory(engine, lab);
+  await refuseTaken(engine, record.networks, inventory);
+  return restoreSteps(engine, found, record, inventory);
+}
+
+/** Removes the snapshot of a proof, also if taking it was interrupted. */
+export function removeStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'work'> {
+  return {
+    kind: 'work',
+    id: `remove-snapshot:${name}`,
+    title: 'Remove the snapshot of the proof',
+    timeout: 120_000,
+    lines: [],
+    run: async () => {
+      await clearInterrupted(engine, lab);
+      await engine.snapshots.remove({ lab, name });
+    },
+  };
+}
+
 function restoreSteps(
   engine: Engine,
   { lab, name }: SnapshotId,
@@ -63,7 +101,7 @@ function restoreSteps(
 ): readonly Step[] {
   const present = found.nodes.map(({ node }) => node);
   const moved = changedNetworks(record.networks, found.networks);
-  const { settled, nodes } = record;
+  const { nodes } = record;
   return [
     noteStep(engine, { lab, name }),
     ...(present.length === 0
@@ -100,14 +138,6 @@ function restoreSteps(
     },
     ...faultSteps(engine, nodes),
     endStep(engine, { lab, name }),
-    {
-      kind: 'wait',
-      id: 'settled',
-      title: 'Wait until everything works as before',
-      timeout: settleTimeout,
-      unmet: (view) => missingAfterSnapshotRestore(settled, view),
-      script: [],
-    },
   ];
 }
 

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { takeTitle } from '../../../shared/model/snapshot.ts';
-import type { EngineLines, FoundNode, NetworkSpec, NodeSpec } from '../../engines/engine.ts';
+import type { Engine, EngineLines, FoundNode, NetworkSpec, NodeSpec } from '../../engines/engine.ts';
 import { label } from '../../engines/labels.ts';
 import { refuseLacking } from '../../engines/lacks.ts';
 import { recordVolume, savedVolume } from '../../engines/snapshot-names.ts';
@@ -34,19 +34,30 @@ export async function planTake(deps: RunsDeps, lab: string, name: string): Promi
   };
 }
 
-function saveStep({ engine }: RunsDeps, lab: LabWithRecipe, name: string): StepOf<'work'> {
-  const { nodes } = lab.found;
+/** @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused */
+export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, nodes: readonly FoundNode[]): void {
   const unstarted = nodes.filter(({ state }) => state === 'created').map(({ node }) => node);
   if (nodes.length === 0 || unstarted.length > 0) {
     const why = nodes.length === 0 ? 'it has no nodes' : `${unstarted.join(', ')} never started`;
-    throw new LabError('input/invalid', `${lab.request.name} is only partly deployed: ${why}.`, {
+    throw new LabError('input/invalid', `${lab} is only partly deployed: ${why}.`, {
       field: 'lab',
-      fix: `Finish it first: \`quorate finish ${lab.request.name}\``,
+      fix: `Finish it first: \`quorate finish ${lab}\``,
     });
   }
+  if (nodes.some(({ state }) => state === 'running')) refuseLacking(engine, ['pause']);
+}
+
+/** The step that takes a snapshot. @throws LabError of {@link refuseUnsaveable} */
+export function saveStep(
+  { engine }: RunsDeps,
+  lab: LabWithRecipe,
+  name: string,
+  purpose?: SnapshotRecord['purpose'],
+): StepOf<'work'> {
+  const { nodes } = lab.found;
+  refuseUnsaveable(engine, lab.request.name, nodes);
   const snapshot = { lab: lab.request.name, name };
   const running = nodes.filter(({ state }) => state === 'running');
-  if (running.length > 0) refuseLacking(engine, ['pause']);
   return {
     kind: 'work',
     id: 'save',
@@ -54,7 +65,7 @@ function saveStep({ engine }: RunsDeps, lab: LabWithRecipe, name: string): StepO
     timeout,
     lines: linesOf(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
-      await engine.snapshots.begin(snapshot, JSON.stringify(recordOf(lab, Date.now())));
+      await engine.snapshots.begin(snapshot, JSON.stringify({ ...recordOf(lab, Date.now()), purpose }));
       await engine.snapshots.note(snapshot, 'take');
       const begun = performance.now();
       try {

@@ -1,0 +1,59 @@
+import { LabError } from '../../../shared/errors.ts';
+import { proofLimit, type ProofView } from '../../../shared/model/proof.ts';
+import type { RunView } from '../../../shared/model/run.ts';
+import { proofNotice, proofSummary, putBackWords, trialCells, trialNotes } from '../../../shared/text/proof-words.ts';
+import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
+import { followRun } from './follow-run.ts';
+import { readLimit } from './read-limit.ts';
+
+export interface ProveOptions {
+  readonly yes?: true;
+  /** Seconds. */
+  readonly limit: string;
+}
+
+/**
+ * Tests the headline of a lab, and prints what happened, also if the proof ends early.
+ * @param nodes those to kill; empty for all
+ * @returns the exit code: 1 if the headline promised too much, or if nothing could be tried
+ * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
+ */
+export async function prove(cli: Cli, lab: string, nodes: readonly string[], options: ProveOptions): Promise<number> {
+  const limit = readLimit(options.limit, proofLimit);
+  await needEngine(cli);
+  const preview = await cli.client.call('proof.preview', { lab, nodes: [...nodes] });
+  for (const paragraph of proofNotice(preview)) note(cli, paragraph);
+  await requireConsent(cli, options, `Prove "${preview.headline}" on ${lab}?`, 'Nothing was changed.');
+  const { runId } = await cli.client.call('lab.prove', { lab, nodes: [...nodes], limit });
+  const printResult = (proof: ProofView) => print(cli, proof, () => proofLines(proof));
+  const failed = ({ proof }: RunView) => {
+    if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)
+      printResult(proof);
+  };
+  const { proof } = await followRun(cli, runId, { keep: true, lines: false, failed });
+  if (proof === undefined) throw new LabError('internal', 'The run has no result of a proof.');
+  printResult(proof);
+  if (proof.judgement === null) note(cli, 'No node could be tried, so nothing is proved.');
+  return proof.judgement === 'right' || proof.judgement === 'too-careful' ? 0 : 1;
+}
+
+/** The table of a proof, its result, and what it has changed. */
+export function proofLines(proof: ProofView): readonly string[] {
+  const { lab, headline, trials, skipped, changes } = proof;
+  const rows = trials.map((trial) => {
+    const { predicted, happened, seconds, judgement } = trialCells(trial);
+    return [trial.node, predicted, happened, seconds, judgement];
+  });
+  const summary = proofSummary(proof);
+  return [
+    `${lab}: ${headline}`,
+    ...(rows.length === 0 ? [] : table([['NODE', 'PREDICTED', 'HAPPENED', 'WITHOUT WRITES', 'RESULT'], ...rows])),
+    ...trials.flatMap((trial) => trialNotes(trial, headline).map((line) => `${trial.node}: ${line}`)),
+    ...skipped.map(({ node, why }) => `${node} was not tried: ${why}.`),
+    ...(summary === null ? [] : ['', summary]),
+    ...(changes === null ? [] : putBackWords(proof)),
+    ...(changes === null || changes.length === 0
+      ? []
+      : ['What is different now:', ...changes.map((one) => `  ${one}`)]),
+  ];
+}

@@ -1,0 +1,44 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { ProofPreview } from '../../../shared/model/proof.ts';
+import { unknownNode } from '../../lib/unknown.ts';
+import type { RunsDeps } from '../deps.ts';
+import { inspectTimeout, readLab, type LabWithRecipe } from '../read-lab.ts';
+import { refuseDuringProof } from '../snapshots/kept.ts';
+import { refuseUnsaveable } from '../snapshots/take.ts';
+import { chooseNodes } from './choose-nodes.ts';
+import { heldDaemons, heldWords } from './held-daemons.ts';
+import { headlineOf } from './prediction.ts';
+import type { WritableLab } from './writer.ts';
+
+/** A lab with a fresh view. @throws LabError 'input/invalid' if its recipe has no test client */
+export async function readWritable(deps: RunsDeps, name: string): Promise<WritableLab & LabWithRecipe> {
+  const view = await deps.labs.inspect(name, { timeout: inspectTimeout, warnings: true });
+  const lab = await readLab(deps, name);
+  const { canary, info } = lab.recipe;
+  if (canary === undefined)
+    throw new LabError('input/invalid', `${info.title} has no test client, so it cannot be proved.`, { field: 'lab' });
+  return { ...lab, canary, view: lab.view ?? view };
+}
+
+/**
+ * What a proof would do. Changes nothing.
+ * @param asked the nodes to kill; empty for all
+ * @throws LabError 'input/*' | 'engine/refused' if it is not possible
+ */
+export async function previewProof(deps: RunsDeps, name: string, asked: readonly string[]): Promise<ProofPreview> {
+  const { nodes: all } = await deps.labs.find(name);
+  const unknown = asked.find((one) => !all.some(({ node }) => node === one));
+  if (unknown !== undefined) throw unknownNode(name, unknown, all);
+  await refuseDuringProof(deps.engine, name);
+  refuseUnsaveable(deps.engine, name, all);
+  const { view, canary, found, recipe } = await readWritable(deps, name);
+  const held = await heldDaemons(deps.engine, found);
+  const { nodes, skipped } = chooseNodes(view, canary.database, { asked, troubled: held.map(({ node }) => node) });
+  if (nodes.length === 0)
+    throw new LabError('input/invalid', `${name} has no node that a proof could kill.`, {
+      field: 'lab',
+      detail: skipped.map(({ node, why }) => `${node}: ${why}`).join('\n'),
+    });
+  const database = recipe.info.databases.find(({ id }) => id === canary.database)?.title ?? canary.database;
+  return { lab: name, headline: headlineOf(view).text, database, nodes, skipped, held: held.map(heldWords) };
+}

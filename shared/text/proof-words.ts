@@ -1,0 +1,78 @@
+import type { Happened, Judgement, ProofPreview, ProofView, TrialResult } from '../model/proof.ts';
+import { listed, plural } from './sentences.ts';
+
+/** What a proof does to a lab, a paragraph each. The app and the command line show it before they ask. */
+export function proofNotice({ nodes, database, held }: ProofPreview): readonly string[] {
+  const which = nodes.length > 4 ? `${nodes.length} nodes` : listed(nodes);
+  return [
+    `Quorate takes a snapshot and kills ${which}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
+    'A snapshot holds disks, not processes. Daemons that you stopped or paused run again, settings and files that are only in memory are lost, and another node may lead.',
+    ...(held.length === 0 ? [] : [`In this lab, ${listed(held)}.`]),
+  ];
+}
+
+const happenings: Readonly<Record<Happened, string>> = {
+  writes: 'writes go on',
+  'no-writes': 'writes stop',
+  'lost-writes': 'writes are lost',
+  'other-outage': 'another part fails',
+  'no-first-write': 'no write before the kill',
+};
+
+const judgements: Readonly<Record<Judgement, string>> = {
+  right: 'as predicted',
+  'too-much': 'promised too much',
+  'too-careful': 'too careful',
+};
+
+/** The cells of a row in the table of a proof. */
+export function trialCells({ predicted, happened, judgement, secondsWithoutWrites }: TrialResult) {
+  const isFirst = happened === 'no-first-write';
+  const hasNoEnd = isFirst || happened === 'no-writes';
+  return {
+    predicted: isFirst
+      ? predicted
+        ? 'clients can write'
+        : 'no promise'
+      : happenings[predicted ? 'writes' : 'no-writes'],
+    happened: happenings[happened],
+    seconds: `${hasNoEnd ? '> ' : ''}${secondsWithoutWrites.toFixed(1)} s`,
+    judgement: judgements[judgement],
+  };
+}
+
+/** What the cells of a trial do not say, a sentence each. @param began the headline with which the proof began */
+export function trialNotes({ headline, happened, why, from }: TrialResult, began: string): readonly string[] {
+  const isError = happened === 'no-writes' || happened === 'no-first-write';
+  return [
+    ...(headline === began ? [] : [`The lab had changed. Its headline was "${headline}".`]),
+    ...(why === null ? [] : [isError ? `The client on ${from} got: ${why}` : why]),
+  ];
+}
+
+/** The result in a sentence. Null until there is one. */
+export function proofSummary({ judgement, trials }: Pick<ProofView, 'judgement' | 'trials'>): string | null {
+  if (judgement === null) return null;
+  const those = trials.filter((trial) => trial.judgement === judgement);
+  const nodes = listed(
+    those.map(({ node }) => node),
+    'or',
+  );
+  const failsNow = those.some(({ happened }) => happened === 'no-first-write');
+  if (judgement === 'too-much')
+    return `The headline promised too much: ${failsNow ? 'clients cannot write even before a kill' : `the lab cannot lose ${nodes}`}.`;
+  if (judgement === 'too-careful') return `The headline is too careful: the lab can lose ${nodes}.`;
+  if (those.every(({ happened }) => happened === 'no-first-write'))
+    return 'Clients cannot write, and the headline does not say that they can. No node was killed.';
+  return `The headline was right for ${those.length === 1 ? nodes : `all ${those.length} nodes that were tried`}.`;
+}
+
+/** How the lab was put back, a sentence each. The changes are not included. */
+export function putBackWords({ restarted, restores }: Pick<ProofView, 'restarted' | 'restores'>): readonly string[] {
+  if (restores.length > 0) return [...restores, 'That restarted all nodes, so what was only in their memory is gone.'];
+  if (restarted.length === 0) return ['No node was restarted.'];
+  const [was, their] = restarted.length === 1 ? ['was', 'its'] : ['were', 'their'];
+  return [
+    `${listed(restarted)} ${was} started again, so what was only in ${their} memory is gone. No restore was needed.`,
+  ];
+}
