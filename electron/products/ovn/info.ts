@@ -19,12 +19,17 @@ export const ovnSources: OvnSources = {
     { ...northbound, name: 'OVN_Northbound', ...pathsOf('nb') },
     { ...southbound, name: 'OVN_Southbound', ...pathsOf('sb') },
   ],
+  northd: { run: '/var/run/ovn', log: '/var/log/ovn/ovn-northd.log', startedBy: 'runit' },
   chassis: {
-    ovsSocket: '/var/run/openvswitch/db.sock',
-    ovnRun: '/var/run/ovn',
-    services: { controller: 'ovn-controller', vswitchd: 'ovs-vswitchd' },
+    controller: daemonOf('ovn', 'ovn-controller'),
+    vswitchd: daemonOf('openvswitch', 'ovs-vswitchd'),
+    database: daemonOf('openvswitch', 'ovsdb-server', 'ovs-db'),
   },
 };
+
+function daemonOf(folder: string, program: string, service = program) {
+  return { program, service, run: `/var/run/${folder}`, log: `/var/log/${folder}/${program}.log` };
+}
 
 function pathsOf(id: 'nb' | 'sb') {
   return {

@@ -1,3 +1,4 @@
+import { basename } from 'node:path/posix';
 import type { LogFile, LogFormat } from '../../recipes/log-file.ts';
 
 /** `2026-12-26T03:10:36.614Z|00012|raft|INFO|term 2: elected leader`: the default pattern of Open vSwitch 3 (lib/vlog.h). */
@@ -9,7 +10,10 @@ export const ovsFormat: LogFormat = {
 
 /** Logs of Open vSwitch's programs in one folder, by the names of their files. */
 export const ovsLogs = (folder: string, names: readonly string[]): readonly LogFile[] =>
-  names.map((name) => ({ name, path: `${folder}/${name}.log`, format: ovsFormat }));
+  names.map((name) => ovsLogAt(`${folder}/${name}.log`));
+
+/** The same for one file. */
+export const ovsLogAt = (path: string): LogFile => ({ name: basename(path, '.log'), path, format: ovsFormat });
 
 /** The logs of OVN's databases and of northd, where Debian has them. */
 export const centralLogs = ovsLogs('/var/log/ovn', ['ovsdb-server-nb', 'ovsdb-server-sb', 'ovn-northd']);

@@ -2,13 +2,21 @@ import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
 
 /** The warnings of labs whose nodes are chassis. */
 export const chassisWarnings: WarningCodes = {
-  'chassis/not-working': 'ovn-controller or Open vSwitch does not work on a node.',
+  'chassis/not-working': 'ovn-controller or Open vSwitch does not work on a node, or changes do not reach it.',
   'port/unbound': 'The workload port of a member is not connected.',
   'tunnel/down': 'Packets do not cross a tunnel, although both nodes run.',
 };
 
+const northdWarnings: WarningCodes = {
+  'northd/absent': 'ovn-northd runs on no node.',
+  'northd/none-active': 'Every ovn-northd that works is a standby, so changes do not reach the Southbound.',
+  'northd/not-working':
+    'ovn-northd on a node is stopped, paused, frozen or not connected, or does not pass on changes.',
+};
+
 /** The warnings of clustered databases. */
 export const raftWarnings: WarningCodes = {
+  ...northdWarnings,
   'replica/half-connected': 'Two servers respond, but one cannot connect to the other.',
   'replica/leftover': 'The cluster still counts the vote of a server that no longer exists.',
   'replica/lost-entries': 'A database file is incomplete because the disk was full. Its server cannot start again.',
@@ -17,6 +25,6 @@ export const raftWarnings: WarningCodes = {
 /** The warnings of active-backup databases. */
 export const syncWarnings: WarningCodes = {
   'database/active-silent': 'The active server does not respond, although its node runs.',
-  'northd/absent': 'ovn-northd runs on no node.',
+  ...northdWarnings,
   'replica/backup-of-backup': 'A backup replicates from another backup.',
 };

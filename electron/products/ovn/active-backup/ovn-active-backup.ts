@@ -5,7 +5,7 @@ import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { ovnPurpose } from '../info.ts';
 import { defineRecipe } from '../../../recipes/recipe.ts';
 import { canary } from './canary.ts';
-import { networks, northdPid } from './commands.ts';
+import { networks } from './commands.ts';
 import { deploySteps } from './deploy.ts';
 import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
@@ -73,7 +73,7 @@ const sources: OvnSources = {
   chassis: null,
   sync: {},
   clients: { tlsOf: () => null, listens: 'by option' },
-  daemons: [{ service: 'northd', pidFile: northdPid }],
+  northd: { run, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
 };
 
 /** One active ovsdb-server and its backups, without a cluster manager. Somebody has to promote backups and repair splits by hand. */

@@ -79,6 +79,13 @@ const server = (base: string, log: string) => ({
   appctl: 'microovn.ovn-appctl',
 });
 
+const daemon = (program: string, folder: string, service: string) => ({
+  program,
+  service,
+  run: `${common}/run/${folder}`,
+  log: `${common}/logs/${service}.log`,
+});
+
 const clientFiles = {
   certificate: `${common}/data/pki/client-cert.pem`,
   key: `${common}/data/pki/client-privkey.pem`,
@@ -87,9 +94,19 @@ const clientFiles = {
 
 const sources: OvnSources = {
   databases: [
-    { ...cluster, name: 'MicroOVN', ...server('cluster/db', 'cluster') },
-    { ...northbound, name: 'OVN_Northbound', ...server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb') },
-    { ...southbound, name: 'OVN_Southbound', ...server('ovn/ovnsb_db', 'ovn-ovsdb-server-sb') },
+    { ...cluster, name: 'MicroOVN', ...server('cluster/db', 'cluster'), disk: `${common}/state` },
+    {
+      ...northbound,
+      name: 'OVN_Northbound',
+      ...server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb'),
+      disk: `${common}/data/central/db/ovnnb_db.db`,
+    },
+    {
+      ...southbound,
+      name: 'OVN_Southbound',
+      ...server('ovn/ovnsb_db', 'ovn-ovsdb-server-sb'),
+      disk: `${common}/data/central/db/ovnsb_db.db`,
+    },
   ],
   membership: (lab, ovn) => lab.add(new MembersWatch(lab, ovn, `${common}/state/control.socket`)),
   hasWorkloads: true,
@@ -102,10 +119,11 @@ const sources: OvnSources = {
       command: `microovn certificates reissue ${owner === 'client' ? owner : `ovn${owner}`}`,
     }),
   },
+  northd: { run: `${common}/run/ovn`, log: `${common}/logs/ovn-northd.log`, startedBy: 'runit' },
   chassis: {
-    ovsSocket: `${common}/run/switch/db.sock`,
-    ovnRun: `${common}/run/ovn`,
-    services: { controller: 'chassis', vswitchd: 'switch' },
+    controller: daemon('ovn-controller', 'ovn', 'chassis'),
+    vswitchd: daemon('ovs-vswitchd', 'switch', 'switch'),
+    database: daemon('ovsdb-server', 'switch', 'switch-database'),
   },
 };
 

@@ -3,8 +3,11 @@ import type { Warning } from '../../../../shared/model/lab.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
 import type { WatchedNode } from '../../../observe/node-sources.ts';
 import type { ObservedLab, Part } from '../../../observe/observed-lab.ts';
+import { connectionLines } from './daemons/daemon-advice.ts';
+import type { FindQuote } from './daemons/log-quotes.ts';
 import { TablesWatch } from './network/tables-watch.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
+import { DiskSource } from './ovsdb/disk-source.ts';
 import type { TableRequests } from './ovsdb/monitors.ts';
 import { DatabaseWatch, type Surroundings } from './raft/database-watch.ts';
 import { databaseWarnings } from './raft/warnings.ts';
@@ -15,6 +18,8 @@ import { SyncWatch } from './sync/watch.ts';
 type Replicated = DatabaseWatch | SyncWatch;
 type Server = Replicated['sources'][number];
 
+const aboutConnections = ['replica/unreachable', 'replica/behind', 'replica/half-connected', 'replica/not-in-sync'];
+
 /** The replicated databases of a lab: their servers on each node, and their contents on one. */
 export class OvnDatabases implements Part {
   readonly #rafts: readonly DatabaseWatch[];
@@ -24,14 +29,23 @@ export class OvnDatabases implements Part {
 
   constructor(
     private readonly lab: ObservedLab,
-    { databases, sync }: OvnSources,
-    surroundings: Surroundings,
+    { databases, sync, isClient }: OvnSources,
+    around: Omit<Surroundings, 'isDiskFull'>,
   ) {
+    const files = databases.flatMap((one) => one.disk ?? one.file ?? []);
+    const disks = lab.sources(
+      (source) => new DiskSource(source, files),
+      ({ node }) => isClient?.(node) !== true,
+    );
+    const isDiskFull = (node: string, { disk, file }: OvnDatabase) =>
+      disks.of(node)?.isFull(disk ?? file ?? '') === true;
+    const surroundings = { ...around, isDiskFull };
     const options = { sockets: lab.sockets, now: lab.now, onChange: lab.changed };
     const nodeAt = (address: string) => lab.nodes.at(address);
     this.#rafts =
       sync === undefined ? databases.map((one) => new DatabaseWatch(one, { ...options, surroundings })) : [];
-    this.#syncs = sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt }));
+    this.#syncs =
+      sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt, isDiskFull }));
     this.#all = [...this.#rafts, ...this.#syncs];
   }
 
@@ -56,14 +70,22 @@ export class OvnDatabases implements Part {
     return this.#all.some((one) => one.asking(node));
   }
 
-  /** @param northdOn whether ovn-northd runs on a node; null while unknown */
-  warnings(northdOn: (node: string) => boolean | null, lasts: Lasts): readonly Warning[] {
+  warnings(lasts: Lasts, find: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
     return [
       ...this.#all.flatMap((one) => databaseWarnings({ lab, database: one.view(), server: one.database }, lasts)),
       ...this.#rafts.flatMap((raft) => raft.warnings()),
-      ...syncWarnings({ lab, subjects: this.#syncs, northdOn }, lasts),
-    ];
+      ...syncWarnings({ lab, subjects: this.#syncs }, lasts),
+    ].map((warning) => this.#withQuote(warning, find));
+  }
+
+  /** A server logs why it has no connection to another. */
+  #withQuote(warning: Warning, find: FindQuote): Warning {
+    const { code, node, database: id } = warning;
+    const log = this.#all.find(({ database }) => database.id === id)?.database.log;
+    if (node === undefined || log === undefined || !aboutConnections.includes(code)) return warning;
+    const quote = find(node, log, connectionLines);
+    return quote === null ? warning : { ...warning, quote };
   }
 
   follow(nodes: readonly WatchedNode[]): void {

@@ -3,16 +3,16 @@ import type { ChassisView, Observed } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { probeClients, type Probed } from '../../../observe/client-probe.ts';
 import { Lasting, type Lasts } from '../../../observe/lasting.ts';
-import type { NodeSources } from '../../../observe/node-sources.ts';
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import type { Observations } from '../../../observe/observer.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
 import { ovsdbProbe } from '../client/probe.ts';
 import { ChassisWatch } from './chassis/watch.ts';
-import { DaemonSource } from './daemon-source.ts';
+import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
 import { NetworkReader } from './network/reader.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
+import { NorthdWatch } from './northd/watch.ts';
 import type { Member, Membership, OvnSources } from './sources.ts';
 import { withUnfinished } from './unfinished.ts';
 
@@ -25,7 +25,8 @@ class OvnWatch implements Watch {
   readonly #databases: OvnDatabases;
   /** By the id of the database. */
   readonly #probes = new Map<string, (database: DatabaseView) => Probed>();
-  readonly #daemons: readonly NodeSources<DaemonSource>[];
+  readonly #northd: NorthdWatch;
+  readonly #quotes: LogQuotes;
   /** Null if the nodes are no chassis. */
   readonly #chassis: ChassisWatch | null;
   readonly #network: NetworkReader;
@@ -51,9 +52,8 @@ class OvnWatch implements Watch {
     for (const database of sources.databases)
       if (sources.clients !== undefined && database.id !== 'cluster')
         this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, sources.clients)));
-    this.#daemons = (sources.daemons ?? []).map((daemon) =>
-      lab.sources((options) => new DaemonSource(options, daemon)),
-    );
+    this.#northd = lab.add(new NorthdWatch(lab, sources));
+    this.#quotes = lab.add(new LogQuotes(lab));
     this.#chassis = sources.chassis === null ? null : lab.add(new ChassisWatch(lab, sources.chassis));
     this.#network = new NetworkReader(
       databases.contents('nb', northboundTables),
@@ -76,33 +76,45 @@ class OvnWatch implements Watch {
   }
 
   current(): Observations {
-    this.#current ??= this.#lasting.round(this.lab.now(), (lasts) => this.#build(lasts));
+    this.#current ??= this.#lasting.round(this.lab.now(), (lasts) =>
+      this.#quotes.round((find) => this.#build(lasts, find)),
+    );
     // This also depends on the time.
     return this.sources.hasWorkloads === true ? withUnfinished(this.#current, this.lab) : this.#current;
   }
 
-  #build(lasts: Lasts): Observations {
+  #build(lasts: Lasts, find: FindQuote): Observations {
     const { nodes } = this.lab;
     const { names } = nodes;
     const probed = this.#databases
       .views()
       .map((database) => this.#probes.get(database.id)?.(database) ?? { database, warnings: [] });
-    const databases = probed.map(({ database }) => database);
     const members = this.#membership?.all ?? null;
-    const { logical, network } = this.#network.read(names);
-    const chassis = new Set(logical.chassis.map((view) => this.#nodeOf(view)));
+    const { logical, network, backlog, lags } = this.#network.read(names);
+    const northd = this.#northd.look(
+      probed.map(({ database }) => database),
+      backlog,
+      find,
+    );
+    const { databases } = northd;
+    const placed = logical.chassis.map((view) => ({ name: view.name, node: this.#nodeOf(view) }));
+    const chassis = new Set(placed.map(({ node }) => node));
     const southbound = databases.find(({ id }) => id === 'sb');
     const { tunnels = [], warnings = [] } =
-      this.#chassis?.look({
-        registered: chassis,
-        southboundWorks:
-          logical.sb.answers &&
-          southbound !== undefined &&
-          southbound.outage === undefined &&
-          quorumOf(southbound).leader !== null,
-        isEnabled: (node) =>
-          members === null || ['chassis', 'switch'].every((one) => listed(members, node).includes(one)),
-      }) ?? {};
+      this.#chassis?.look(
+        {
+          namesOn: (node) => placed.filter((one) => one.node === node).map(({ name }) => name),
+          lags,
+          southboundWorks:
+            logical.sb.answers &&
+            southbound !== undefined &&
+            southbound.outage === undefined &&
+            quorumOf(southbound).leader !== null,
+          isEnabled: (node) =>
+            members === null || ['chassis', 'switch'].every((one) => listed(members, node).includes(one)),
+        },
+        find,
+      ) ?? {};
     const servicesOf = (node: string) =>
       members === null ? this.#responding(node, databases, chassis) : listed(members, node);
     return {
@@ -120,8 +132,9 @@ class OvnWatch implements Watch {
       services: new Map(names.map((node) => [node, servicesOf(node)])),
       answers: new Map(names.map((node) => [node, this.#answers(node)])),
       warnings: [
-        ...this.#databases.warnings((node) => this.#runs('northd', node), lasts),
+        ...this.#databases.warnings(lasts, find),
         ...probed.flatMap((one) => one.warnings),
+        ...northd.warnings,
         ...warnings,
       ],
     };
@@ -134,14 +147,6 @@ class OvnWatch implements Watch {
 
   #withConnection(view: ChassisView): ChassisView {
     return this.#chassis?.isConnected(this.#nodeOf(view) ?? '') === true ? { ...view, connected: true } : view;
-  }
-
-  /** Whether a daemon runs on a node; null while unknown, and if this daemon is not observed. */
-  #runs(service: string, node: string): boolean | null {
-    const state = this.lab.nodes.stateOf(node);
-    if (this.#daemons.length > 0 && (state === 'stopped' || state === 'gone')) return false;
-    const onNode = this.#daemons.flatMap((daemon) => daemon.of(node) ?? []);
-    return onNode.find(({ daemon }) => daemon.service === service)?.runs ?? null;
   }
 
   #answers(node: string): Observed {
@@ -170,7 +175,8 @@ class OvnWatch implements Watch {
     const replicas = databases.flatMap((database) => database.replicas.filter((replica) => replica.node === node));
     const found = [
       replicas.some(({ answers, votes }) => answers && votes !== null) && 'central',
-      this.#runs('northd', node) === true && 'northd',
+      // Elsewhere it is part of `central`, or a resource of the cluster manager.
+      this.sources.northd.startedBy === 'user' && this.#northd.runs(node) && 'northd',
       chassis.has(node) && 'chassis',
       this.#chassis?.switches.of(node)?.answers === true && 'switch',
     ];

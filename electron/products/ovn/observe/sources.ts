@@ -1,9 +1,9 @@
 import type { MemberView, Observed } from '../../../../shared/model/lab.ts';
 import type { ObservedLab } from '../../../observe/observed-lab.ts';
 import type { OvsdbClients } from '../client/causes.ts';
-import type { ChassisPaths } from './chassis/watch.ts';
-import type { Daemon } from './daemon-source.ts';
+import type { ChassisDaemons } from './chassis/watch.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
+import type { NorthdSetup } from './northd/warnings.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
 import type { TableRequests } from './ovsdb/monitors.ts';
 
@@ -11,7 +11,8 @@ import type { TableRequests } from './ovsdb/monitors.ts';
 export interface OvnSources {
   readonly databases: readonly OvnDatabase[];
   /** Null if the nodes are no chassis. */
-  readonly chassis: ChassisPaths | null;
+  readonly chassis: ChassisDaemons | null;
+  readonly northd: NorthdSetup;
   /** Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy`: what makes one active, if the user does not. */
   readonly sync?: { readonly promotedBy?: string };
   /** Set if clients connect to the servers' own addresses. They are then tried from another node. */
@@ -20,8 +21,6 @@ export interface OvnSources {
   readonly isClient?: (node: string) => boolean;
   /** Whether the recipe connects a workload port on each member, so that a member without one is unfinished. */
   readonly hasWorkloads?: boolean;
-  /** Daemons that can only be observed by their pid file. */
-  readonly daemons?: readonly Daemon[];
   /** Set if a product around OVN has a list of members. */
   readonly membership?: (lab: ObservedLab, ovn: OvnServers) => Membership;
 }

@@ -84,7 +84,12 @@ const canary: Canary = {
 const watchCluster: OpenWatch = (lab) =>
   watchPacemaker(lab, {
     resource,
-    managed: (inner) => watchOvn(inner, { ...ovnSources, sync: { promotedBy: 'Pacemaker' } }),
+    managed: (inner) =>
+      watchOvn(inner, {
+        ...ovnSources,
+        northd: { ...ovnSources.northd, startedBy: settingsOf(lab.request).manageNorthd ? 'manager' : 'runit' },
+        sync: { promotedBy: 'Pacemaker' },
+      }),
   });
 
 /** OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation. */

@@ -3,11 +3,13 @@ import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../steps/step.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
-import { appctl, databases, keepFile, startWithSavedOptions, startNorthd } from '../commands.ts';
+import { appctl, databases, keepFile, startWithSavedOptions } from '../commands.ts';
 import { activePlaces } from '../resize.ts';
 import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { moveNorthd } from './change.ts';
 import { answering } from './guards.ts';
+import { stopNorthdStep } from './keep-rows.ts';
 
 /** Nothing restarts a killed server automatically. */
 export const startServersAction = nodeAction({
@@ -62,7 +64,7 @@ export const startNorthdAction: RecipeAction = {
   info: {
     id: 'start-northd',
     title: 'Start northd',
-    help: 'Starts ovn-northd on the node with the active Northbound. Without it, changes do not reach the Southbound.',
+    help: 'Starts ovn-northd on the node with the active Northbound, in place of any that runs. Without it, changes do not reach the Southbound.',
     group: 'Servers',
     on: 'lab',
     parameters: [],
@@ -70,11 +72,8 @@ export const startNorthdAction: RecipeAction = {
   plan: (asked: ActionRequest): readonly Step[] => {
     const active = activePlaces(viewOf(asked), asked.subnets);
     answering(asked, active.nb.node, databases);
-    return [
-      commandsStep('start-northd', `Start northd on ${active.nb.node}`, [
-        [startNorthd(active.nb.node, active.nb, active.sb)],
-      ]),
-    ];
+    const { stop, start } = moveNorthd(viewOf(asked), active.nb, active.sb);
+    return [...stopNorthdStep(stop), commandsStep('start-northd', `Start northd on ${active.nb.node}`, [start])];
   },
 };
 

@@ -1,33 +1,33 @@
-import { LabError } from '../../../../../shared/errors.ts';
-import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import { readFile } from '../../../../nodes/read-file.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../../observe/polled-source.ts';
+import { DaemonLink, type Daemon, type Silence } from '../daemons/daemon-link.ts';
 import { BridgeLink } from './bridge-link.ts';
 
-/** What keeps a node from working as a chassis. `absent`: nobody listens on its socket. `silent`: no answer in time. */
+/** The daemons that a chassis needs. `database` is the ovsdb-server of its Open vSwitch. */
+export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
+
+/** What keeps a node from working as a chassis. `no-bridge`: ovs-vswitchd runs, but does not serve `br-int`. */
 export type ChassisFault =
-  'bridge-absent' | 'bridge-silent' | 'controller-absent' | 'controller-silent' | 'controller-disconnected';
+  | { readonly of: ChassisDaemon; readonly is: Silence }
+  | { readonly of: 'controller'; readonly is: 'paused' | 'disconnected' }
+  | { readonly of: 'vswitchd'; readonly is: 'no-bridge' };
 
 export interface ChassisOptions extends SourceOptions {
-  /** The folders with the sockets of Open vSwitch and of OVN. */
-  readonly ovsRun: string;
-  readonly ovnRun: string;
+  readonly daemons: Readonly<Record<ChassisDaemon, Daemon>>;
+  /** Whether the database of its Open vSwitch responds. */
+  readonly hasDatabase: () => boolean;
 }
 
-/** Milliseconds between two checks: without a fault, with one, and while a node is starting. `answer`: the time limit of ovn-controller. */
-const pace = { calm: 5000, fault: 1000, starting: 200, answer: 3000 };
+/** Milliseconds between two checks: without a fault, with one, and while a node is starting. */
+const pace = { calm: 5000, fault: 1000, starting: 200 };
 /** A node counts as starting for this many checks. */
 const startingChecks = 25;
 
 /** The daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and ovn-controller is connected to the Southbound. */
 export class ChassisSource extends PolledSource {
   readonly bridge: BridgeLink;
-  #controllerFault: ChassisFault | null = null;
-  /** The fault after the last check. */
-  #reported: ChassisFault | null = null;
-  #controller: JsonRpcSession | null = null;
+  readonly #links: Readonly<Record<ChassisDaemon, DaemonLink>>;
+  #fault: ChassisFault | null = null;
   #wanted = false;
   #checked = false;
   #seenCalls = 0;
@@ -35,20 +35,20 @@ export class ChassisSource extends PolledSource {
 
   constructor(private readonly options: ChassisOptions) {
     super(options.now);
-    this.bridge = new BridgeLink(options.sockets, `${options.ovsRun}/br-int.mgmt`);
+    const { sockets, daemons } = options;
+    this.bridge = new BridgeLink(sockets, `${daemons.vswitchd.run}/br-int.mgmt`);
+    const link = (of: ChassisDaemon) => new DaemonLink(sockets, daemons[of], () => void this.poll());
+    this.#links = { controller: link('controller'), vswitchd: link('vswitchd'), database: link('database') };
   }
 
   /** Null if there is none, and before the first check. */
   get fault(): ChassisFault | null {
-    if (!this.#checked) return null;
-    const { state } = this.bridge;
-    // It is ovn-controller that creates the bridge.
-    return this.#controllerFault ?? (state === 'absent' || state === 'silent' ? `bridge-${state}` : null);
+    return this.#checked ? this.#fault : null;
   }
 
   /** It was checked, and has no fault. */
   get works(): boolean {
-    return this.#checked && this.fault === null;
+    return this.#checked && this.#fault === null;
   }
 
   /** It is wanted, and its first check has not ended. */
@@ -68,15 +68,13 @@ export class ChassisSource extends PolledSource {
   override close(): void {
     super.close();
     this.bridge.close();
-    this.#controller?.close();
+    this.#links.controller.close();
   }
 
+  /** The others need the database, and it is ovn-controller that creates the bridge. */
   protected async ask(): Promise<void> {
-    // The test of the tunnels has usually just asked the bridge.
-    const isFresh = this.bridge.calls !== this.#seenCalls && this.bridge.state === 'answers';
-    const [controller] = await Promise.all([this.#askController(), isFresh ? null : this.bridge.received([])]);
-    this.#seenCalls = this.bridge.calls;
-    this.#controllerFault = controller;
+    const faults = await Promise.all([this.#askDatabase(), this.#askController(), this.#askBridge()]);
+    this.#fault = faults.find((fault) => fault !== null) ?? null;
   }
 
   protected pause(): number {
@@ -88,38 +86,30 @@ export class ChassisSource extends PolledSource {
     const isFirst = !this.#checked;
     this.#checked = true;
     this.#checks += 1;
-    if (!isFirst && this.fault === this.#reported) return;
-    this.#reported = this.fault;
-    this.options.onChange();
+    if (this.isNews(this.#fault) || isFirst) this.options.onChange();
   }
 
-  /** `connection-status` prints `connected` or `not connected` (ovn-controller(8)). */
+  async #askDatabase(): Promise<ChassisFault | null> {
+    if (this.options.hasDatabase()) return null;
+    const is = await this.#links.database.whySilent();
+    return this.options.hasDatabase() ? null : { of: 'database', is };
+  }
+
+  /** The answers are `connected` or `not connected`, and `running` or `paused` (ovn-controller(8)). */
   async #askController(): Promise<ChassisFault | null> {
-    const { sockets } = this.options;
-    let isAbsent = false;
-    try {
-      if (this.#controller === null || this.#controller.closed) {
-        const pid = await this.#readPid();
-        if (pid === null || this.closed) return 'controller-absent';
-        const socket = sockets.open(`${this.options.ovnRun}/ovn-controller.${pid}.ctl`);
-        socket.onAbsent(() => {
-          isAbsent = true;
-          socket.close();
-        });
-        this.#controller = new JsonRpcSession(`ovn-controller on ${this.options.node}`, socket, nodeTimers);
-      }
-      const status = await this.#controller.call('connection-status', [], pace.answer * sockets.timeoutFactor);
-      return typeof status === 'string' && status.startsWith('not') ? 'controller-disconnected' : null;
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      return isAbsent ? 'controller-absent' : 'controller-silent';
-    }
+    const answers = await this.#links.controller.ask('connection-status', 'debug/status');
+    if (typeof answers === 'string') return { of: 'controller', is: answers };
+    if (answers[1] === 'paused') return { of: 'controller', is: 'paused' };
+    return answers[0] === 'connected' ? null : { of: 'controller', is: 'disconnected' };
   }
 
-  /** Null without a pid file. @throws LabError 'source/silent' if it is not read in time */
-  async #readPid(): Promise<string | null> {
-    const { sockets, ovnRun } = this.options;
-    const file = await readFile(sockets, `file:${ovnRun}/ovn-controller.pid`, pace.answer * sockets.timeoutFactor);
-    return /^\d+$/m.exec(file?.toString() ?? '')?.[0] ?? null;
+  async #askBridge(): Promise<ChassisFault | null> {
+    // The test of the tunnels has usually just asked the bridge.
+    if (this.bridge.calls === this.#seenCalls || this.bridge.state !== 'answers') await this.bridge.received([]);
+    this.#seenCalls = this.bridge.calls;
+    const { state } = this.bridge;
+    if (state !== 'absent' && state !== 'silent') return null;
+    const is = await this.#links.vswitchd.whySilent();
+    return is === 'silent' && state === 'absent' ? { of: 'vswitchd', is: 'no-bridge' } : { of: 'vswitchd', is };
   }
 }

@@ -5,7 +5,8 @@ import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { Monitors } from '../ovsdb/monitors.ts';
 import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
-import { hasRemote, readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
+import { readSettings, type ChassisSettings } from './settings.ts';
+import { readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
 
 export interface SwitchOptions extends SourceOptions {
   /** Path of the socket of the node's own Open_vSwitch database. */
@@ -20,7 +21,7 @@ const timeout = 10_000;
 export class SwitchSource {
   readonly #connection: OvsdbConnection;
   #ends: readonly TunnelEnd[] = [];
-  #hasRemote = false;
+  #settings: ChassisSettings | null = null;
   #loaded = false;
 
   constructor(private readonly options: SwitchOptions) {
@@ -62,9 +63,9 @@ export class SwitchSource {
     return this.#ends;
   }
 
-  /** Whether it has the address of the Southbound; the last known value while it does not respond. */
-  get hasRemote(): boolean {
-    return this.#hasRemote;
+  /** The last known ones while it does not respond; null before its first answer. */
+  get settings(): ChassisSettings | null {
+    return this.#settings;
   }
 
   close(): void {
@@ -75,7 +76,7 @@ export class SwitchSource {
     try {
       const read = (tables: Tables) => {
         this.#ends = readTunnelEnds(tables);
-        this.#hasRemote = hasRemote(tables);
+        this.#settings = readSettings(tables);
         this.options.onChange();
       };
       const tables = await new Monitors(session).follow('Open_vSwitch', switchTables, read, timeout);

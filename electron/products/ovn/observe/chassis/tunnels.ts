@@ -55,11 +55,6 @@ export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
   });
 }
 
-/** Whether a node was told where the Southbound is, and so is meant to be a chassis (ovn-controller(8)). */
-export function hasRemote(tables: Tables): boolean {
-  return [...tables.table('Open_vSwitch').values()].some((row) => stringMap(row['external_ids']).has('ovn-remote'));
-}
-
 /** The pairs of nodes with a tunnel, sorted by name. Tunnels to addresses outside the lab are left out. */
 export function tunnelPairs(
   ends: readonly TunnelEnds[],

@@ -1,9 +1,26 @@
 import { expect, test } from 'vitest';
 import type { TunnelView } from '../../../../../shared/model/lab.ts';
-import { ChassisDelays } from './delays.ts';
-import { chassisWarnings, type ChassisFacts } from './warnings.ts';
+import { ovnSources } from '../../info.ts';
+import { FaultDelays } from '../daemons/delays.ts';
+import type { ChassisFacts } from './causes.ts';
+import { chassisWarnings } from './warnings.ts';
 
 const openedAt = 1_000_000;
+const quote = { node: 'node-3', text: 'the line' };
+const usual = { 'ovn-encap-ip': '10.1.0.1', 'ovn-encap-type': 'geneve', 'ovn-remote': 'tcp:10.0.0.1:6642' };
+const settingsWith = (other: Readonly<Record<string, string>>) => new Map(Object.entries({ ...usual, ...other }));
+const good = (node: string): ChassisFacts => ({
+  node,
+  since: 0,
+  timeoutFactor: 1,
+  fault: null,
+  registered: true,
+  listedAs: node,
+  lag: null,
+  settings: settingsWith({}),
+  underlay: '10.1.0.1',
+});
+const disconnected = { of: 'controller', is: 'disconnected' } as const;
 
 interface Lab {
   /** What is different about node-3. Null: it is stopped or cut. */
@@ -15,14 +32,13 @@ interface Lab {
 
 /** The first second at which a lab that is like this from second `begin` on has warnings, and these warnings. */
 function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab, begin: number) {
-  const services = { controller: 'chassis', vswitchd: 'switch' };
-  const delays = new ChassisDelays(openedAt);
-  const good = (node: string): ChassisFacts => ({ node, since: 0, timeoutFactor: 1, fault: null, registered: true });
+  const daemons = ovnSources.chassis ?? expect.fail('no daemons');
+  const delays = new FaultDelays(openedAt);
   const chassis = [good('node-1'), good('node-2'), ...(third === null ? [] : [{ ...good('node-3'), ...third }])];
   const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
   for (let second = begin; second < begin + 120; second++) {
     const found = delays.round(openedAt + second * 1000, (isDue) =>
-      chassisWarnings({ lab: 'a', services, chassis, tunnels, southboundWorks }, isDue),
+      chassisWarnings({ lab: 'a', daemons, find: () => quote, chassis, tunnels, southboundWorks }, isDue),
     );
     if (found.length > 0) return { after: second - begin, found };
   }
@@ -41,27 +57,64 @@ test('dead tunnels of one node get one warning: at once at the first look, else 
 test('a node that has just started gets time for its daemons and tunnels', () => {
   const since = openedAt - 1000;
   expect(firstWarnings({ state: 'down', third: { since } }, 0)?.after).toBe(14);
-  expect(firstWarnings({ third: { since, fault: 'controller-absent' } }, 0)?.after).toBe(15);
+  expect(firstWarnings({ third: { since, fault: { of: 'controller', is: 'stopped' } } }, 0)?.after).toBe(15);
 });
 
 test('a chassis that does not work is named as the cause, instead of its tunnels', () => {
-  expect(firstWarnings({ state: 'down', third: { fault: 'bridge-absent' } }, 0)).toMatchObject({
+  expect(firstWarnings({ state: 'down', third: { fault: { of: 'vswitchd', is: 'stopped' } } }, 0)).toMatchObject({
     after: 3,
     found: [
       {
         code: 'chassis/not-working',
         node: 'node-3',
-        fix: 'Start ovs-vswitchd: `quorate exec a node-3 -- sv up switch`',
+        fix: 'Its service is down. Start it: `quorate exec a node-3 -- sv up ovs-vswitchd`',
       },
     ],
   });
-  expect(firstWarnings({ third: { registered: false } }, 0)?.after).toBe(25);
+});
+
+test('a chassis gets time to reconnect, but not more than a single look can wait', () => {
+  expect(firstWarnings({ third: { fault: disconnected } }, 0)?.after).toBe(6);
+  expect(firstWarnings({ third: { fault: disconnected } }, 60)?.after).toBe(25);
+});
+
+const set = 'ovs-vsctl set open_vswitch . external_ids:';
+
+test.each<[string, Lab, string]>([
+  [
+    'a wrong ovn-encap-ip',
+    { state: 'down', third: { settings: settingsWith({ 'ovn-encap-ip': '10.0.0.3' }) } },
+    `${set}ovn-encap-ip=10.1.0.1`,
+  ],
+  ['no settings of tunnels', { third: { settings: new Map() } }, `${set}ovn-encap-ip=10.1.0.1`],
+  ['a new system-id', { third: { registered: false } }, `${set}system-id=node-3`],
+  [
+    'a wrong ovn-remote',
+    { third: { fault: disconnected, settings: settingsWith({ 'ovn-remote': 'tcp:10.0.0.9:6642' }) } },
+    `ovs-vsctl set open_vswitch . 'external_ids:ovn-remote="tcp:10.0.0.1:6642"'`,
+  ],
+  [
+    'a paused ovn-controller',
+    { third: { fault: { of: 'controller', is: 'paused' } } },
+    'ovn-appctl -t ovn-controller debug/resume',
+  ],
+])('%s has a repair', (_what, lab, command) => {
+  expect(firstWarnings(lab, 0)?.found).toMatchObject([{ remedies: [{ node: 'node-3', command }] }]);
+});
+
+test.each<[string, Partial<ChassisFacts>]>([
+  ['is not connected despite the right address', { fault: disconnected }],
+  ['keeps ending', { fault: { of: 'controller', is: 'failing' } }],
+  ['does not confirm changes', { lag: { has: 1, of: 2 } }],
+])('a chassis that %s gets the line of its log instead of a repair', (_what, third) => {
+  const [{ fix, remedies, quote: shown } = expect.fail('no warning')] = firstWarnings({ third }, 0)?.found ?? [];
+  expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);
 });
 
 test.each<[string, Lab]>([
   ['tunnels to a node that is stopped or cut', { state: 'down', third: null }],
   ['tunnels that are not known', { state: 'unknown' }],
-  ['a chassis without a working Southbound', { third: { fault: 'controller-disconnected' }, southboundWorks: false }],
+  ['a chassis without a working Southbound', { third: { fault: disconnected }, southboundWorks: false }],
   ['tunnels with one end without a working Southbound', { state: 'half', southboundWorks: false }],
 ])('there is no warning about %s', (_what, lab) => {
   expect(firstWarnings(lab, 0)).toBeNull();

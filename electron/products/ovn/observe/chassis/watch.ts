@@ -1,10 +1,11 @@
-import { dirname } from 'node:path/posix';
 import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
 import type { FoundNode } from '../../../../engines/engine.ts';
-import { detachedAddresses } from '../../../../nodes/addresses.ts';
+import { addressOn, detachedAddresses } from '../../../../nodes/addresses.ts';
 import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.ts';
 import { ChassisSource } from './source.ts';
-import { ChassisDelays } from './delays.ts';
+import { FaultDelays } from '../daemons/delays.ts';
+import type { FindQuote } from '../daemons/log-quotes.ts';
+import type { ChassisContext, ChassisFacts } from './causes.ts';
 import { chassisWarnings } from './warnings.ts';
 import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
 import { SwitchSource } from './switch-source.ts';
@@ -12,19 +13,14 @@ import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 import { tunnelPairs, tunnelView, type TunnelPair } from './tunnels.ts';
 
 /** Where the daemons of a chassis are in a node. */
-export interface ChassisPaths {
-  /** The socket of the node's own Open_vSwitch database. */
-  readonly ovsSocket: string;
-  /** The folder with the pid file of ovn-controller. */
-  readonly ovnRun: string;
-  /** The runit services of the two daemons. */
-  readonly services: { readonly controller: string; readonly vswitchd: string };
-}
+export type ChassisDaemons = ChassisContext['daemons'];
 
 /** What the databases say about the chassis. */
 export interface ChassisRegistry {
-  /** The nodes that the Southbound lists as chassis. */
-  readonly registered: ReadonlySet<string | null>;
+  /** The names of the chassis that the Southbound lists for a node. */
+  readonly namesOn: (node: string) => readonly string[];
+  /** By the name of a chassis. */
+  readonly lags: ReadonlyMap<string, ChassisFacts['lag']>;
   readonly southboundWorks: boolean;
   /** False if the product says that the node is no chassis. */
   readonly isEnabled: (node: string) => boolean;
@@ -35,20 +31,25 @@ export class ChassisWatch implements Part {
   readonly switches: NodeSources<SwitchSource>;
   readonly #chassis: NodeSources<ChassisSource>;
   readonly #probe: TunnelProbe;
-  readonly #delays: ChassisDelays;
+  readonly #delays: FaultDelays;
   #closed = false;
 
   constructor(
     private readonly lab: ObservedLab,
-    private readonly paths: ChassisPaths,
+    private readonly daemons: ChassisDaemons,
   ) {
     const { sockets, now, changed: onChange } = lab;
     const on = ({ id, name }: WatchedNode) => ({ sockets: sockets(id), node: name, now, onChange });
-    const folders = { ovsRun: dirname(paths.ovsSocket), ovnRun: paths.ovnRun };
-    this.switches = new NodeSources((node) => new SwitchSource({ ...on(node), socket: paths.ovsSocket }));
-    this.#chassis = new NodeSources((node) => new ChassisSource({ ...on(node), ...folders }));
+    this.switches = new NodeSources(
+      (node) => new SwitchSource({ ...on(node), socket: `${daemons.database.run}/db.sock` }),
+    );
+    this.#chassis = new NodeSources((node) => {
+      const hasDatabase = () =>
+        this.switches.of(node.name)?.answers === true || this.switches.of(node.name)?.asking === true;
+      return new ChassisSource({ ...on(node), daemons, hasDatabase });
+    });
     this.#probe = new TunnelProbe(now, onChange);
-    this.#delays = new ChassisDelays(now(), onChange);
+    this.#delays = new FaultDelays(now(), onChange);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
@@ -81,7 +82,10 @@ export class ChassisWatch implements Part {
   }
 
   /** The current state. From now on the tunnels and chassis in it are tested. */
-  look(registry: ChassisRegistry): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
+  look(
+    registry: ChassisRegistry,
+    find: FindQuote,
+  ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
     const { nodes, now, request } = this.lab;
     const ends = nodes.all.map((node) => {
       const source = this.switches.of(node.node);
@@ -98,17 +102,9 @@ export class ChassisWatch implements Part {
     const probed = pairs.map((pair) => this.#probed(pair, byName));
     if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) => tunnelView(pair, this.#crosses(probed[index] ?? null)));
-    const chassis = nodes.all.flatMap((found) => {
-      const { node, state, since, timeoutFactor = 1 } = found;
-      const registered = registry.registered.has(node);
-      const isMeant = registry.isEnabled(node) && (registered || this.switches.of(node)?.hasRemote === true);
-      const wanted = isMeant && state === 'running' && detachedAddresses(found).length === 0;
-      const source = this.#chassis.of(node);
-      source?.want(wanted);
-      return wanted ? [{ node, since, timeoutFactor, registered, fault: source?.fault ?? null }] : [];
-    });
+    const chassis = nodes.all.flatMap((found) => this.#factsOf(found, registry) ?? []);
     const { southboundWorks } = registry;
-    const picture = { lab: request.name, services: this.paths.services, chassis, tunnels, southboundWorks };
+    const picture = { lab: request.name, daemons: this.daemons, chassis, tunnels, southboundWorks, find };
     return { tunnels, warnings: this.#delays.round(now(), (isDue) => chassisWarnings(picture, isDue)) };
   }
 
@@ -118,6 +114,30 @@ export class ChassisWatch implements Part {
     this.#delays.close();
     this.#chassis.close();
     this.switches.close();
+  }
+
+  /** Null if the node is not meant to work as a chassis now. It is only checked otherwise. */
+  #factsOf(found: FoundNode, { namesOn, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
+    const { node, state, since, timeoutFactor = 1 } = found;
+    const settings = this.switches.of(node)?.settings ?? null;
+    const names = namesOn(node);
+    const isMeant = isEnabled(node) && (names.length > 0 || settings?.has('ovn-remote') === true);
+    const wanted = isMeant && state === 'running' && detachedAddresses(found).length === 0;
+    const source = this.#chassis.of(node);
+    source?.want(wanted);
+    if (!wanted) return null;
+    const name = (settings === null ? names[0] : settings.get('system-id')) ?? '';
+    return {
+      node,
+      since,
+      timeoutFactor,
+      fault: source?.fault ?? null,
+      registered: names.includes(name),
+      listedAs: names[0] ?? null,
+      lag: lags.get(name) ?? null,
+      settings,
+      underlay: addressOn(found, 'underlay'),
+    };
   }
 
   #crosses(tunnel: ProbedTunnel | null): boolean | null {

@@ -1,5 +1,6 @@
 import type { LogicalView } from '../../../../../shared/model/lab.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../../../shared/network/network.ts';
+import { backlogOf, laggingChassis } from '../northd/backlog.ts';
 import { NetworkPlaces, type NodeFacts } from './places.ts';
 import { readNetwork } from './network.ts';
 import type { TablesWatch } from './tables-watch.ts';
@@ -11,13 +12,20 @@ interface Contents {
   readonly socket: string;
 }
 
+/** What follows from the rows of both databases. */
+interface Reading {
+  readonly network: LogicalNetwork;
+  readonly backlog: ReturnType<typeof backlogOf>;
+  readonly lags: ReturnType<typeof laggingChassis>;
+}
+
 /**
  * Turns the rows of both databases into the logical network. A lab is looked at several times per second and can have thousands of ports, so the
  * result stays the same object until something that it depends on changes.
  */
 export class NetworkReader {
   #inputs: readonly unknown[] = [];
-  #last: { readonly outline: Omit<LogicalView, 'nb' | 'sb'>; readonly network: LogicalNetwork } | null = null;
+  #last: (Reading & { readonly outline: Omit<LogicalView, 'nb' | 'sb'> }) | null = null;
 
   constructor(
     private readonly nb: Contents,
@@ -26,7 +34,7 @@ export class NetworkReader {
   ) {}
 
   /** @param nodes the names of all nodes */
-  read(nodes: readonly string[]): { readonly logical: LogicalView; readonly network: LogicalNetwork } {
+  read(nodes: readonly string[]): Reading & { readonly logical: LogicalView } {
     const { nb, sb, facts } = this;
     const sources = { northbound: sourceOf(nb), southbound: sourceOf(sb) };
     const inputs = [
@@ -37,10 +45,16 @@ export class NetworkReader {
       const places = new NetworkPlaces(sb.watch.tables, facts);
       this.#inputs = inputs;
       const network = readNetwork(nb.watch.tables, places, sources);
-      this.#last = { outline: { ...logicalOutline(nb.watch.tables, places), ...gatewaysOf(network) }, network };
+      this.#last = {
+        outline: { ...logicalOutline(nb.watch.tables, places), ...gatewaysOf(network) },
+        network,
+        backlog:
+          sources.northbound.answers && sources.southbound.answers ? backlogOf(nb.watch.tables, sb.watch.tables) : null,
+        lags: laggingChassis(sb.watch.tables),
+      };
     }
-    const { outline, network } = this.#last;
-    return { logical: { ...outline, nb: nb.watch.observed(), sb: sb.watch.observed() }, network };
+    const { outline, ...reading } = this.#last;
+    return { logical: { ...outline, nb: nb.watch.observed(), sb: sb.watch.observed() }, ...reading };
   }
 }
 

@@ -8,6 +8,7 @@ const table = (columns: string, sets = '') => {
 
 /** The followed tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs come with all columns, since OVN 23.03 has no `peer` and `tier` in them. */
 export const northboundTables: TableRequests = {
+  NB_Global: table('nb_cfg sb_cfg'),
   Logical_Switch: table('name other_config', 'ports acls load_balancer load_balancer_group'),
   Logical_Switch_Port: { sets: ['addresses', 'port_security'] },
   Logical_Router: table('name enabled options', 'ports static_routes policies nat load_balancer load_balancer_group'),
@@ -27,7 +28,10 @@ export const northboundTables: TableRequests = {
 
 /** The followed tables of OVN_Southbound (ovn-sb(5)). */
 export const southboundTables: TableRequests = {
+  SB_Global: table('nb_cfg'),
   Chassis: table('name hostname', 'encaps'),
+  Chassis_Private: table('name nb_cfg'),
+  Datapath_Binding: table('external_ids'),
   Encap: table('type ip chassis_name'),
   Port_Binding: table('logical_port chassis type up'),
 };

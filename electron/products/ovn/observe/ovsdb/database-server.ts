@@ -20,6 +20,8 @@ export interface OvnDatabase extends DatabaseInfo {
   readonly file?: string;
   /** Path of a file that exists until the server is started for the first time. Until then the database file is that of a future member. */
   readonly unstarted?: string;
+  /** A path on the disk of the database file, if `file` is absent. */
+  readonly disk?: string;
   /** Path of its log. */
   readonly log?: string;
   /** Name of the `ovn-appctl` command in the node, if it is different. */

@@ -1,6 +1,8 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { readEnd } from '../../../../nodes/read-file.ts';
+import { lastLines } from '../../../../recipes/causes.ts';
+import { ovsLogAt } from '../../logs.ts';
 import type { OvnDatabase } from './database-server.ts';
 import { readLoggedError, type LoggedError } from './server-log.ts';
 
@@ -16,6 +18,7 @@ export class ServerFiles {
 
   constructor(
     private readonly sockets: NodeSockets,
+    private readonly node: string,
     private readonly database: OvnDatabase,
     private readonly now: () => Millis,
     private readonly onChange: () => void,
@@ -49,9 +52,10 @@ export class ServerFiles {
 
   async #read(): Promise<void> {
     const { file, log, unstarted } = this.database;
-    const [contents, lines, mark] = await Promise.all(
-      [file, log, unstarted].map((path) => (path === undefined ? null : readEnd(this.sockets, path))),
-    );
+    const [lines, contents, mark] = await Promise.all([
+      log === undefined ? null : lastLines(this.sockets, this.node, ovsLogAt(log)),
+      ...[file, unstarted].map((path) => (path === undefined ? null : readEnd(this.sockets, path))),
+    ]);
     this.#reading = false;
     this.#readAt = this.now();
     const before = JSON.stringify([this.#hasDatabase, this.#error]);

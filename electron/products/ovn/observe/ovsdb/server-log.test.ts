@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { ovsLines } from '../../../../../test/fakes/products/ovs-lines.ts';
 import { readLoggedError } from './server-log.ts';
+
+const errorIn = (log: string) => readLoggedError(ovsLines(log));
 
 const opened =
   '2026-12-20T21:40:19.018Z|00001|vlog|INFO|opened log file /var/log/ovn/ovsdb-server-nb.log\n2026-12-20T21:40:19.030Z|00002|raft|INFO|term 4: starting election\n';
@@ -9,13 +12,18 @@ const damaged =
   "2026-12-20T21:40:19.023Z|00002|ovsdb_server|WARN|failed to open database '/var/lib/ovn/ovnnb_db.db': ovsdb error: error reading record 38 from OVN_Northbound log: record 38 with index 32 skips past expected index 20\n2026-12-20T21:40:19.027Z|00003|ovsdb_server|WARN|failed to configure databases\n";
 
 test('finds why a server cannot write', () => {
-  expect(readLoggedError(opened + full)).toEqual({ of: 'write', reason: 'No space left on device' });
+  expect(errorIn(opened + full)).toMatchObject({ of: 'write', reason: 'No space left on device' });
+  expect(errorIn(opened + full)?.quote).toEqual({
+    node: 'node-1',
+    text: '00021|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on device)',
+    log: { file: 'some', at: Date.parse('2026-12-20T21:39:56.083Z') },
+  });
   // The line with the start of the process may be before the part that was read.
-  expect(readLoggedError(full)).toEqual({ of: 'write', reason: 'No space left on device' });
+  expect(errorIn(full)).toMatchObject({ of: 'write', reason: 'No space left on device' });
 });
 
 test('finds why a server does not start', () => {
-  expect(readLoggedError(opened + damaged)).toEqual({
+  expect(errorIn(opened + damaged)).toMatchObject({
     of: 'open',
     reason: 'error reading record 38 from OVN_Northbound log: record 38 with index 32 skips past expected index 20',
   });
@@ -23,17 +31,17 @@ test('finds why a server does not start', () => {
 
 test('a server that is restarted again and again still fails for the same reason, even if its last start has not logged anything yet', () => {
   const [first = ''] = opened.split('\n');
-  expect(readLoggedError(`${opened}${damaged}${first}\n`)?.of).toBe('open');
+  expect(errorIn(`${opened}${damaged}${first}\n`)?.of).toBe('open');
 });
 
 test('a compaction repairs what could not be written before', () => {
   const compacted =
     '2026-12-20T21:49:36.145Z|00041|ovsdb_server|INFO|compacting OVN_Northbound database by user request\n';
-  expect(readLoggedError(opened + full + compacted)).toBeNull();
-  expect(readLoggedError(opened + full + compacted + full)?.of).toBe('write');
+  expect(errorIn(opened + full + compacted)).toBeNull();
+  expect(errorIn(opened + full + compacted + full)?.of).toBe('write');
 });
 
 test('the errors of an earlier process do not count', () => {
-  expect(readLoggedError(full + opened)).toBeNull();
-  expect(readLoggedError('')).toBeNull();
+  expect(errorIn(full + opened)).toBeNull();
+  expect(errorIn('')).toBeNull();
 });

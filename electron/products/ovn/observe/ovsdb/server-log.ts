@@ -1,10 +1,17 @@
+import type { LogLine } from '../../../../../shared/model/logs.ts';
+import type { Quote } from '../../../../../shared/model/quote.ts';
+import { quoteOf } from '../../../../recipes/causes.ts';
+
 /** Why an ovsdb-server does not work, as its log file says. */
 export interface LoggedError {
   /** `write`: an entry could not be written. `open`: the database could not be opened, so the server does not start. */
   readonly of: 'write' | 'open';
   /** E.g. `No space left on device`. */
   readonly reason: string;
+  readonly quote: Quote;
 }
+
+export const noSpace = 'No space left on device';
 
 const errors = [
   { of: 'write', line: /write failed \((.+?)\)/ },
@@ -16,16 +23,16 @@ const errors = [
  * `2026-01-31T21:39:56.083Z|00021|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on device)`.
  * Null if there is none.
  */
-export function readLoggedError(log: string): LoggedError | null {
-  const processes = log.split(/^.*\|vlog\|INFO\|opened log file .*\n/m);
+export function readLoggedError(log: readonly LogLine[]): LoggedError | null {
+  const isStart = ({ text }: LogLine) => text.includes('|vlog|INFO|opened log file ');
   // A process that has just started has not written anything yet, and is about to fail for the same reason as the one before.
-  const last = processes.findLast((lines) => lines !== '') ?? '';
-  for (const line of last.split('\n').toReversed()) {
+  const written = log.slice(0, log.findLastIndex((line) => !isStart(line)) + 1);
+  for (const line of written.slice(written.findLastIndex(isStart) + 1).toReversed()) {
     // A compaction writes everything to a new file.
-    if (line.includes('|ovsdb_server|INFO|compacting ')) return null;
+    if (line.text.includes('|ovsdb_server|INFO|compacting ')) return null;
     for (const { of, line: pattern } of errors) {
-      const reason = pattern.exec(line)?.[1];
-      if (reason !== undefined) return { of, reason };
+      const reason = pattern.exec(line.text)?.[1];
+      if (reason !== undefined) return { of, reason, quote: quoteOf(line) };
     }
   }
   return null;

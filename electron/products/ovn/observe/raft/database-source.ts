@@ -61,8 +61,8 @@ export class DatabaseSource {
         options.onChange('row');
       },
     });
-    const { sockets, database, now } = options;
-    this.files = new ServerFiles(sockets, database, now, () => options.onChange('facts'));
+    const { sockets, node, database, now } = options;
+    this.files = new ServerFiles(sockets, node, database, now, () => options.onChange('facts'));
   }
 
   get node(): string {

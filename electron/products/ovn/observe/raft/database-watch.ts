@@ -8,6 +8,7 @@ import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { DatabaseSource, type SourceChange } from './database-source.ts';
+import { withFullLeader } from './full-leader.ts';
 import { impairmentOf, rewrite } from './impairment.ts';
 import { LeaderView, type FollowerProblem } from './leader-view.ts';
 import { replicaOf } from './replica.ts';
@@ -17,6 +18,7 @@ export interface Surroundings {
   nodeAt(address: string): string | null;
   nodeAnswers(node: string): boolean;
   memberRole(node: string): string | null;
+  isDiskFull(node: string, database: OvnDatabase): boolean;
   /** The node itself reports that it is in no cluster. */
   isUnjoined?(node: string): boolean;
 }
@@ -80,14 +82,21 @@ export class DatabaseWatch {
     return !this.#leaderView.isUnconfirmed && this.sources.every(({ files }) => !files.reading);
   }
 
-  /** Servers that vote again after their disk was full, but would not survive a restart. */
+  /** Servers that vote again after their disk was full but would not survive a restart, and a leader whose disk is full. */
   warnings(): readonly Warning[] {
     const { database } = this;
-    return this.view().replicas.flatMap(({ node, answers, impaired }) => {
-      if (!answers || impaired !== undefined || this.#sources.of(node)?.files.error?.of !== 'write') return [];
-      const message = `The database file of ${database.short} on ${node} is incomplete, because the disk was full. This server still works, but cannot start again.`;
-      const advice = rewrite(`Free disk space on ${node} if it is still full.`, node, database);
-      return [{ code: 'replica/lost-entries', message, ...advice, node, database: database.id }];
+    const { id, short } = database;
+    return this.view().replicas.flatMap(({ node, answers, impaired }): readonly Warning[] => {
+      const error = this.#sources.of(node)?.files.error;
+      if (!answers || impaired !== undefined) return [];
+      if (error?.of === 'write') {
+        const message = `The database file of ${short} on ${node} is incomplete, because a write failed. This server still works, but cannot start again.`;
+        const advice = rewrite(`Free disk space on ${node} if it is still full.`, node, database);
+        return [{ code: 'replica/lost-entries', message, ...advice, quote: error.quote, node, database: id }];
+      }
+      if (node !== this.#fullLeader()) return [];
+      const message = `The disk of ${node} is full. It leads ${short}, and will fail with one of the next writes.`;
+      return [{ code: 'replica/low-on-disk', message, fix: `Free disk space on ${node}.`, node, database: id }];
     });
   }
 
@@ -214,6 +223,7 @@ export class DatabaseWatch {
                 status: source.status?.status ?? null,
                 problem: this.#problemOf(source),
                 error: source.files.error,
+                isDiskFull: source.row?.model === 'clustered' && surroundings.isDiskFull(node.name, this.database),
               })
             : null,
         left: source?.left ?? false,
@@ -223,7 +233,7 @@ export class DatabaseWatch {
       });
     });
     const timers = this.sources.flatMap((source) => source.status?.electionTimer ?? []);
-    return {
+    const view = {
       id,
       title,
       short,
@@ -233,5 +243,12 @@ export class DatabaseWatch {
       replicas,
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
     };
+    const full = this.#fullLeader();
+    return full === null ? view : withFullLeader(view, full);
+  }
+
+  #fullLeader(): string | null {
+    const node = this.#leader?.node;
+    return node !== undefined && this.options.surroundings.isDiskFull(node, this.database) ? node : null;
   }
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ovsLines } from '../../../../../test/fakes/products/ovs-lines.ts';
 import { failedWrite } from './failed-writes.ts';
 
 // Recorded from ovsdb-server 3.1 on a full file system.
@@ -10,12 +11,14 @@ const entry = (date: number) =>
   `OVSDB JSON 166 068dce6f40b6b21bc841e67ce7c034b91359c2a4\n{"_date":${date},"Logical_Switch":{"7cf6e558":{"name":"a"}},"_is_diff":true}\n`;
 
 it('returns why the last write failed', () => {
-  expect(failedWrite(failed, entry(1797816235092) + entry(1797816235754))).toBe('No space left on device');
+  expect(failedWrite(ovsLines(failed), entry(1797816235092) + entry(1797816235754))?.text).toContain(
+    'No space left on device',
+  );
 });
 
 it('returns null if a later write succeeded, or none failed', () => {
-  expect(failedWrite(failed, entry(1797816235092) + entry(1797816235965))).toBeNull();
-  expect(failedWrite(started, entry(1797816235092))).toBeNull();
+  expect(failedWrite(ovsLines(failed), entry(1797816235092) + entry(1797816235965))).toBeNull();
+  expect(failedWrite(ovsLines(started), entry(1797816235092))).toBeNull();
   // The last entry is longer than the end that was read.
-  expect(failedWrite(failed, '"Logical_Switch":{}}')).toBeNull();
+  expect(failedWrite(ovsLines(failed), '"Logical_Switch":{}}')).toBeNull();
 });

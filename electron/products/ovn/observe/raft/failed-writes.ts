@@ -1,4 +1,8 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { LogLine } from '../../../../../shared/model/logs.ts';
+import type { Quote } from '../../../../../shared/model/quote.ts';
+import { lastLines, quoteOf } from '../../../../recipes/causes.ts';
+import { ovsLogAt } from '../../logs.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { readEnd } from '../../../../nodes/read-file.ts';
@@ -6,35 +10,37 @@ import { readEnd } from '../../../../nodes/read-file.ts';
 /** Milliseconds until the files are read again. */
 const pace = 2000;
 
+const isFailure = ({ text }: LogLine) => text.includes(': write failed (');
+
 /**
- * Why the last write of a standalone ovsdb-server to its file failed, e.g. `No space left on device`. Null if it succeeded. The log has a line for
+ * The line that says why the last write of a standalone ovsdb-server to its file failed. Null if it succeeded. The log has a line for
  * each failed write: `2026-12-21T01:23:55.802Z|00003|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on device)`. The file
  * has a date in each entry: `{"_date":1797816235754,…}`, in milliseconds.
  * @param log the end of its log
  * @param file the end of its database file
  */
-export function failedWrite(log: string, file: string): string | null {
-  const [, time = '', reason = ''] = [...log.matchAll(/^(\S+Z)\|.*: write failed \((.+?)\)$/gm)].at(-1) ?? [];
+export function failedWrite(log: readonly LogLine[], file: string): Quote | null {
+  const line = log.findLast(isFailure);
   const [, writtenAt] = [...file.matchAll(/"_date":(\d+)/g)].at(-1) ?? [];
-  if (reason === '' || writtenAt === undefined || Date.parse(time) < Number(writtenAt)) return null;
-  return reason;
+  return line === undefined || writtenAt === undefined || line.at < Number(writtenAt) ? null : quoteOf(line);
 }
 
 /** Watches the log of one active server for writes that fail, because the server itself does not report them. */
 export class FailedWrites {
-  #reason: string | null = null;
+  #reason: Quote | null = null;
   #readAt: Millis | null = null;
   #reading = false;
 
   constructor(
     private readonly sockets: NodeSockets,
+    private readonly node: string,
     private readonly database: OvnDatabase,
     private readonly now: () => Millis,
     private readonly onChange: () => void,
   ) {}
 
   /** Why its last write failed. Null if it succeeded, or if that is not known. */
-  get reason(): string | null {
+  get reason(): Quote | null {
     return this.#reason;
   }
 
@@ -47,13 +53,13 @@ export class FailedWrites {
 
   async #read(): Promise<void> {
     const { file, log } = this.database;
-    const lines = log === undefined ? null : await readEnd(this.sockets, log);
-    const isSuspect = lines?.includes(': write failed (') === true;
+    const lines = log === undefined ? null : await lastLines(this.sockets, this.node, ovsLogAt(log));
+    const isSuspect = lines?.some(isFailure) === true;
     const contents = isSuspect && file !== undefined ? await readEnd(this.sockets, file) : null;
     this.#reading = false;
     this.#readAt = this.now();
     const reason = lines === null || contents === null ? null : failedWrite(lines, contents);
-    if (reason === this.#reason) return;
+    if (reason?.text === this.#reason?.text) return;
     this.#reason = reason;
     this.onChange();
   }

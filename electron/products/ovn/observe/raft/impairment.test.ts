@@ -10,9 +10,15 @@ const healthy: ServerProblems = {
   status: 'cluster member',
   problem: null,
   error: null,
+  isDiskFull: false,
 };
-const full = { of: 'write', reason: 'No space left on device' } as const;
-const damaged = { of: 'open', reason: 'record 38 with index 32 skips past expected index 20' } as const;
+const quote = { node: 'node-2', text: 'the line' };
+const full = { of: 'write', reason: 'No space left on device', quote } as const;
+const damaged = {
+  of: 'open',
+  reason: 'error reading record 38 from OVN_Northbound log: record 38 with index 32 skips past expected index 20',
+  quote,
+} as const;
 
 test.each([
   ['nothing is wrong', {}, null],
@@ -33,12 +39,22 @@ test.each([
     { problem: 'behind' },
     'The copy of OVN NB on node-2 is out of date and does not catch up with node-1',
   ],
+  ['its disk is full, and nothing was written yet', { isDiskFull: true }, 'node-2 cannot write to OVN NB: disk full'],
+  ['it still leads with a full disk', { isDiskFull: true, leader: 'node-2' }, null],
   ['it does not respond', { answers: false }, null],
   [
     'it cannot start',
     { answers: false, error: damaged },
-    'OVN NB does not start on node-2: record 38 with index 32 skips past expected index 20',
+    'OVN NB does not start on node-2, because its file is damaged',
   ],
 ] as const)('the reason why a server cannot vote, if %s', (_, more, message) => {
   expect(impairmentOf({ ...healthy, ...more })?.message ?? null).toBe(message);
+});
+
+test.each([
+  [{ answers: false, error: { of: 'open', reason: 'open failed (Permission denied)', quote } }],
+  [{ status: 'failed', error: { of: 'write', reason: 'Input/output error', quote } }],
+] as const)('an error that is not recognised is quoted, and gets no repair: %j', (more) => {
+  const { fix, remedies, quote: shown } = impairmentOf({ ...healthy, ...more }) ?? {};
+  expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);
 });

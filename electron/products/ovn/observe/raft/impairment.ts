@@ -1,9 +1,12 @@
 import type { Impairment } from '../../../../../shared/model/database.ts';
-import type { AdviceWithRemedy } from '../../../../../shared/verdict/remedy.ts';
+import type { Advice, AdviceWithRemedy } from '../../../../../shared/verdict/remedy.ts';
+import { unknownCause } from '../../../../recipes/causes.ts';
 import { appctl, restart } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
-import type { LoggedError } from '../ovsdb/server-log.ts';
+import { noSpace, type LoggedError } from '../ovsdb/server-log.ts';
+
+const damage = /error reading record|unexpected file format|cannot identify file type|parse error/;
 
 /** What is known about one server of a Raft database that may be wrong. */
 export interface ServerProblems {
@@ -17,45 +20,52 @@ export interface ServerProblems {
   /** Reported by the leader. */
   readonly problem: FollowerProblem | null;
   readonly error: LoggedError | null;
+  readonly isDiskFull: boolean;
 }
 
 /** Why a server cannot vote although it responds, or why it cannot start; null if nothing is wrong. */
 export function impairmentOf(problems: ServerProblems): Impairment | null {
-  const { node, database, leader, answers, status, problem, error } = problems;
+  const { node, database, leader, answers, status, problem, error, isDiskFull } = problems;
   const { short } = database;
-  if (!answers) {
-    if (error?.of !== 'open') return null;
-    return {
-      cause: 'damaged',
-      message: `${short} does not start on ${node}: ${error.reason}`,
-      fix: `Remove ${node}, then add a node.`,
-      remedies: [{ do: 'remove-member', node }],
-    };
-  }
+  if (!answers) return error?.of === 'open' ? cannotStart(problems, error) : null;
+  const failed = error?.of === 'write' ? error : null;
+  const isFull = isDiskFull || failed?.reason === noSpace;
+  const cannotWrite = (repair: Advice): Impairment => ({
+    cause: 'cannot-write',
+    message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
+    ...(isFull ? repair : { fix: unknownCause }),
+    ...(failed === null ? {} : { quote: failed.quote }),
+  });
   if (status === 'failed')
-    return {
-      cause: 'cannot-write',
-      message: `${node} cannot write to ${short}: ${reasonOf(error)}`,
-      fix: `Free disk space on ${node}, then restart the server there: \`${restart(database)}\``,
-    };
-  if (problem === null || leader === null) return null;
-  if (error?.of === 'write')
-    return {
-      cause: 'cannot-write',
-      message: `${node} cannot write to ${short}: ${reasonOf(error)}`,
-      ...rewrite(`Free disk space on ${node}.`, node, database),
-    };
+    return cannotWrite({ fix: `Free disk space on ${node}, then restart the server there: \`${restart(database)}\`` });
+  // A leader keeps its role until a write fails, see `full-leader.ts`.
+  if (leader === null || leader === node) return null;
+  if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
+  if (failed !== null || isDiskFull) return cannotWrite(rewrite(`Free disk space on ${node}.`, node, database));
   return problem === 'unreachable'
     ? {
         cause: 'unreachable',
         message: `${node} does not respond to ${leader}, which leads ${short}`,
-        fix: `Check the network between ${node} and ${leader}.`,
+        fix: `${unknownCause} Check the network between ${node} and ${leader}.`,
       }
     : {
         cause: 'behind',
         message: `The copy of ${short} on ${node} is out of date and does not catch up with ${leader}`,
-        fix: `Check the disk and the load of ${node}.`,
+        fix: `${unknownCause} Check the disk and the load of ${node}.`,
       };
+}
+
+/** Only a file whose contents are damaged is given up: a wrong permission or a lock leaves it intact. */
+function cannotStart({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
+  const message = `${database.short} does not start on ${node}`;
+  if (!damage.test(reason)) return { cause: 'damaged', message, fix: unknownCause, quote };
+  return {
+    cause: 'damaged',
+    message: `${message}, because its file is damaged`,
+    fix: `Remove ${node}, then add a node.`,
+    remedies: [{ do: 'remove-member', node }],
+    quote,
+  };
 }
 
 /**
@@ -69,9 +79,4 @@ export function rewrite(first: string, node: string, database: OvnDatabase): Adv
     fix: `${first} Then rewrite the database file on ${node}: \`${command}\``,
     remedies: [{ do: 'type', node, command }],
   };
-}
-
-function reasonOf(error: LoggedError | null): string {
-  if (error === null) return 'its log does not say why';
-  return error.reason === 'No space left on device' ? 'disk full' : error.reason;
 }

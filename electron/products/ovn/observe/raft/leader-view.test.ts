@@ -53,9 +53,11 @@ test('a follower that does not catch up is behind, unless it makes progress', ()
   const stuck = (index: number) => with44a2(recorded('disk-full'), { lastMessage: 90, matchIndex: index });
   const view = new LeaderView();
   view.see(stuck(19), 1000);
-  view.see(stuck(19), 2000);
+  view.see(stuck(19), 4000);
+  expect(view.problemOf('44a2'), 'a slow link').toBeNull();
+  view.see(stuck(19), 6000);
   expect(view.problemOf('44a2')).toBe('behind');
-  view.see(stuck(25), 3000);
+  view.see(stuck(25), 7000);
   expect(view.problemOf('44a2')).toBeNull();
 });
 

@@ -4,8 +4,8 @@ import type { ClusterStatus, ListedServer } from './cluster-status.ts';
 /** What the leader reports about another server: no messages arrive from it, or its copy does not catch up. */
 export type FollowerProblem = 'unreachable' | 'behind';
 
-/** Milliseconds for which a problem must last: a leader that was busy has old messages from everybody, and replicating a write takes a moment. */
-const confirmed: Readonly<Record<FollowerProblem, Millis>> = { unreachable: 300, behind: 1000 };
+/** Milliseconds for which a problem must last: a leader that was busy has old messages from everybody, and replicating a write over a slow link takes seconds. */
+const confirmed: Readonly<Record<FollowerProblem, Millis>> = { unreachable: 300, behind: 5000 };
 
 /**
  * Milliseconds between two questions to the leader: while all is well, and while a problem is new.

@@ -3,9 +3,10 @@ import type { Warning } from '../../../../../shared/model/lab.ts';
 import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftovers.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../../shared/model/quorum.ts';
-import { advise, quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
+import { quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
 import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
+import { unknownCause } from '../../../../recipes/causes.ts';
 import { appctl } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 
@@ -73,7 +74,7 @@ function kicked({ lab, database }: DatabaseFacts, quorum: Quorum, lasts: Lasts):
     }));
 }
 
-function halfConnected({ lab, database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+function halfConnected({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
   const { id, short, replicas } = database;
   const voting = new Set(quorum.voting);
   return replicas
@@ -85,10 +86,7 @@ function halfConnected({ lab, database }: DatabaseFacts, quorum: Quorum, lasts: 
         .map((peer) => ({
           code: 'replica/half-connected',
           message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
-          ...advise(lab, `Restart ${peer}, since its server may listen on an old address`, {
-            do: 'restart',
-            nodes: [peer],
-          }),
+          fix: unknownCause,
           node: replica.node,
           database: id,
         })),

@@ -4,20 +4,35 @@ import { Behind } from './behind.ts';
 import { syncImpairment, syncOutage } from './impairment.ts';
 
 const [active, backup] = activeBackup(['active', 'backup']).replicas;
-const healthy = { short: 'OVN NB', lagging: 0, failedWrite: null };
+const healthy = { short: 'OVN NB', lagging: 0, failedWrite: null, isDiskFull: false };
 
 it('copies that keep up and can write are not impaired', () => {
   for (const replica of [active, backup]) expect(replica && syncImpairment(replica, healthy)).toBeNull();
 });
 
 it('names an active server that cannot write, and a backup that does not catch up', () => {
-  expect(active && syncImpairment(active, { ...healthy, failedWrite: 'No space left on device' })).toMatchObject({
+  expect(
+    active &&
+      syncImpairment(active, {
+        ...healthy,
+        failedWrite: { node: 'node-1', text: 'write failed (No space left on device)' },
+      }),
+  ).toMatchObject({
     cause: 'cannot-write',
     message: 'node-1 cannot write to OVN NB: disk full',
   });
   expect(backup && syncImpairment(backup, { ...healthy, lagging: 12 })).toMatchObject({
     cause: 'behind',
     message: 'OVN NB on node-2 is 12 rows behind node-1 and does not catch up',
+  });
+});
+
+it('a full disk counts before a write has failed, and another error gets no repair', () => {
+  expect(backup && syncImpairment(backup, { ...healthy, isDiskFull: true })?.fix).toBe('Free space on node-2.');
+  const quote = { node: 'node-1', text: 'write failed (Input/output error)' };
+  expect(active && syncImpairment(active, { ...healthy, failedWrite: quote })).toMatchObject({
+    fix: 'The cause is not known.',
+    quote,
   });
 });
 

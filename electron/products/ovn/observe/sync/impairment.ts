@@ -1,6 +1,9 @@
 import { mayBeActive } from '../../../../../shared/verdict/activity.ts';
 import type { Impairment, Outage, Replica } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Quote } from '../../../../../shared/model/quote.ts';
+import { unknownCause } from '../../../../recipes/causes.ts';
+import { noSpace } from '../ovsdb/server-log.ts';
 
 /** Milliseconds after which an active server that does not respond counts as hanging. A busy machine responds late. */
 const hangsAfter = 5000;
@@ -12,19 +15,23 @@ export interface CopyFacts {
   /** Number of rows that it has lacked for longer than replication takes; 0 if it keeps up. */
   readonly lagging: number;
   /** Why its last write failed. Null if it succeeded, or if that is not known. */
-  readonly failedWrite: string | null;
+  readonly failedWrite: Quote | null;
+  readonly isDiskFull: boolean;
 }
 
 /** Why a copy that responds cannot be used, though its server reports no problem. Null if there is no known reason. */
 export function syncImpairment({ node, leads, sync }: Replica, facts: CopyFacts): Impairment | null {
   const { short, lagging, failedWrite } = facts;
-  if (leads === true && failedWrite !== null) {
-    const reason = failedWrite === 'No space left on device' ? 'disk full' : failedWrite;
+  const failed = leads === true ? failedWrite : null;
+  const isFull = (leads !== null && facts.isDiskFull) || failed?.text.includes(noSpace) === true;
+  if (failed !== null || isFull) {
+    // A backup that cannot write stops replicating and calls itself active.
+    const role = failed === null ? '' : ' If it was a backup before, make it a backup again.';
     return {
       cause: 'cannot-write',
-      message: `${node} cannot write to ${short}: ${reason}`,
-      // A backup that cannot write stops replicating and calls itself active.
-      fix: `Free space on ${node}. If it was a backup before, make it a backup again.`,
+      message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
+      fix: isFull ? `Free space on ${node}.${role}` : unknownCause,
+      ...(failed === null ? {} : { quote: failed }),
     };
   }
   if (leads !== false || lagging === 0) return null;
@@ -32,7 +39,7 @@ export function syncImpairment({ node, leads, sync }: Replica, facts: CopyFacts)
   return {
     cause: 'behind',
     message: `${short} on ${node} is ${rows} behind${sync === undefined || sync.node === null ? '' : ` ${sync.node}`} and does not catch up`,
-    fix: `Check the network and the load of ${node}.`,
+    fix: `${unknownCause} Check the network and the load of ${node}.`,
   };
 }
 

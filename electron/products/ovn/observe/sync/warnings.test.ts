@@ -10,13 +10,13 @@ const nothing: RowDifference = { missing: [], changed: [], surplus: [] };
 
 /** Returns the warnings of one lab at a time. */
 const make =
-  (subject: SyncSubject, northd: boolean | null = null, lasting = new Lasting()) =>
+  (subject: SyncSubject, lasting = new Lasting()) =>
   (now: number) =>
-    lasting.round(now, (lasts) => syncWarnings({ lab: 'a', subjects: [subject], northdOn: () => northd }, lasts));
+    lasting.round(now, (lasts) => syncWarnings({ lab: 'a', subjects: [subject] }, lasts));
 
 /** Warnings about a database that has been in this state for four seconds. */
-function warned(view: DatabaseView, found: RowDifference | null = nothing, northd: boolean | null = null) {
-  const warnings = make({ view: () => view, difference: () => found }, northd);
+function warned(view: DatabaseView, found: RowDifference | null = nothing) {
+  const warnings = make({ view: () => view, difference: () => found });
   warnings(0);
   return warnings(4000);
 }
@@ -162,12 +162,5 @@ describe('the warnings of active-backup', () => {
     expect(warnings(0)).toEqual([]);
     expect(warnings(499)).toEqual([]);
     expect(warnings(500)).toHaveLength(1);
-  });
-
-  test('ovn-northd that runs on no node, if this is known', () => {
-    const well = activeBackup(['active', 'backup']);
-    expect(warned(well, nothing, false)).toMatchObject([{ code: 'northd/absent', node: 'node-1' }]);
-    expect(warned(well, nothing, true)).toEqual([]);
-    expect(warned(well, nothing, null)).toEqual([]);
   });
 });

@@ -5,6 +5,7 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy, quoted, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
+import { unknownCause } from '../../../../recipes/causes.ts';
 import { splitWords } from './split-words.ts';
 import type { RowDifference } from './behind.ts';
 
@@ -24,14 +25,11 @@ export interface SyncFacts {
   /** Name of the lab, for commands. */
   readonly lab: string;
   readonly subjects: readonly SyncSubject[];
-  /** Whether ovn-northd runs on a node; null while unknown. */
-  readonly northdOn: (node: string) => boolean | null;
 }
 
 /** Warnings about databases without votes: several active copies, none, and backups that replicate nothing, even if they report that they do. */
-export function syncWarnings(facts: SyncFacts, lasts: Lasts): readonly Warning[] {
-  const { lab, subjects } = facts;
-  const warnings = subjects.flatMap((subject) => {
+export function syncWarnings({ lab, subjects }: SyncFacts, lasts: Lasts): readonly Warning[] {
+  return subjects.flatMap((subject) => {
     const database = subject.view();
     const { state } = quorumOf(database);
     if (state === 'split') return split(lab, subject, lasts);
@@ -40,21 +38,6 @@ export function syncWarnings(facts: SyncFacts, lasts: Lasts): readonly Warning[]
     if (hung !== undefined) return activeHangs(lab, database, hung.node);
     return database.replicas.flatMap((replica) => notInSync({ lab, database }, replica, lasts));
   });
-  return [...warnings, ...northd(facts, lasts)];
-}
-
-/** Only ovn-northd copies changes from the Northbound to the Southbound. */
-function northd({ lab, subjects, northdOn }: SyncFacts, lasts: Lasts): readonly Warning[] {
-  const north = subjects.map((subject) => subject.view()).find(({ id }) => id === 'nb');
-  const active = north === undefined ? null : quorumOf(north).leader;
-  if (active === null || north?.replicas.some(({ node }) => northdOn(node) !== false) === true) return [];
-  if (!lasts('northd', delays.connection)) return [];
-  const message = 'ovn-northd does not run on any node, so changes in OVN NB do not reach OVN SB.';
-  const advice =
-    north?.promotedBy === undefined
-      ? advise(lab, '', actionRemedy('start-northd'))
-      : { fix: `Start ovn-northd on ${active}.` };
-  return [{ code: 'northd/absent', message, ...advice, node: active, database: 'nb' }];
 }
 
 function split(lab: string, subject: SyncSubject, lasts: Lasts): readonly Warning[] {
@@ -169,6 +152,6 @@ function notInSync(
         node,
         settings: { source: leader },
       })
-    : {};
+    : { fix: unknownCause };
   return [{ code, message, ...fix, node, database: id }];
 }

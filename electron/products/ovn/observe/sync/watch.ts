@@ -23,6 +23,7 @@ export interface SyncWatchOptions {
   readonly nodeAt: (address: string) => string | null;
   /** What promotes a copy, e.g. `Pacemaker`; absent if the user does. */
   readonly promotedBy?: string;
+  readonly isDiskFull: (node: string, database: OvnDatabase) => boolean;
   readonly onChange: () => void;
 }
 
@@ -208,7 +209,7 @@ export class SyncWatch {
       if (state !== 'running' || answers !== true || status?.state !== 'active') continue;
       const { sockets, now } = this.options;
       const writes =
-        this.#writes.get(id) ?? new FailedWrites(sockets(id), this.database, now, () => this.#changed('role'));
+        this.#writes.get(id) ?? new FailedWrites(sockets(id), name, this.database, now, () => this.#changed('role'));
       this.#writes.set(id, writes);
       writes.look();
     }
@@ -227,7 +228,12 @@ export class SyncWatch {
         nodeAt,
       });
       const failedWrite = this.#writes.get(node.id)?.reason ?? null;
-      const impaired = syncImpairment(replica, { short, lagging: measure?.lagging ?? 0, failedWrite });
+      const impaired = syncImpairment(replica, {
+        short,
+        lagging: measure?.lagging ?? 0,
+        failedWrite,
+        isDiskFull: this.options.isDiskFull(node.name, this.database),
+      });
       return impaired === null || !replica.answers ? replica : { ...replica, impaired };
     });
     const outage = syncOutage(replicas, this.options.now());

@@ -5,11 +5,20 @@ import { Lasting } from '../../../../observe/lasting.ts';
 const times = { start: 15_000, firstLook: 5000 };
 /**
  * Milliseconds that a problem must last. `found`: it was there at the first look, and `inspect` waits for it. `begun`: it was seen to begin, e.g.
- * in a run. `slow` are problems that also end by themselves after a change of leader: ovn-controller tries to connect only every 8 s.
+ * in a run.
  */
 const delays = {
+  /** Only a person causes it. */
+  certain: { found: 0, begun: 0 },
+  /** The same, but an action may be restarting the daemon. */
+  ended: { found: 0, begun: 2000 },
   absent: { found: 3000, begun: 15_000 },
-  slow: { found: 25_000, begun: 25_000 },
+  /** It has missed an answer already. */
+  busy: { found: 4000, begun: 25_000 },
+  /** It also ends by itself after a change of leader: a client tries one of three servers only every 8 s. */
+  slow: { found: 6000, begun: 25_000 },
+  /** A server takes 10 s to drop a client that is dead, and its lock with it. */
+  stalled: { found: 6000, begun: 15_000 },
   down: { found: 0, begun: 5000 },
   half: { found: 5000, begun: 25_000 },
 };
@@ -23,8 +32,8 @@ export interface TimedNode {
 /** Reports that a problem of these nodes exists now. @returns whether it has lasted long enough for a warning */
 export type IsDue = (key: string, kind: keyof typeof delays, nodes: readonly TimedNode[]) => boolean;
 
-/** How long problems of chassis have lasted. The time that they need depends on when they began, and on the age of their nodes. */
-export class ChassisDelays {
+/** How long problems of daemons and tunnels have lasted. The time that they need depends on when they began, and on the age of their nodes. */
+export class FaultDelays {
   readonly #lasting: Lasting;
   /** The problems of the last round, and whether each was there at the first look. */
   #problems = new Map<string, boolean>();
@@ -56,12 +65,15 @@ export class ChassisDelays {
     return this.#lasting.round(now, (lasts) =>
       check((key, kind, nodes) => {
         const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
-        const isOld = (at: Millis) => nodes.every(({ since }) => at - (since ?? 0) >= times.start * timeoutFactor);
+        const isOld = (at: Millis) =>
+          kind === 'certain' ||
+          kind === 'ended' ||
+          nodes.every(({ since }) => at - (since ?? 0) >= times.start * timeoutFactor);
         const found = before.get(key) ?? (isOld(openedAt) && now - openedAt < times.firstLook * timeoutFactor);
         this.#problems.set(key, found);
         const ms = found ? delays[kind].found : Math.max(delays[kind].begun, isOld(now) ? 0 : times.start);
         const due = lasts(key, ms * timeoutFactor);
-        if (!due && found && kind !== 'slow') this.#waiting = true;
+        if (!due && found) this.#waiting = true;
         return due;
       }),
     );

@@ -1,0 +1,134 @@
+import { shellLine } from '../../../../../shared/text/shell-line.ts';
+import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { explain } from '../../../../recipes/causes.ts';
+import { commitLines, connectionLines, silenceAdvice, silenceWords } from '../daemons/daemon-advice.ts';
+import type { Daemon } from '../daemons/daemon-link.ts';
+import type { TimedNode } from '../daemons/delays.ts';
+import type { FindQuote } from '../daemons/log-quotes.ts';
+import type { ChassisSettings } from './settings.ts';
+import type { ChassisDaemon, ChassisFault } from './source.ts';
+
+/** A node that is meant to work as a chassis, and is running and connected to its networks. */
+export interface ChassisFacts extends TimedNode {
+  readonly node: string;
+  readonly fault: ChassisFault | null;
+  /** Whether the Southbound lists it under its present `system-id`. */
+  readonly registered: boolean;
+  /** The name of a chassis on this node in the Southbound. Null if there is none. */
+  readonly listedAs: string | null;
+  /** Set if it has not confirmed the last `nb_cfg`. */
+  readonly lag: { readonly has: number; readonly of: number } | null;
+  /** Null while they are not known. */
+  readonly settings: ChassisSettings | null;
+  /** Its address on the network of the tunnels. */
+  readonly underlay: string | null;
+}
+
+export interface ChassisContext {
+  /** Name of the lab, for commands. */
+  readonly lab: string;
+  readonly daemons: Readonly<Record<ChassisDaemon, Daemon & { readonly log: string }>>;
+  readonly chassis: readonly ChassisFacts[];
+  readonly find: FindQuote;
+}
+
+export type ChassisProblem =
+  | ChassisFault
+  | { readonly is: 'unregistered' | 'unconfigured' }
+  | { readonly is: 'behind'; readonly has: number; readonly last: number };
+
+const stale = 'Its flows no longer follow changes of the network.';
+const effects = { controller: stale, database: stale, vswitchd: 'The workloads there have no network.' };
+
+/** What is wrong with a chassis, and its repair if the cause is recognised. */
+export function explainChassis(
+  context: ChassisContext,
+  chassis: ChassisFacts,
+  problem: ChassisProblem,
+): Advice & { readonly message: string } {
+  const { lab, daemons, find } = context;
+  const { node } = chassis;
+  const logged = (patterns: readonly RegExp[]) => explain(find(node, daemons.controller.log, patterns), []);
+  switch (problem.is) {
+    case 'paused':
+      return {
+        message: `ovn-controller on ${node} is paused. ${stale}`,
+        ...advise(lab, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-controller debug/resume' }),
+      };
+    case 'disconnected':
+      return {
+        message: `ovn-controller on ${node} is not connected to OVN SB. ${stale}`,
+        ...logged(connectionLines),
+        ...remoteAdvice(context, chassis),
+      };
+    case 'unregistered':
+      return {
+        message: `${node} is not registered as a chassis in OVN SB.`,
+        ...logged(commitLines),
+        ...(nameAdvice(lab, chassis) ?? encapAdvice(context, node)),
+      };
+    case 'unconfigured':
+      return {
+        message: `ovn-controller on ${node} lacks the settings of its tunnels. ${stale}`,
+        ...logged([/Need to specify/]),
+        ...encapAdvice(context, node),
+      };
+    case 'behind':
+      return {
+        message: `Changes do not reach the chassis ${node}: it has confirmed nb_cfg ${problem.has}, and the last one is ${problem.last}.`,
+        ...logged([/mismatch with northd version/, ...commitLines]),
+      };
+    case 'no-bridge':
+      return {
+        message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effects.vswitchd}`,
+        ...explain(find(node, daemons.vswitchd.log, commitLines), []),
+      };
+    case 'stopped':
+    case 'failing':
+    case 'frozen':
+    case 'silent': {
+      const daemon = daemons[problem.of];
+      const name = problem.of === 'database' ? 'The database of Open vSwitch' : daemon.program;
+      return {
+        message: `${name} on ${node} ${silenceWords[problem.is]}. ${effects[problem.of]}`,
+        ...silenceAdvice({ lab, node, daemon, quote: (patterns) => find(node, daemon.log, patterns) }, problem.is),
+      };
+    }
+  }
+}
+
+function setting(lab: string, { node, settings }: ChassisFacts, key: string, right: string, why: string): Advice {
+  const command = shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${right}`]);
+  return advise(lab, `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${why}. Set it`, {
+    do: 'type',
+    node,
+    command,
+  });
+}
+
+/** Null unless the node lacks the settings of its tunnels, or they end at another address than the one on their network. */
+export function encapAdvice({ lab, chassis }: ChassisContext, node: string): Advice | null {
+  const one = chassis.find((each) => each.node === node);
+  if (one?.settings == null || one.underlay === null) return null;
+  if (one.settings.get('ovn-encap-ip')?.split(',').includes(one.underlay) !== true)
+    return setting(lab, one, 'ovn-encap-ip', one.underlay, `its address on ${lab}-underlay is ${one.underlay}`);
+  return one.settings.get('ovn-encap-type')?.includes('geneve') === true
+    ? null
+    : setting(lab, one, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
+}
+
+/** The old row keeps the tunnel's address, so a chassis cannot register under a new name. */
+function nameAdvice(lab: string, one: ChassisFacts): Advice | null {
+  return one.listedAs === null
+    ? null
+    : setting(lab, one, 'system-id', one.listedAs, `OVN SB lists it as ${one.listedAs}`);
+}
+
+/** Null unless a chassis that works has addresses of the Southbound that this one lacks. */
+function remoteAdvice({ lab, chassis }: ChassisContext, one: ChassisFacts): Advice | null {
+  const right = chassis.find(({ fault, registered }) => fault === null && registered)?.settings?.get('ovn-remote');
+  const own = one.settings?.get('ovn-remote')?.split(',') ?? [];
+  if (right === undefined || one.settings === null || right.split(',').every((remote) => own.includes(remote)))
+    return null;
+  return setting(lab, one, 'ovn-remote', `"${right}"`, 'the chassis that work have other addresses');
+}

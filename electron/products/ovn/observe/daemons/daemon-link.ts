@@ -1,0 +1,118 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
+import { nodeTimers } from '../../../../lib/node-timers.ts';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { readFile } from '../../../../nodes/read-file.ts';
+
+/** A daemon of OVN or Open vSwitch in a node. */
+export interface Daemon {
+  /** The name of its program, e.g. `ovn-northd`. */
+  readonly program: string;
+  /** The folder with its pid file and its unixctl socket. */
+  readonly run: string;
+  /** The runit service that starts it. Missing if there is none. */
+  readonly service?: string;
+}
+
+/**
+ * Why a daemon gives no answer. `stopped`: it does not run, and nothing tries to start it. `failing`: it does not run, although runit starts
+ * it. `frozen`: by SIGSTOP. `silent`: it runs, and may be busy.
+ */
+export type Silence = 'stopped' | 'failing' | 'frozen' | 'silent';
+
+/** Milliseconds for an answer. */
+const limit = 3000;
+
+/** The unixctl socket of a daemon, found by its pid as `ovn-appctl` does. It stays open while the process lives. */
+export class DaemonLink {
+  /** The words of its command line. Empty until it was found. */
+  words: readonly string[] = [];
+  /** It has responded, or somebody has stopped its service. Otherwise its first start may be still to come. */
+  hasRun = false;
+  #session: JsonRpcSession | null = null;
+  #closed = false;
+
+  /** @param onEnd called when a process that was connected ends */
+  constructor(
+    private readonly sockets: NodeSockets,
+    private readonly daemon: Daemon,
+    private readonly onEnd: () => void = () => {},
+  ) {}
+
+  /** @returns the trimmed answer to each command, or why there is none */
+  async ask(...commands: readonly string[]): Promise<readonly string[] | Silence> {
+    try {
+      const session = this.#session?.closed === false ? this.#session : await this.#connect();
+      if (typeof session === 'string') return session;
+      const answers = await Promise.all(commands.map((command) => session.call(command, [], this.#limit)));
+      this.hasRun = true;
+      return answers.map((answer) => (typeof answer === 'string' ? answer.trim() : ''));
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      this.#drop();
+      return this.whySilent();
+    }
+  }
+
+  /** Looks at the process only, for a daemon that has not answered. */
+  async whySilent(): Promise<Silence> {
+    try {
+      const found = await this.#find();
+      return typeof found === 'string' ? found : 'silent';
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      return 'silent';
+    }
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#drop();
+  }
+
+  get #limit(): number {
+    return limit * this.sockets.timeoutFactor;
+  }
+
+  #drop(): void {
+    const session = this.#session;
+    this.#session = null;
+    session?.close();
+  }
+
+  async #connect(): Promise<JsonRpcSession | Silence> {
+    const { program, run } = this.daemon;
+    const pid = await this.#find();
+    if (typeof pid === 'string') return pid;
+    this.words = (await this.#read(`/proc/${pid}/cmdline`)).split('\0');
+    if (this.#closed) return 'silent';
+    const session = new JsonRpcSession(program, this.sockets.open(`${run}/${program}.${pid}.ctl`), nodeTimers);
+    this.#session = session;
+    session.onClose(() => {
+      if (this.#session === session) this.onEnd();
+    });
+    return session;
+  }
+
+  /** Another process may have the pid by now, so the name is compared too (proc(5): `PID (NAME) STATE`, with 15 bytes of the name). */
+  async #find(): Promise<number | Silence> {
+    const { program, run, service } = this.daemon;
+    const pid = /^\d+$/m.exec(await this.#read(`${run}/${program}.pid`))?.[0];
+    const start = `${pid} (${program.slice(0, 15)}) `;
+    const stat = pid === undefined ? '' : await this.#read(`/proc/${pid}/stat`);
+    const state = stat.startsWith(start) ? stat.charAt(start.length) : 'X';
+    if (state === 'T') return 'frozen';
+    if (state !== 'X' && state !== 'Z') return Number(pid);
+    if (service === undefined) return 'stopped';
+    // Byte 17 is the state that runit wants, `u` or `d`.
+    const wanted = (await this.#read(`/etc/service/${service}/supervise/status`)).charAt(17);
+    if (wanted === 'd' && !this.hasRun)
+      this.hasRun = (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#limit)) === null;
+    return wanted === 'u' ? 'failing' : 'stopped';
+  }
+
+  /** Empty if the file does not exist. @throws LabError 'source/silent' */
+  async #read(path: string): Promise<string> {
+    return (await readFile(this.sockets, `file:${path}`, this.#limit))?.toString('latin1') ?? '';
+  }
+}

@@ -1,0 +1,78 @@
+import type { Warning } from '../../../../../shared/model/lab.ts';
+import { listed } from '../../../../../shared/text/sentences.ts';
+import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { explain, unknownCause } from '../../../../recipes/causes.ts';
+import { commitLines, connectionLines, silenceAdvice } from '../daemons/daemon-advice.ts';
+import type { Daemon } from '../daemons/daemon-link.ts';
+import type { FindQuote } from '../daemons/log-quotes.ts';
+import type { FaultyNorthd, NorthdJudgement } from './judge.ts';
+
+/** How a recipe runs ovn-northd. */
+export interface NorthdSetup {
+  /** The folder with its pid file. */
+  readonly run: string;
+  /** Path of its log. */
+  readonly log: string;
+  /** `runit`: on every node with a server. Otherwise only beside the active Northbound, where the user or the cluster manager starts it. */
+  readonly startedBy: 'runit' | 'user' | 'manager';
+}
+
+export const northdDaemon = ({ run, startedBy }: NorthdSetup): Daemon => ({
+  program: 'ovn-northd',
+  run,
+  ...(startedBy === 'runit' ? { service: 'ovn-northd' } : {}),
+});
+
+export interface NorthdContext {
+  /** Name of the lab, for commands. */
+  readonly lab: string;
+  readonly setup: NorthdSetup;
+  readonly find: FindQuote;
+}
+
+const effect = 'Changes in OVN NB do not reach OVN SB.';
+
+/** One warning for each node on which ovn-northd does not work, and one if no standby takes over. */
+export function northdWarnings({ part, faulty, waiting }: NorthdJudgement, context: NorthdContext): readonly Warning[] {
+  const isDown = part.nodes.length === 0 && part.asking !== true;
+  const isAbsent = isDown && faulty.every(({ fault }) => fault.is === 'stopped');
+  const own = faulty.map((one): Warning => {
+    const { node, fault, words } = one;
+    const detail = fault.is === 'stuck' ? `: ${fault.backlog.words}.` : isDown ? `. ${effect}` : '.';
+    return {
+      code: isAbsent ? 'northd/absent' : 'northd/not-working',
+      message: `ovn-northd on ${node} ${words}${detail}`,
+      ...adviceOf(one, context),
+      node,
+      database: 'nb',
+    };
+  });
+  if (waiting.length === 0) return own;
+  const message = `No ovn-northd is active: on ${listed(waiting)} it waits for the lock in OVN SB, which another client holds. ${effect}`;
+  const holder = faulty.find(({ fault }) => fault.is === 'frozen' || fault.is === 'silent');
+  const fix = holder === undefined ? unknownCause : `ovn-northd on ${holder.node} may still hold it.`;
+  return [...own, { code: 'northd/none-active', message, fix, database: 'nb' }];
+}
+
+function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find }: NorthdContext): Advice {
+  const quote = (patterns: readonly RegExp[]) => find(node, setup.log, patterns);
+  const isByUser = setup.startedBy === 'user';
+  switch (fault.is) {
+    case 'paused':
+      return advise(lab, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-northd resume' });
+    case 'misdirected':
+      return isByUser
+        ? advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'))
+        : { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
+    case 'disconnected':
+      return explain(quote(connectionLines), []);
+    case 'stuck':
+      return explain(quote(commitLines), []);
+    case 'stopped':
+    case 'failing':
+    case 'frozen':
+    case 'silent':
+      if (fault.is === 'stopped' && isByUser) return advise(lab, '', actionRemedy('start-northd'));
+      return silenceAdvice({ lab, node, daemon: northdDaemon(setup), quote }, fault.is);
+  }
+}

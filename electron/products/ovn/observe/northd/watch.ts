@@ -1,0 +1,112 @@
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Warning } from '../../../../../shared/model/lab.ts';
+import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import type { FoundNode } from '../../../../engines/engine.ts';
+import { addressOn, detachedAddresses } from '../../../../nodes/addresses.ts';
+import type { NodeSources } from '../../../../observe/node-sources.ts';
+import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
+import { FaultDelays } from '../daemons/delays.ts';
+import type { FindQuote } from '../daemons/log-quotes.ts';
+import type { OvnSources } from '../sources.ts';
+import type { Backlog } from './backlog.ts';
+import { judgeNorthd, type NorthdFacts } from './judge.ts';
+import { serversAt } from './remotes.ts';
+import { NorthdSource } from './source.ts';
+import { northdDaemon, northdWarnings } from './warnings.ts';
+
+export interface NorthdResult {
+  /** The Northbound has its `parts`. */
+  readonly databases: readonly DatabaseView[];
+  readonly warnings: readonly Warning[];
+}
+
+/** The ovn-northd of all nodes: only it passes changes from the Northbound to the Southbound. */
+export class NorthdWatch implements Part {
+  readonly #sources: NodeSources<NorthdSource>;
+  readonly #delays: FaultDelays;
+  #hasWorked = false;
+  #leaders = '';
+
+  constructor(
+    private readonly lab: ObservedLab,
+    private readonly ovn: OvnSources,
+  ) {
+    this.#sources = lab.sources(
+      (options) => new NorthdSource(options, northdDaemon(ovn.northd)),
+      ({ node }) => ovn.isClient?.(node) !== true,
+    );
+    this.#delays = new FaultDelays(lab.now(), lab.changed);
+  }
+
+  get waiting(): boolean {
+    return this.#delays.waiting;
+  }
+
+  /** Whether it has a process on this node. */
+  runs(node: string): boolean {
+    return this.#sources.of(node)?.runs === true;
+  }
+
+  look(databases: readonly DatabaseView[], backlog: Backlog | null, find: FindQuote): NorthdResult {
+    const [nb, sb] = ['nb', 'sb'].map((id) => databases.find((one) => one.id === id));
+    if (nb === undefined || sb === undefined) return { databases, warnings: [] };
+    this.#followLeaders(nb, sb);
+    const instances = this.#instances(nb);
+    const picture = { instances, databases: { nb, sb }, backlog };
+    const judged = this.#delays.round(this.lab.now(), (isDue) => judgeNorthd(picture, isDue));
+    // Without a server that takes writes it is not known where it should run.
+    if (!instances.some(({ isMeant }) => isMeant)) return { databases, warnings: [] };
+    const { part, predictions } = judged;
+    this.#hasWorked ||= part.nodes.length > 0;
+    const { northd: setup } = this.ovn;
+    // A manager starts it wherever it promotes a copy.
+    const nodes = setup.startedBy === 'manager' && part.nodes.length > 0 ? quorumOf(nb).members : part.nodes;
+    const withPart: DatabaseView = {
+      ...nb,
+      parts: [{ ...part, nodes, ...(this.#hasWorked ? {} : { initial: true }) }],
+      ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
+    };
+    const isNew = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
+    return {
+      databases: databases.map((one) => (one === nb ? withPart : one)),
+      warnings: northdWarnings(judged, { lab: this.lab.request.name, setup, find }).map((warning) =>
+        isNew(warning) ? { ...warning, unfinished: true } : warning,
+      ),
+    };
+  }
+
+  close(): void {
+    this.#delays.close();
+  }
+
+  #followLeaders(...databases: readonly DatabaseView[]): void {
+    const leaders = databases.map((one) => quorumOf(one).leader).join();
+    if (leaders !== this.#leaders) for (const source of this.#sources.all) source.news();
+    this.#leaders = leaders;
+  }
+
+  #instances(nb: DatabaseView): readonly NorthdFacts[] {
+    const { nodes } = this.lab;
+    const { leader, members } = quorumOf(nb);
+    const isEverywhere = this.ovn.northd.startedBy === 'runit';
+    return nodes.all.flatMap((found): readonly NorthdFacts[] => {
+      const { node, since, timeoutFactor = 1 } = found;
+      const source = this.#sources.of(node);
+      if (source === undefined || found.state !== 'running' || this.#isCut(found)) return [];
+      const { state, hasRun } = source;
+      const reach = (id: 'nb' | 'sb') => {
+        const database = this.ovn.databases.find((one) => one.id === id);
+        if (database === undefined || state === null || typeof state === 'string') return null;
+        const hasSharedAddress = this.ovn.clients === undefined;
+        return serversAt(state.remotes[id], { node, database, nodeAt: (host) => nodes.at(host), hasSharedAddress });
+      };
+      const isMeant = isEverywhere ? members.includes(node) : node === leader;
+      return [{ node, since, timeoutFactor, state, hasRun, isMeant, reaches: { nb: reach('nb'), sb: reach('sb') } }];
+    });
+  }
+
+  /** It does not need the network of the tunnels. */
+  #isCut(node: FoundNode): boolean {
+    return detachedAddresses(node).includes(addressOn(node, 'mgmt') ?? '');
+  }
+}

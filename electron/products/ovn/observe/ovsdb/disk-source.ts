@@ -1,0 +1,37 @@
+import { freeBytes } from '../../../../nodes/free-space.ts';
+import type { SourceOptions } from '../../../../observe/observed-lab.ts';
+import { PolledSource } from '../../../../observe/polled-source.ts';
+
+/** Milliseconds between two checks. */
+const pace = 5000;
+
+/** Whether there is room for the files of a node's databases. Each can be a link to another file system. */
+export class DiskSource extends PolledSource {
+  #full: readonly string[] = [];
+
+  constructor(
+    private readonly options: SourceOptions,
+    private readonly files: readonly string[],
+  ) {
+    super(options.now);
+    void this.poll();
+  }
+
+  /** Whether no block is free, so that the file can only fill its last one. */
+  isFull(file: string): boolean {
+    return this.open && this.#full.includes(file);
+  }
+
+  protected async ask(): Promise<void> {
+    const free = await Promise.all(this.files.map((file) => freeBytes(this.options.sockets, file)));
+    this.#full = this.files.filter((_, at) => free[at] === 0);
+  }
+
+  protected asked(): void {
+    if (this.isNews(this.#full)) this.options.onChange();
+  }
+
+  protected pause(): number {
+    return pace;
+  }
+}
