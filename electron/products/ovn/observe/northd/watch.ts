@@ -57,7 +57,7 @@ export class NorthdWatch implements Part {
     // Without a server that takes writes it is not known where it should run.
     if (!instances.some(({ isMeant }) => isMeant)) return { databases, warnings: [] };
     const { part, predictions } = judged;
-    this.#hasWorked ||= part.nodes.length > 0;
+    this.#hasWorked ||= instances.some(({ hasRun }) => hasRun);
     const { northd: setup } = this.ovn;
     // A manager starts it wherever it promotes a copy.
     const nodes = setup.startedBy === 'manager' && part.nodes.length > 0 ? quorumOf(nb).members : part.nodes;

@@ -44,7 +44,7 @@ describe('the warnings of active-backup', () => {
     const split = activeBackup(['active', 'active']);
     let found: RowDifference | null = null;
     const lasting = new Lasting();
-    const warnings = make({ view: () => split, difference: () => found }, null, lasting);
+    const warnings = make({ view: () => split, difference: () => found }, lasting);
     const at = (now: number) => [warnings(now)[0]?.message, lasting.waiting];
     const message = 'OVN NB is split: node-1 and node-2 are active, and both accept writes.';
     expect(at(0)).toEqual([undefined, true]);
