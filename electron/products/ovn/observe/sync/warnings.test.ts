@@ -90,7 +90,7 @@ describe('the warnings of active-backup', () => {
     });
     const [managed] = warned({ ...wrong, promotedBy: 'Pacemaker' });
     expect(managed).toMatchObject({ code: 'replica/not-in-sync', node: 'node-2' });
-    expect(managed?.fix).toBeUndefined();
+    expect(managed?.fix).toBe('The cause is not known.');
   });
 
   test('a database without an active copy', () => {

@@ -1,0 +1,31 @@
+import { Readable } from 'node:stream';
+import { expect, test } from 'vitest';
+import { LabError } from '../../../../../shared/errors.ts';
+import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { DaemonLink } from './daemon-link.ts';
+
+const pid = { '/run/ovn-northd.pid': '412\n' };
+const process = (name: string, state: string) => ({ ...pid, '/proc/412/stat': `412 (${name}) ${state} 1 412\n` });
+const wanted = (state: string) => ({ '/etc/service/northd/supervise/status': `${'\0'.repeat(17)}${state}\0\0` });
+
+test.each([
+  ['runs', process('ovn-northd', 'S'), 'silent', false],
+  ['got SIGSTOP', process('ovn-northd', 'T'), 'frozen', false],
+  ['was never started', { ...wanted('d'), '/etc/service/northd/down': '' }, 'stopped', false],
+  ['was stopped with sv', wanted('d'), 'stopped', true],
+  ['is started again and again', { ...pid, ...wanted('u') }, 'failing', false],
+  ['left its pid to another', process('sleep', 'T'), 'stopped', false],
+  ['ended and was not waited for', process('ovn-northd', 'Z'), 'stopped', false],
+  ['is on a node that does not respond', { '/run/ovn-northd.pid': null }, 'silent', false],
+])('a daemon that %s', async (_, files: Readonly<Record<string, string | null>>, silence, hasRun) => {
+  const stream = (path: string) => {
+    const text = files[path.replace(/^file:/, '')];
+    const failed = new LabError('source/silent', text === null ? 'the relay ended' : 'No such file or directory');
+    return text === undefined || text === null
+      ? new Readable({ read: (): void => void 0 }).destroy(failed)
+      : Readable.from([text]);
+  };
+  const sockets = { stream, timeoutFactor: 1 } as unknown as NodeSockets;
+  const link = new DaemonLink(sockets, { program: 'ovn-northd', run: '/run', service: 'northd' });
+  expect([await link.whySilent(), link.hasRun]).toEqual([silence, hasRun]);
+});

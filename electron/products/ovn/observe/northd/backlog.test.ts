@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { Tables, type Row } from '../../../../../shared/ovsdb/rows.ts';
+import { backlogOf, laggingChassis } from './backlog.ts';
+
+type Contents = Readonly<Record<string, Readonly<Record<string, Row>>>>;
+
+function tablesOf(contents: Contents): Tables {
+  const tables = new Tables();
+  for (const [name, rows] of Object.entries(contents))
+    for (const [uuid, initial] of Object.entries(rows)) tables.apply({ [name]: { [uuid]: { initial } } });
+  return tables;
+}
+
+const northbound = {
+  NB_Global: { g: { nb_cfg: 2, sb_cfg: 2 } },
+  Logical_Switch: { s: { name: 'ls0', ports: ['uuid', 'p'] } },
+  Logical_Switch_Port: { p: { name: 'vm1' } },
+};
+const southbound = {
+  Datapath_Binding: {
+    d: {
+      external_ids: [
+        'map',
+        [
+          ['logical-switch', 's'],
+          ['name', 'ls0'],
+        ],
+      ],
+    },
+    r: { external_ids: ['map', [['logical-router', 'r']]] },
+  },
+  Port_Binding: { b: { logical_port: 'vm1' } },
+};
+
+test.each<[Contents, Contents, string | undefined]>([
+  [{}, {}, undefined],
+  [{ NB_Global: { g: { nb_cfg: 1 } } }, {}, 'nb_cfg is 1, but sb_cfg is still 0'],
+  [{}, { Datapath_Binding: {} }, 'the switch ls0 is missing there'],
+  [{ Logical_Switch: {} }, {}, 'the deleted switch ls0 is still there'],
+  [{}, { Port_Binding: {} }, 'the port vm1 is missing there'],
+  [{ Logical_Switch_Port: { p: { name: 'up', type: 'router' } } }, {}, undefined],
+])('what northd has not passed on, with %j and %j', (nb, sb, words) => {
+  expect(backlogOf(tablesOf({ ...northbound, ...nb }), tablesOf({ ...southbound, ...sb }))?.words).toBe(words);
+});
+
+test('a chassis lags until it has confirmed the last nb_cfg', () => {
+  const Chassis_Private = { a: { name: 'node-1', nb_cfg: 3 }, b: { name: 'node-2' } };
+  expect([...laggingChassis(tablesOf({ SB_Global: { g: { nb_cfg: 3 } }, Chassis_Private }))]).toEqual([
+    ['node-2', { has: 0, of: 3 }],
+  ]);
+});

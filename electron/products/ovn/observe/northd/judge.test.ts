@@ -1,0 +1,95 @@
+import { expect, test } from 'vitest';
+import { cluster } from '../../../../../test/fakes/shared/replicas.ts';
+import { FaultDelays } from '../daemons/delays.ts';
+import { judgeNorthd, type NorthdFacts, type NorthdPicture } from './judge.ts';
+import type { NorthdStatus } from './source.ts';
+import { northdWarnings } from './warnings.ts';
+
+const openedAt = 1_000_000;
+const running = (role: NorthdStatus['role'], sb = true): Partial<NorthdFacts> => ({
+  state: { role, connected: { nb: true, sb }, remotes: { nb: [], sb: [] } },
+});
+const [active, standby, paused] = [running('active'), running('standby'), running('paused')];
+const stopped = { state: 'stopped' } as const;
+const all = ['node-1', 'node-2', 'node-3'];
+const quote = { node: 'node-1', text: 'the line' };
+
+/** The result for a watched lab that has been like this for some seconds. */
+function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Partial<NorthdPicture> = {}) {
+  const usual = { since: 0, timeoutFactor: 1, state: null, hasRun: true, isMeant: true, reaches: { nb: all, sb: all } };
+  const instances = each.map((one, at) => ({ ...usual, node: `node-${at + 1}`, ...one }));
+  const nb = cluster(['up', 'up', 'up']);
+  const picture = { instances, databases: { nb, sb: { ...nb, short: 'OVN SB' } }, backlog: null, ...more };
+  const delays = new FaultDelays(openedAt);
+  const at = (second: number) => delays.round(openedAt + second * 1000, (isDue) => judgeNorthd(picture, isDue));
+  for (let second = 60; second < 60 + seconds; second++) at(second);
+  const judged = at(60 + seconds);
+  const setup = { run: '/run', log: '', startedBy: 'runit' } as const;
+  return { ...judged, warnings: northdWarnings(judged, { lab: 'a', setup, find: () => quote }) };
+}
+
+test('standbys count, because they take over', () => {
+  expect(after(60, [active, standby, standby])).toMatchObject({ part: { nodes: all }, predictions: [], warnings: [] });
+});
+
+test('one that is paused, frozen or stopped does not count, and has a repair', () => {
+  const { part, warnings } = after(2, [paused, { state: 'frozen' }, stopped]);
+  expect(part).toEqual({
+    name: 'northd',
+    nodes: [],
+    why: 'ovn-northd on node-1 is paused; ovn-northd on node-2 is frozen; ovn-northd on node-3 is not running',
+  });
+  expect(warnings.map(({ remedies }) => remedies)).toMatchObject([
+    [{ command: 'ovn-appctl -t ovn-northd resume' }],
+    [{ command: 'pkill -CONT -F /run/ovn-northd.pid' }],
+    [{ command: 'sv up ovn-northd' }],
+  ]);
+  expect(after(2, [stopped, stopped]).warnings.map(({ code }) => code)).toEqual(['northd/absent', 'northd/absent']);
+});
+
+test('one that is about to start is neither promised nor reported', () => {
+  const young = { ...stopped, hasRun: false, since: openedAt + 59_000 };
+  expect(after(5, [active, young, young])).toMatchObject({ part: { nodes: ['node-1'], asking: true }, warnings: [] });
+  expect(after(5, [active, standby, young]).part).toEqual({ name: 'northd', nodes: ['node-1', 'node-2'] });
+});
+
+test('a node on which the recipe runs none needs none', () => {
+  expect(after(60, [active, { ...stopped, isMeant: false }]).warnings).toEqual([]);
+});
+
+test('a lost connection only counts if it lasts, and while the databases work', () => {
+  const lost = [active, standby, running('standby', false)];
+  expect(after(10, lost)).toMatchObject({ part: { nodes: all }, warnings: [] });
+  expect(after(25, lost).warnings).toMatchObject([{ node: 'node-3', fix: 'The cause is not known.', quote }]);
+  const down = cluster(['up', 'silent', 'silent'], false);
+  expect(after(60, lost, { databases: { nb: down, sb: down } }).warnings).toEqual([]);
+});
+
+test('standbys do not count if none of them gets the lock', () => {
+  const held = [{ state: 'frozen' } as const, standby, standby];
+  expect(after(10, held).part.nodes).toEqual(['node-2', 'node-3']);
+  const { part, warnings } = after(15, held);
+  expect([part.nodes, warnings.at(-1)?.code]).toEqual([[], 'northd/none-active']);
+});
+
+test('an active one that passes nothing on keeps the others from working', () => {
+  const backlog = { key: 'a', words: 'the switch a is missing there' };
+  expect(after(5, [active, standby, standby], { backlog }).warnings).toEqual([]);
+  expect(after(15, [active, standby, standby], { backlog })).toMatchObject({
+    part: { nodes: [] },
+    warnings: [{ message: `ovn-northd on node-1 is active, but does not update OVN SB: ${backlog.words}.`, quote }],
+  });
+});
+
+test('one that is active in another database does not count', () => {
+  const elsewhere = { ...active, reaches: { nb: all, sb: [] } };
+  expect(after(2, [active, standby, elsewhere]).part.nodes).toEqual(['node-1', 'node-2']);
+});
+
+test('the only server that every northd knows cannot be lost', () => {
+  const reaches = { nb: ['node-1'], sb: all };
+  const each = [active, standby, standby].map((one) => ({ ...one, reaches }));
+  expect(after(0, each).predictions).toEqual([
+    { without: ['node-1'], fails: 'ovn-northd only has the address of node-1' },
+  ]);
+});
