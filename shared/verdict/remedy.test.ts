@@ -13,6 +13,10 @@ test.each<[string, Remedy]>([
     'quorate do a rejoin node-1 --set how=copy --set force=true',
     { do: 'flow', flow: 'rejoin', node: 'node-1', settings: { how: 'copy', force: 'true' } },
   ],
+  [
+    `quorate exec a node-1 -- sh -c 'rm '\\''a b'\\'' && sv up $(cat name)'`,
+    { do: 'type', node: 'node-1', command: "rm 'a b' && sv up $(cat name)" },
+  ],
   ['quorate exec a node-1 -- sv up chassis', { do: 'type', node: 'node-1', command: 'sv up chassis' }],
   ['quorate finish a', { do: 'finish' }],
   ['quorate finish a --from 2', { do: 'finish', from: 2 }],

@@ -1,6 +1,7 @@
 import { assertNever } from '../errors.ts';
 import type { Quote } from '../model/quote.ts';
 import type { Setting } from '../model/request.ts';
+import { shellLine } from '../text/shell-line.ts';
 
 const nodeRemedies = ['start', 'resume', 'restore', 'restart', 'kill'] as const;
 
@@ -57,6 +58,16 @@ export const actionRemedy = (flow: string, node?: string): Remedy => ({
 /** On the command line, `restore` could be taken for that of a snapshot. */
 const verbOf = (action: (typeof nodeRemedies)[number]) => (action === 'restore' ? 'reconnect' : action);
 
+/** `exec` starts no shell, so the user's own would run what comes after `&&`, and expand `$(…)` and `*` on the wrong machine. */
+const onNode = (command: string): string =>
+  /[|&;<>$(){}*?~\n]|^\w+=/.test(command) ? shellLine(['sh', '-c', command]) : command;
+
+/** The inverse of {@link onNode}. */
+const typedOnNode = (words: string): string => {
+  const inner = /^sh -c '(.*)'$/s.exec(words)?.[1]?.replaceAll(`'\\''`, "'");
+  return inner !== undefined && onNode(inner) === words ? inner : words;
+};
+
 /** The command line for a remedy, e.g. `quorate do pg rejoin node-1 --set how=copy`. */
 export function commandOf(lab: string, remedy: Remedy): string {
   switch (remedy.do) {
@@ -71,7 +82,9 @@ export function commandOf(lab: string, remedy: Remedy): string {
       return ['quorate do', lab, remedy.flow, ...(remedy.node === undefined ? [] : [remedy.node]), ...sets].join(' ');
     }
     case 'type':
-      return remedy.node === undefined ? remedy.command : `quorate exec ${lab} ${remedy.node} -- ${remedy.command}`;
+      return remedy.node === undefined
+        ? remedy.command
+        : `quorate exec ${lab} ${remedy.node} -- ${onNode(remedy.command)}`;
     case 'finish':
       return `quorate finish ${lab}${remedy.from === undefined ? '' : ` --from ${remedy.from}`}`;
     case 'add-member':
@@ -99,8 +112,8 @@ export function readRemedy(command: string): { readonly lab: string; readonly re
 
 function remedyOf(verb: string, words: readonly string[]): Remedy | null {
   const [first = '', second] = words;
-  const onNode = nodeRemedies.find((one) => verbOf(one) === verb);
-  if (onNode !== undefined) return { do: onNode, nodes: [first] };
+  const action = nodeRemedies.find((one) => verbOf(one) === verb);
+  if (action !== undefined) return { do: action, nodes: [first] };
   switch (verb) {
     case 'do': {
       const sets = words.filter((_, at) => words[at - 1] === '--set').map((set) => set.split(/=(.*)/s, 2));
@@ -112,7 +125,7 @@ function remedyOf(verb: string, words: readonly string[]): Remedy | null {
       };
     }
     case 'exec':
-      return { do: 'type', node: first, command: words.slice(2).join(' ') };
+      return { do: 'type', node: first, command: typedOnNode(words.slice(2).join(' ')) };
     case 'finish':
       return { do: 'finish', ...(second === undefined ? {} : { from: Number(second) }) };
     case 'member add':
