@@ -11,6 +11,7 @@ import type { Observations, Observer } from '../observe/observer.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { FormerMembers } from './former-members.ts';
 import type { Recorder } from './recorder.ts';
+import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../engines/subnets.ts';
 import { UsagePoll } from './usage-poll.ts';
 
@@ -59,6 +60,7 @@ export class LabWatch {
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
+  readonly #quotes = new SteadyQuotes();
   #timer: NodeJS.Timeout | null = null;
   #closeTimer: NodeJS.Timeout | null = null;
   /** The earliest time for the next view. */
@@ -171,7 +173,8 @@ export class LabWatch {
   #observations(): Observations | null {
     const observations = this.#observer?.current() ?? null;
     if (observations === null) return null;
-    return { ...observations, databases: this.#firstWrites.mark(observations.databases, this.#runId !== null) };
+    const { databases, warnings } = this.#quotes.of(observations, this.parts.now());
+    return { ...observations, warnings, databases: this.#firstWrites.mark(databases, this.#runId !== null) };
   }
 
   #all(): readonly FoundNode[] {

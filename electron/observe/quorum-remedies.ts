@@ -19,8 +19,12 @@ export function disagreement(database: DatabaseView, lasts: Lasts): readonly War
 export function impairments({ id, replicas }: DatabaseView): readonly Warning[] {
   return replicas.flatMap(({ node, impaired }) => {
     if (impaired === undefined) return [];
-    const { cause, message, fix, remedies } = impaired;
-    const advice = { ...(fix === undefined ? {} : { fix }), ...(remedies === undefined ? {} : { remedies }) };
+    const { cause, message, fix, remedies, quote } = impaired;
+    const advice = {
+      ...(fix === undefined ? {} : { fix }),
+      ...(remedies === undefined ? {} : { remedies }),
+      ...(quote === undefined ? {} : { quote }),
+    };
     return [{ code: `replica/${cause}`, message: `${message}.`, ...advice, node, database: id }];
   });
 }

@@ -4,6 +4,7 @@ import type { Shell } from '../lib/shell.svelte.ts';
 import { BreakList } from './breaking/break-list.svelte.ts';
 import { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import { DockState } from './dock/dock-state.svelte.ts';
+import { LogsState } from './dock/logs-state.svelte.ts';
 import { TerminalOptions } from './dock/terminal-options.svelte.ts';
 import { DrillTasks } from './drill/drill-tasks.svelte.ts';
 import { FirstState } from './first/first-state.svelte.ts';
@@ -33,8 +34,10 @@ export class LabParts {
   readonly walkthrough: WalkthroughState;
   readonly recording: RecordingState;
   readonly keys: LabKeys;
-  /** The node whose logs the dock shows; null for the first. */
-  logsOf = $state<string | null>(null);
+  readonly logs = new LogsState(() => {
+    this.lab.resize({ dockShown: true });
+    this.dock.show('logs');
+  });
 
   /** @param step goes to the previous or next event in the recorder */
   constructor(
@@ -90,8 +93,6 @@ export class LabParts {
   }
 
   openLogs(node: string): void {
-    this.logsOf = node;
-    this.lab.resize({ dockShown: true });
-    this.dock.show('logs');
+    this.logs.open(node);
   }
 }

@@ -22,6 +22,7 @@
   import LabLayout, { type LeftPlace } from './lab-layout.svelte';
   import { LabParts } from './lab-parts.svelte.ts';
   import { LabState, setLab } from './lab-state.svelte.ts';
+  import { setLogs } from './dock/logs-state.svelte.ts';
   import { setNetwork } from './network/network-state.svelte.ts';
   import Recorder from './recorder/recorder.svelte';
   import Side from './side/side.svelte';
@@ -52,6 +53,7 @@
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
   setNetwork(parts.network);
+  setLogs(parts.logs);
 
   const menu = $derived(menus.open);
   /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
@@ -134,7 +136,7 @@
   <Stage onOpenShell={parts.openShell} onMenu={(node, at) => menus.openNode(node, at)} />
 {/snippet}
 {#snippet recorderPlace()}<Recorder bind:this={recorder} drill={drills.drill} />{/snippet}
-{#snippet dockPlace()}<Dock {dock} bind:logsOf={parts.logsOf} />{/snippet}
+{#snippet dockPlace()}<Dock {dock} />{/snippet}
 {#snippet side()}
   {#if drills.drill !== null && !lab.hasSelection}
     <DrillPanel drill={drills.drill} {drills} {tasks} />

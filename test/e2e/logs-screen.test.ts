@@ -70,3 +70,39 @@ test('fits in half of a narrow dock', async ({ page }) => {
   await page.getByRole('button', { name: 'Split' }).click();
   await expect(page.getByText('elected leader')).toBeInViewport();
 });
+
+test('a warning quotes its error, and leads to that line even if it is old and filtered out', async ({ page }) => {
+  const { door, lines } = await openLogs(page);
+  const at = Date.now() - 3_600_000;
+  const log = { node: 'node-2', file: 'ovn-ovsdb-server-nb' } as const;
+  const text = '00412|raft|ERR|<b>write</b> to `ovnnb_db.db` failed: No space left on device';
+  const around = Array.from({ length: 900 }, (_, index) => ({ ...log, at: at - 400 + index, text: `line ${index}` }));
+  door.longLog = logBatch(around.toSpliced(401, 0, { ...log, at, text }), { first: true });
+  const quote = { node: log.node, text, log: { file: log.file, at } };
+  const warning = { code: 'replica/cannot-write', message: 'node-2 cannot write to OVN NB.', database: 'nb' } as const;
+  const view = labView(healthy);
+  const clientCheck = { from: 'node-2', address: 'ssl:172.28.31.11:6641', works: true };
+  const show = (shown: typeof quote) =>
+    door.push({
+      ...view,
+      databases: view.databases.map((database) => ({ ...database, clientCheck })),
+      warnings: [{ ...warning, fix: 'The cause is not known.', quote: shown }],
+    });
+  show(quote);
+  await page.getByRole('searchbox', { name: 'Filter' }).fill('elected');
+  await page.locator('[data-region="strip"]').getByRole('button', { name: /OVN N/ }).click();
+  await expect(page.getByText('ssl:172.28.31.11:6641')).toBeVisible();
+  await expect(page.getByRole('note').getByRole('blockquote')).toHaveText(text);
+  await page.getByRole('button', { name: 'Show in Logs' }).click();
+  const marked = lines.and(page.locator('[aria-current]'));
+  await expect(marked).toContainText(text);
+  await expect(marked).toBeInViewport();
+  door.log(logBatch([{ ...log, text: 'newest' }]));
+  await expect(marked).toBeInViewport();
+  await page.getByRole('button', { name: 'Go to the newest line' }).click();
+  await expect(page.getByText('newest', { exact: true })).toBeInViewport();
+
+  show({ ...quote, log: { file: log.file, at: 1 } });
+  await page.getByRole('button', { name: 'Show in Logs' }).click();
+  await expect(page.getByText('The quoted line is no longer in this log.')).toBeVisible();
+});

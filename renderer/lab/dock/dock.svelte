@@ -19,9 +19,8 @@
 
   interface Props {
     dock: DockState;
-    logsOf: string | null;
   }
-  let { dock, logsOf = $bindable() }: Props = $props();
+  let { dock }: Props = $props();
 
   const lab = getLab();
 
@@ -98,7 +97,7 @@
           {/if}
         {:else if place !== null && id === 'history'}<CommandHistory />
         {:else if place !== null && id === 'trace'}<TraceTab />
-        {:else if place !== null && id === 'logs'}<Logs bind:node={logsOf} />
+        {:else if place !== null && id === 'logs'}<Logs />
         {/if}
       </div>
     {/each}

@@ -1,45 +1,60 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import type { WireError } from '../../../shared/errors.ts';
-  import { filterLogs, joinLogs, type LogBatch, type LogLevel } from '../../../shared/model/logs.ts';
+  import { byTime, filterLogs, joinLogs, type LogBatch, type LogLine } from '../../../shared/model/logs.ts';
   import { clockTime } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import LogLines from './log-lines.svelte';
+  import { getLogs } from './logs-state.svelte.ts';
+  import { quotedLine } from './quoted-line.ts';
   import { dockWords } from './words.ts';
-
-  interface Props {
-    /** The node whose logs are shown. Null for all. */
-    node: string | null;
-  }
-  let { node = $bindable() }: Props = $props();
 
   const words = dockWords.log;
   const lab = getLab();
+  const chosen = getLogs();
+  const { node, file, level, text, wanted } = $derived(chosen);
   let logs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
-  let file = $state<string | null>(null);
-  let level = $state<LogLevel>('debug');
-  let text = $state('');
 
   const createdAt = $derived(lab.live?.createdAt);
   $effect(() => {
     // A walkthrough can replace the lab by one with the same name.
     void createdAt;
-    let all: LogBatch | null = null;
+    let joined: LogBatch | null = null;
     const onBatch = (batch: LogBatch) => {
-      logs = all = all === null ? batch : joinLogs(all, batch);
+      logs = joined = joined === null ? batch : joinLogs(joined, batch);
       error = null;
     };
     return lab.client.subscribe('logs', { lab: lab.name }, onBatch, (ended) => (error = ended));
   });
+
+  /** The lines of the wanted log that are older than those in `logs`. Null until they were read. */
+  let older = $state.raw<readonly LogLine[] | null>(null);
+  const isTooOld = $derived(logs !== null && wanted !== null && quotedLine(logs.lines, wanted) === null);
+  $effect(() => {
+    older = null;
+    if (!isTooOld || wanted === null) return;
+    const log = { node: wanted.node, file: wanted.log?.file ?? null };
+    const onBatch = (batch: LogBatch) => {
+      const [first] = filterLogs(logs?.lines ?? [], log);
+      older ??= filterLogs(batch.lines, log).filter(({ at }) => at < (first?.at ?? Infinity));
+      queueMicrotask(() => stop());
+    };
+    const input = { lab: lab.name, node: wanted.node, long: true };
+    const stop = untrack(() => lab.client.subscribe('logs', input, onBatch, () => (older ??= [])));
+    return stop;
+  });
+  const all = $derived(older === null ? (logs?.lines ?? []) : byTime([...older, ...(logs?.lines ?? [])]));
+  const marked = $derived(wanted === null ? null : quotedLine(all, wanted));
 
   // The lines of a node that was removed stay.
   const nodes = $derived([
     ...new Set([...(lab.live?.nodes ?? []).map(({ name }) => name), ...(logs?.lines ?? []).map((line) => line.node)]),
   ]);
   const of = $derived(node !== null && nodes.includes(node) ? node : null);
-  const until = $derived(lab.past.shown);
-  const filter = $derived({ node: of, file, level, text, until });
-  const lines = $derived(filterLogs(logs?.lines ?? [], filter));
+  const until = $derived(lab.past.shown === null ? null : Math.max(lab.past.shown, marked?.at ?? 0));
+  const filter = $derived({ node: of, file, level, text, until, wanted, marked });
+  const lines = $derived(filterLogs(all, filter));
   const notes = $derived((logs?.notes ?? []).filter((note) => note.node === of || note.failed));
   const isFiltered = $derived(of !== null || file !== null || level !== 'debug' || text.trim() !== '');
   const from = $derived(logs?.completeFrom ?? null);
@@ -47,27 +62,40 @@
 
 <div class="logs">
   <header>
-    <select aria-label={words.node} bind:value={() => of, (chosen) => (node = chosen)}>
+    <select aria-label={words.node} bind:value={() => of, (name) => (chosen.node = name)}>
       <option value={null}>{words.allNodes}</option>
       {#each nodes as name (name)}<option value={name}>{name}</option>{/each}
     </select>
-    <select aria-label={words.file} bind:value={file}>
+    <select aria-label={words.file} bind:value={chosen.file}>
       <option value={null}>{words.allFiles}</option>
       {#each logs?.files ?? [] as name (name)}<option value={name}>{name}</option>{/each}
     </select>
-    <select aria-label={words.level} bind:value={level}>
+    <select aria-label={words.level} bind:value={chosen.level}>
       {#each Object.entries(words.levels) as [value, title] (value)}<option {value}>{title}</option>{/each}
     </select>
-    <input type="search" aria-label={words.filter} placeholder={words.filter} spellcheck="false" bind:value={text} />
+    <input
+      type="search"
+      aria-label={words.filter}
+      placeholder={words.filter}
+      spellcheck="false"
+      bind:value={chosen.text}
+    />
     {#if until !== null}<span class="c-warn">{words.until(clockTime(until))}</span>{/if}
   </header>
   {#if error !== null}<p class="pad c-danger">{error.message}</p>{/if}
   {#if notes.length > 0}
-    {@const all = notes.map((note) => note.text).join(' ')}
-    <p class="pad note c-warn" role="status" title={all}>{all}</p>
+    {@const joined = notes.map((note) => note.text).join(' ')}
+    <p class="pad note c-warn" role="status" title={joined}>{joined}</p>
   {/if}
+  {#if marked === null && older !== null}<p class="pad note c-warn" role="status">{words.lineGone}</p>{/if}
   {#if lines.length > 0}
-    {#key filter}<LogLines {lines} name={words.of(of)} completeFrom={from} />{/key}
+    {#key filter}<LogLines
+        {lines}
+        {marked}
+        name={words.of(of)}
+        completeFrom={older === null ? from : null}
+        onFollow={() => (chosen.wanted = null)}
+      />{/key}
   {:else if logs === null}
     {#if error === null}<p class="pad sub">{words.loading}</p>{/if}
   {:else}

@@ -92,6 +92,8 @@ export const dockWords = {
     node: 'Node',
     allNodes: 'All nodes',
     file: 'Log',
+    lineGone: 'The quoted line is no longer in this log.',
+    later: (lines: number) => `Show later lines (${lines})`,
     allFiles: 'All logs',
     level: 'Level',
     levels: {

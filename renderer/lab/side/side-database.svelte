@@ -67,6 +67,18 @@
     ><Facts facts={[...activity, ...replication]} /></Section
   >
 {/if}
+{#if database.clientCheck !== undefined}
+  {@const { from, address, works } = database.clientCheck}
+  <Section title={words.client.title} note={words.client.note}>
+    <Facts
+      facts={[
+        { name: words.client.write, value: words.client.result(works), plain: true },
+        { name: words.client.from, value: from, plain: true },
+        { name: words.client.to, value: address },
+      ]}
+    />
+  </Section>
+{/if}
 {#if view.databases.length > 1}
   <Section title={words.all} note={String(view.databases.length)} folded
     ><Matrix databases={view.databases} unexplained /></Section

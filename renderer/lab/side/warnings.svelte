@@ -2,6 +2,7 @@
   import type { Warning } from '../../../shared/model/lab.ts';
   import Mark from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';
+  import Quote from './quote.svelte';
 
   interface Props {
     warnings: readonly Warning[];
@@ -12,10 +13,11 @@
 {#each warnings as warning, index (`${warning.code} ${warning.node ?? ''} ${warning.database ?? ''} ${String(index)}`)}
   <div class="warning" role="note">
     <Mark kind="warn" />
-    <p>
+    <div class="words">
       <b><RichText advice text={warning.message} /></b>
+      {#if warning.quote !== undefined}<Quote quote={warning.quote} />{/if}
       {#if warning.fix}<span><RichText advice text={warning.fix} /></span>{/if}
-    </p>
+    </div>
   </div>
 {/each}
 
@@ -37,7 +39,7 @@
     display: block;
     color: var(--ink-2);
   }
-  p {
+  .words {
     overflow-wrap: anywhere;
   }
 </style>

@@ -38,6 +38,8 @@ export class Door {
   readonly answers: Record<string, (input: unknown) => unknown> = {};
   /** What a page gets when it opens the command history. */
   history: LabHistory = { entries: [] };
+  /** What a page gets when it asks for more of a log. */
+  longLog: LogBatch = election();
   /** Stored results of drills. */
   #drills: readonly StoredDrill[] = [];
   #network: LogicalNetwork | null = null;
@@ -204,6 +206,7 @@ export class Door {
       this.#runsTopics.add(id);
       value([]);
     } else if (name === 'history') value(this.history);
+    else if (name === 'logs' && 'long' in input) value(this.longLog);
     else if (name === 'logs') {
       this.#logTopic = id;
       value(election());
