@@ -79,7 +79,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       },
       'file.check': async ({ content, fileName }) =>
         checkFile(readText(Buffer.from(content, 'base64'), fileName), fileName, recipes),
-      'lab.inspect': ({ lab }) => labs.inspect(lab, { timeout: inspectTimeout, warnings: true }),
+      'lab.inspect': ({ lab, usage }) => labs.inspect(lab, { timeout: inspectTimeout, warnings: true, usage }),
       'lab.past': async ({ lab, at }) => labs.past(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),
       'lab.documents': ({ lab }) => labDocuments(parts, lab),

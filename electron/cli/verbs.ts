@@ -18,6 +18,7 @@ export { shell } from './nodes/shell.ts';
 export { recipes, script } from './labs/show.ts';
 export { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './labs/snapshot.ts';
 export { validate } from './labs/validate.ts';
+export { wait } from './labs/wait.ts';
 export { importWalkthrough } from './walkthroughs/import.ts';
 export { recordWalkthrough } from './walkthroughs/record.ts';
 export { listWalkthroughs, startWalkthrough } from './walkthroughs/start.ts';

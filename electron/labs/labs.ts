@@ -11,7 +11,7 @@ import { labSummary } from './lab-list.ts';
 import { LabWatch, type Watcher } from './lab-watch.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { Recorder } from './recorder.ts';
-import { settledView, waitForView, type WaitOptions } from './view-waits.ts';
+import { settledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
 
 /** Milliseconds. While a lab is deployed, many changes come together and are sent as one. */
 const listFrame = 33;
@@ -115,7 +115,7 @@ export class Labs {
    * without them.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
-  async inspect(lab: string, options: { timeout: number; warnings?: true }): Promise<LabView> {
+  async inspect(lab: string, options: SettleOptions): Promise<LabView> {
     const { nodes } = await this.find(lab);
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     await this.#inventory.refresh(lab);

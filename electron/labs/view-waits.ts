@@ -10,15 +10,24 @@ export interface WaitOptions {
   readonly onUnmet?: (words: string) => void;
 }
 
-/** The first view in which every source has responded, or the last one within `timeout` milliseconds. @throws LabError 'input/unknown' */
-export function settledView(
-  lab: string,
-  watch: LabWatch,
-  options: { timeout: number; warnings?: true },
-): Promise<LabView> {
+export interface SettleOptions {
+  /** In milliseconds. */
+  readonly timeout: number;
+  /** Also wait for warnings that are about to come. A view at the time limit is then marked as `unsettled`. */
+  readonly warnings?: true;
+  /** False if the usage of the nodes is not needed. */
+  readonly usage?: boolean | undefined;
+}
+
+/** The first view in which every source has responded, or the last one within the time limit. @throws LabError 'input/unknown' */
+export function settledView(lab: string, watch: LabWatch, options: SettleOptions): Promise<LabView> {
   return new Promise((resolve, reject) => {
     let last: LabView | null = null;
-    const timer = setTimeout(() => finish(), options.timeout);
+    const isSettled = () => watch.settled && !(options.warnings === true && watch.awaitsWarnings);
+    const timer = setTimeout(() => {
+      if (last !== null && options.warnings === true && !isSettled()) last = { ...last, unsettled: true };
+      finish();
+    }, options.timeout);
     const finish = () => {
       clearTimeout(timer);
       undo();
@@ -28,10 +37,10 @@ export function settledView(
     // `add` may send the first view before it returns.
     let undo = () => {};
     undo = watch.add({
-      usage: true,
+      usage: options.usage ?? true,
       onView: (view) => {
         last = view;
-        if (watch.settled && !(options.warnings === true && watch.awaitsWarnings)) queueMicrotask(finish);
+        if (isSettled()) queueMicrotask(finish);
       },
       onEnd: () => {
         clearTimeout(timer);

@@ -296,6 +296,8 @@ export interface LabView {
   /** Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has none, or they are unknown. */
   readonly config?: Readonly<Record<string, string>>;
   readonly warnings: readonly Warning[];
+  /** Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green then. */
+  readonly unsettled?: true;
   /** When this view was made. */
   readonly at: Millis;
   /** Where it runs, e.g. `podman`. Only set while several engines are in use. */

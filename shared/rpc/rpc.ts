@@ -58,7 +58,8 @@ export const callSchemas = {
   'lab.deploy': requestInput,
   /** Checks a file of the user without creating anything. `content` is in Base64, because the backend finds out the encoding of the text. */
   'file.check': v.strictObject({ content: v.pipe(v.string(), v.maxLength(1_048_576)), fileName: v.string() }),
-  'lab.inspect': labName,
+  /** The lab once all checks have ended. With `usage: false`, the engine is not asked for the usage of the nodes. */
+  'lab.inspect': v.strictObject({ lab: v.string(), usage: v.optional(v.boolean()) }),
   /** The lab as it was at a moment, in milliseconds of the backend's clock. */
   'lab.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
   /** The commands that deploy a lab, or a recipe's default lab, as a POSIX shell script. */

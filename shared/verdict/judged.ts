@@ -41,4 +41,6 @@ export interface Judged {
   }[];
   readonly databases: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
+  /** See `LabView.unsettled`. */
+  readonly unsettled?: true;
 }

@@ -93,7 +93,10 @@ function notKnown(lab: Judged, unknown: readonly StripCell[]): Omit<Wording, 'gr
   if (lab.databases.length > 0 && lab.databases.every(hasNoCopies))
     return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
   const running = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
-  if (!running && lab.nodes.length > 0) return { text: 'Unknown', detail: 'No node is running', mark: 'stopped' };
+  if (!running && lab.nodes.length > 0) {
+    const mayRun = lab.nodes.some(({ state }) => state === 'unreachable');
+    return { text: 'Unknown', detail: mayRun ? 'The engine does not respond' : 'No node is running', mark: 'stopped' };
+  }
   if (unknown.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
   const silent = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
   if (silent.length === 0) {

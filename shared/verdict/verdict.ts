@@ -24,6 +24,15 @@ export function verdictOf(lab: Judged, now: Millis): Verdict {
       ? marginVerdict(lab, cells, needs)
       : { ...troubleOf(lab, cells, obstacles, unformed), expendable: [], margin: 0 };
   const verdict = { ...judged, cells, healthy: whyUnhealthy(lab, cells, obstacles) === null };
+  if (lab.unsettled === true && verdict.mark === 'ok')
+    return {
+      ...verdict,
+      text: 'Checking…',
+      detail: 'Some checks have not ended',
+      mark: 'run',
+      expendable: [],
+      margin: 0,
+    };
   if (isChanging) return { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark };
   return withState(lab, verdict);
 }

@@ -158,3 +158,16 @@ it('prints the code of a warning, to look it up', async () => {
   const warnings = [{ code: 'database/no-quorum', message: 'No quorum.', fix: 'Start node-1.' }] as const;
   expect(await printed([], { warnings })).toContain('warning: No quorum. (Start node-1.) [database/no-quorum]\n');
 });
+
+it('prints the write of a client, and the error of a warning with the command that shows it', async () => {
+  const clientCheck = { from: 'node-2', address: 'tcp:10.0.0.1:6641', works: false };
+  const quote = { node: 'node-2', text: 'FATAL: no slot', log: { file: 'postgresql', at: 1500 } };
+  const warnings = [{ code: 'replica/not-in-sync', message: 'It is behind.', fix: 'Create it.', quote }] as const;
+  const out = await printed([], { databases: [cluster(['up'], true, { clientCheck })], warnings });
+  expect(out.split('\n').slice(-5, -1)).toEqual([
+    '  A client on node-2 cannot write to tcp:10.0.0.1:6641 (tried without a commit).',
+    '',
+    'warning: It is behind. node-2 logged: "FATAL: no slot" (Create it.) [replica/not-in-sync]',
+    '  log: quorate logs a node-2 --file postgresql --since 1970-01-01T00:00:01.500Z',
+  ]);
+});

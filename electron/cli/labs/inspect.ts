@@ -15,6 +15,7 @@ import { needEngine, print, table, type Cli } from '../cli.ts';
 import { followUpLines } from './follow-ups.ts';
 import { headlineLines } from './headline.ts';
 import { inspectionOf, type Inspection } from './inspection.ts';
+import { warningLines } from './warning-lines.ts';
 
 /** Prints the state of a lab, once every source has responded or timed out. */
 export async function inspect(cli: Cli, lab: string): Promise<void> {
@@ -43,13 +44,19 @@ function viewLines(view: Inspection): string[] {
       ]),
     ]),
     ...linkLines(view),
-    ...view.databases.flatMap((database) => ['', ...databaseLines(database, outside)]),
+    ...view.databases.flatMap((database) => ['', ...databaseLines(database, outside), ...clientLines(database)]),
     ...(view.members.length === 0 ? [] : ['', ...memberLines(view)]),
     ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
     ...entityLines(view.entities?.entities ?? []),
     ...(view.warnings.length === 0 ? [] : ['']),
-    ...view.warnings.map(({ message, fix, code }) => `warning: ${message}${fix ? ` (${fix})` : ''} [${code}]`),
+    ...view.warnings.flatMap((warning) => warningLines(view.name, warning)),
   ];
+}
+
+function clientLines({ clientCheck }: DatabaseView): string[] {
+  if (clientCheck === undefined) return [];
+  const { from, address, works } = clientCheck;
+  return [`  A client on ${from} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];
 }
 
 function linkLines({ networks }: LabView): string[] {

@@ -1,5 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { LabState, LabSummary, NodeState } from '../../../shared/model/lab.ts';
+import { commandLine } from '../../../test/fakes/cli/command-line.ts';
+import { labOf } from '../../../test/fakes/shared/judged.ts';
+import { cluster } from '../../../test/fakes/shared/replicas.ts';
+import { unknownLab } from '../../lib/unknown.ts';
 import type { Cli } from '../cli.ts';
 import { list } from './labs.ts';
 
@@ -17,53 +21,41 @@ const lab = (name: string, node: NodeState, state: LabState = 'unknown'): LabSum
   warnings: [],
 });
 
-/** Lists labs whose views have these states, one after the other. */
-async function printed(labs: readonly LabSummary[], viewStates: Readonly<Record<string, readonly LabState[]>>) {
-  const asked: string[] = [];
-  let open = 0;
-  let out = '';
-  const subscribe = (topic: string, input: { readonly lab?: string }, onValue: (value: unknown) => void) => {
-    open += 1;
-    if (topic === 'labs') queueMicrotask(() => onValue(labs));
-    else {
-      asked.push(input.lab ?? '');
-      for (const state of viewStates[input.lab ?? ''] ?? []) onValue({ state });
-    }
-    return () => (open -= 1);
-  };
-  const cli = {
-    json: false,
-    signal: new AbortController().signal,
-    write: (text: string) => (out += text),
-    client: { call: () => Promise.resolve({ state: 'ready' }), subscribe },
-  } as unknown as Cli;
-  vi.useFakeTimers();
-  const listing = list(cli);
-  await vi.advanceTimersByTimeAsync(2500);
-  await listing;
-  const states = out
-    .trim()
-    .split('\n')
-    .slice(1)
-    .map((line) => line.split(/\s+/)[4]);
-  return { states, asked, open };
-}
-
-it('gets the state of each lab from its nodes, and asks them only if it has to', async () => {
+it('gets the state and the headline of each lab from its nodes, if any runs', async () => {
   const labs = [
-    lab('well', 'running'),
-    lab('half', 'running'),
-    lab('silent', 'running'),
+    ...['well', 'broken', 'slow', 'destroyed'].map((name) => lab(name, 'running')),
     lab('asleep', 'stopped'),
-    lab('new', 'running', 'incomplete'),
     lab('away', 'unreachable'),
   ];
-  const states = { well: ['unknown', 'incomplete', 'complete'], half: ['incomplete'] } as const;
-  expect(await printed(labs, states)).toEqual({
-    states: ['complete', 'incomplete', 'unknown', 'unknown', 'incomplete', 'unreachable'],
-    asked: ['well', 'half', 'silent'],
-    open: 0,
-  });
+  const well = labOf([cluster(['up', 'up', 'up'])]);
+  const broken = { ...labOf([cluster(['up', 'silent', 'silent'], false)]), state: 'incomplete' };
+  const views: Readonly<Record<string, object>> = { well, broken, slow: { ...well, unsettled: true } };
+  const asked: string[] = [];
+  const call = (name: string, input: { readonly lab: string }) => {
+    if (name === 'engine.look') return Promise.resolve({ state: 'ready' });
+    asked.push(input.lab);
+    return input.lab in views ? Promise.resolve(views[input.lab]) : Promise.reject(unknownLab(input.lab));
+  };
+  const subscribe = (_topic: string, _input: unknown, onValue: (value: unknown) => void) => {
+    queueMicrotask(() => onValue(labs));
+    return () => undefined;
+  };
+  const { stdout } = await commandLine({ client: { call, subscribe } }, 'list');
+  expect(
+    stdout
+      .trim()
+      .split('\n')
+      .map((line) => line.split(/\s+/).slice(4).join(' ')),
+  ).toEqual([
+    'STATE CREATED HEADLINE',
+    'complete Can lose any 1 node',
+    'incomplete OVN NB has no quorum',
+    'complete Checking…',
+    'unknown Unknown',
+    'unknown Unknown',
+    'unreachable Unknown',
+  ]);
+  expect(asked).toEqual(['well', 'broken', 'slow', 'destroyed']);
 });
 
 it('ends at Ctrl-C or at its time limit if the engine never lists its labs', async () => {

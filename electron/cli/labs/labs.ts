@@ -1,5 +1,7 @@
+import { toWireError } from '../../../shared/errors.ts';
 import { foreignOwner } from '../../../shared/model/foreign-owner.ts';
-import type { LabState, LabSummary } from '../../../shared/model/lab.ts';
+import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
+import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { needEngine, print, table, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
 
@@ -12,44 +14,33 @@ export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
   return firstValue(cli, 'labs', {}, { what: 'the list of labs' });
 }
 
-/** How long to wait for the states of all labs, in ms. They are read in parallel. */
-const stateTimeout = 2500;
+/** Adds what only the nodes know, not the engine: whether each is a member, and the verdict. */
+async function observed(cli: Cli, lab: LabSummary): Promise<LabSummary & { readonly verdict: VerdictSummary }> {
+  const view = lab.nodes.some(({ state }) => state === 'running') ? await viewOf(cli, lab.name) : null;
+  return { ...lab, state: view?.state ?? lab.state, verdict: summaryOf(view ?? lab) };
+}
 
-/**
- * Whether every node is a member. Only the nodes know this, not the engine. `unknown` if they do not respond in
- * time, or none is running.
- */
-function stateOf(cli: Cli, { name, nodes, state }: LabSummary): Promise<LabState> {
-  if (state !== 'unknown' || nodes.every((node) => node.state !== 'running')) return Promise.resolve(state);
-  return new Promise((resolve) => {
-    let seen: LabState = state;
-    const finish = () => {
-      clearTimeout(timer);
-      // The first view can arrive before `subscribe` has returned.
-      queueMicrotask(() => undo());
-      resolve(seen);
-    };
-    const timer = setTimeout(finish, stateTimeout);
-    const onView = (view: { readonly state: LabState }) => {
-      seen = view.state;
-      // A lab can look incomplete until all nodes have responded.
-      if (seen === 'complete') finish();
-    };
-    const undo = cli.client.subscribe('lab', { lab: name }, onView, finish);
-  });
+/** Null if the lab was destroyed since it was listed, or its engine has stopped responding. The other labs are still shown. */
+async function viewOf(cli: Cli, lab: string): Promise<LabView | null> {
+  try {
+    return await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
+  } catch (thrown) {
+    if (['input/unknown', 'engine/unreachable'].includes(toWireError(thrown).code)) return null;
+    throw thrown;
+  }
 }
 
 /** Prints the labs, one per line. */
 export async function list(cli: Cli): Promise<void> {
   const found = await labSummaries(cli);
-  const labs = await Promise.all(found.map(async (lab) => ({ ...lab, state: await stateOf(cli, lab) })));
+  const labs = await Promise.all(found.map((lab) => observed(cli, lab)));
   print(cli, labs, () => {
     if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
     const hasOthers = labs.some((lab) => foreignOwner(lab) !== null);
     const hasPlaces = labs.some(({ place }) => place !== undefined);
     const heading = ['NAME', 'RECIPE', 'NODES', 'RUNNING', 'STATE', 'CREATED'];
     return table([
-      [...heading, ...(hasOthers ? ['OWNER'] : []), ...(hasPlaces ? ['ON'] : [])],
+      [...heading, ...(hasOthers ? ['OWNER'] : []), ...(hasPlaces ? ['ON'] : []), 'HEADLINE'],
       ...labs.map((lab) => [
         lab.name,
         lab.recipe,
@@ -58,6 +49,7 @@ export async function list(cli: Cli): Promise<void> {
         lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z',
         ...(hasOthers ? [foreignOwner(lab) ?? ''] : []),
         ...(hasPlaces ? [lab.place ?? ''] : []),
+        lab.verdict.text,
       ]),
     ]);
   });

@@ -21,6 +21,7 @@ async function quorate(labs: readonly LabSummary[], ...words: readonly string[])
   const destroyed: string[] = [];
   const call = (name: string, { lab }: { readonly lab: string }) => {
     if (name === 'lab.destroy') destroyed.push(lab);
+    if (name === 'lab.inspect') return Promise.resolve(unowned);
     return Promise.resolve(name === 'snapshot.list' ? [] : { state: 'ready' });
   };
   const subscribe = (topic: string, _input: unknown, onValue: (value: unknown) => void) => {
@@ -52,6 +53,8 @@ it('destroy --all names the other owners in its question', async () => {
 });
 
 it('list shows owners only if a lab belongs to somebody else', async () => {
-  expect((await quorate([hers, mine], 'list')).stdout).toMatch(/OWNER\nhers .* ada@desk\nmine .* complete\n$/);
+  expect((await quorate([hers, mine], 'list')).stdout).toMatch(
+    /OWNER +HEADLINE\nhers .* ada@desk +Unknown\nmine .* complete +Unknown\n$/,
+  );
   expect((await quorate([mine, unowned], 'list')).stdout).not.toContain('OWNER');
 });

@@ -10,6 +10,9 @@ it('has guides only for commands that exist', () => {
 
 it.each(Object.values(guides).flatMap(({ examples = {} }) => Object.keys(examples)))('accepts `%s`', async (line) => {
   const program = idleProgram();
-  const words = line.replace(/ [|>].*/, '').split(' ');
+  const words = line
+    .replaceAll(/'[^']*'/g, 'quoted')
+    .replace(/ [|>].*/, '')
+    .split(' ');
   await expect(program.parseAsync(words, { from: 'user' })).resolves.toBe(program);
 });

@@ -31,13 +31,24 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   list: {
     notes: [
-      'The state is `complete` if every node has joined, and `incomplete` if a deploy or another change was interrupted or has failed. It is `unknown` if no node runs, or the nodes have not told within 2.5 seconds, e.g. on a busy machine. `unreachable` means that the engine or the hosts do not respond. `quorate inspect` waits longer, and shows whether a lab is healthy.',
-      'With `--json`, it prints a list. Each lab has `name`, `recipe`, `recipeTitle`, `state`, `createdAt` (milliseconds since 1970), and `nodes` with `name`, `state` and `cut`. `owner` and `place` can be missing. For databases and warnings, use `quorate inspect`.',
+      'The state is `complete` if every node has joined, and `incomplete` if a deploy or another change was interrupted or has failed. It is `unknown` if no node runs, or none responds. `unreachable` means that the engine or the hosts do not respond. The headline is that of `quorate inspect`, so a lab with a fault can take 10 seconds.',
+      'With `--json`, it prints a list. Each lab has `name`, `recipe`, `recipeTitle`, `state`, `verdict`, `createdAt` (milliseconds since 1970), and `nodes` with `name`, `state` and `cut`. `owner` and `place` can be missing. For databases and warnings, use `quorate inspect`.',
     ],
   },
   inspect: {
     notes: ['Waits until every node has responded or timed out. The exit code is 0 even if the lab is broken.'],
-    examples: { 'inspect demo': 'as tables', 'inspect demo --json | jq .headline': 'in a script' },
+    examples: { 'inspect demo': 'as tables', 'inspect demo --json | jq .verdict': 'in a script' },
+  },
+  wait: {
+    notes: [
+      'A lab is healthy if every node and server works, clients can write, and no warning reports a fault. The exit code is 1 at the time limit, with what was last seen, and 2 for a condition that this lab can never fulfil.',
+      'With `--json`, it prints `lab`, `for` and `seconds`, and unless the condition is a command, `verdict`.',
+    ],
+    examples: {
+      'wait demo --for healthy --timeout 5m': 'after a repair',
+      "wait demo --for 'databases.nb.quorum.leader != node-1'": 'until another node leads',
+      "wait demo --for 'node-2$ ovn-nbctl ls-list | grep -q web'": 'until a command succeeds',
+    },
   },
   destroy: {
     notes: ['Asks first if it runs in a terminal. Node images are kept.'],

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { DeployOptions } from '../labs/deploy.ts';
 import type { DestroyOptions } from '../labs/destroy.ts';
+import type { WaitOptions } from '../labs/wait.ts';
 import { addSnapshotVerbs } from './snapshot-verbs.ts';
 import { json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
@@ -34,7 +35,7 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     );
   program
     .command('list')
-    .description('list the labs')
+    .description('list the labs, with the headline of each')
     .addOption(json())
     .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.list(cli)));
   program
@@ -44,6 +45,20 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .addOption(json())
     .action((lab: string, options: Options<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.inspect(cli, lab)),
+    );
+  program
+    .command('wait')
+    .description('wait until a lab is healthy, or fulfils a condition')
+    .argument('<lab>')
+    .option(
+      '--for <condition>',
+      '`healthy` (the default), or a condition as in walkthroughs',
+      (text, all: readonly string[] = []) => [...all, text],
+    )
+    .option('--timeout <duration>', 'e.g. 90s or 5m; 0 looks once', '2m')
+    .addOption(json())
+    .action((lab: string, options: Options<WaitOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.wait(cli, lab, options)),
     );
   program
     .command('destroy')

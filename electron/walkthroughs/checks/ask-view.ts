@@ -66,8 +66,9 @@ function holds(value: unknown, operator: Operator, wanted: string): boolean {
   }
 }
 
-/** Why nothing can be said about a part of the view: nobody who knows it responds. The engine always knows the nodes themselves. */
+/** Why nothing can be said about a part of the view: nobody who knows it responds. The engine always knows the nodes themselves, and a verdict says what it does not know. */
 function silenceOf(part: string, { nodes, logical, entities }: LabView): string | null {
+  if (part === 'verdict') return null;
   if (part === 'nodes')
     return nodes.some(({ state }) => state === 'unreachable') ? 'The engine of this lab does not respond.' : null;
   const running = nodes.filter(({ state }) => state === 'running');

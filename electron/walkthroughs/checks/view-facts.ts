@@ -1,6 +1,7 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.ts';
 import type { Quorum } from '../../../shared/model/quorum.ts';
 
 /**
@@ -10,12 +11,14 @@ import type { Quorum } from '../../../shared/model/quorum.ts';
 export interface ViewFacts extends Omit<LabView, 'databases' | 'entities'> {
   readonly databases: readonly (DatabaseView & { readonly quorum: Quorum })[];
   readonly entities: readonly EntityView[];
+  readonly verdict: VerdictSummary;
 }
 
 export const factsOf = (view: LabView): ViewFacts => ({
   ...view,
   databases: view.databases.map((database) => ({ ...database, quorum: quorumOf(database) })),
   entities: view.entities?.entities ?? [],
+  verdict: summaryOf(view),
 });
 
 /**
@@ -39,6 +42,7 @@ const facts = { items: { label: true, value: true } } as const;
 
 export const viewFields: FieldsOf<ViewFacts> = {
   state: true,
+  verdict: { fields: { text: true, mark: true, margin: true, healthy: ['is healthy', 'is not healthy'] } },
   request: { fields: { nodes: true, memoryMiB: true, settings: 'any' } },
   nodes: {
     items: {

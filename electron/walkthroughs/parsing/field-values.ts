@@ -1,6 +1,7 @@
 import type { ReplicaKind } from '../../../shared/model/database.ts';
 import type { LabState, NodeState, TunnelView } from '../../../shared/model/lab.ts';
 import type { QuorumState } from '../../../shared/model/quorum.ts';
+import type { Mark } from '../../../shared/verdict/judged.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { allFields, unknownName, warningCodes, type Field, type Fields, type Lab } from './check-fields.ts';
 import type { Operator, ViewCondition } from '../checks/conditions.ts';
@@ -18,6 +19,7 @@ const every =
 const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'database' | undefined>> = {
   '.state': every<LabState>()('forming', 'complete', 'incomplete', 'unknown'),
   'nodes.state': every<NodeState>()('created', 'running', 'paused', 'stopped', 'gone', 'unreachable'),
+  'verdict.mark': every<Mark>()('ok', 'warn', 'danger', 'run', 'todo', 'stopped'),
   'tunnels.state': every<TunnelView['state']>()('up', 'half', 'down', 'unknown'),
   'quorum.state': every<QuorumState>()('quorum', 'no-leader', 'lost', 'split', 'unknown'),
   'replicas.kind': every<ReplicaKind>()(
@@ -26,7 +28,7 @@ const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'd
   ),
   ...all('database', 'databases.id warnings.database'),
   ...all('node', 'nodes.name sync.node'),
-  ...all('number', 'sync.behind lag.bytes'),
+  ...all('number', 'sync.behind lag.bytes verdict.margin'),
   ...all('number', 'request.nodes request.memoryMiB nodes.exitCode databases.electionTimer replicas.term'),
   ...all(
     'number',

@@ -33,6 +33,10 @@ const fact: FieldWords = (seen, still) => {
 const fieldWords: Readonly<Record<string, FieldWords>> = {
   ...databaseWords,
   state: is,
+  'verdict.text': ({ value }, still) => `the headline is ${still}"${String(value)}"`,
+  'verdict.mark': ({ value }, still) => `the mark of the headline is ${still}${String(value)}`,
+  'verdict.margin': ({ value }) =>
+    `the lab ${value === 0 ? 'has a node that it cannot lose' : `can lose any ${counted(value, 'node')}`}`,
   'request.nodes': ({ value }) => `the lab was deployed with ${counted(value, 'node')}`,
   'request.memoryMiB': ({ value }) => `the lab was deployed with ${String(value)} MiB for each node`,
   'nodes.state': (seen, still) => (seen.value === 'created' ? `${subjectOf(seen)} was never started` : is(seen, still)),

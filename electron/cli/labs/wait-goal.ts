@@ -1,0 +1,97 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { whyUnhealthy } from '../../../shared/verdict/health.ts';
+import { verdictOf } from '../../../shared/verdict/verdict.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+import { recipes } from '../../products/index.ts';
+import { askView } from '../../walkthroughs/checks/ask-view.ts';
+import { readCondition, type Condition } from '../../walkthroughs/checks/conditions.ts';
+import { whyNoField } from '../../walkthroughs/parsing/check-fields.ts';
+import { scanShell } from '../../walkthroughs/parsing/commands/shell-text.ts';
+import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from '../../walkthroughs/parsing/field-values.ts';
+import { whyNoNode } from '../../walkthroughs/parsing/node-names.ts';
+import type { Why } from '../../walkthroughs/parsing/problems.ts';
+import { headlineText } from './headline.ts';
+
+/** What `--for` asks for, with its text. */
+export type Goal = (Condition | { readonly kind: 'healthy' }) & { readonly text: string };
+export type CommandGoal = Extract<Goal, { kind: 'command' }>;
+export type ViewGoal = Exclude<Goal, CommandGoal>;
+
+/** How a wait goes on, and learns that it has to end. */
+export interface Waiting {
+  readonly signal: AbortSignal;
+  /** Only look once. */
+  readonly once: boolean;
+  /** Gets what is missing so far, in sentences. */
+  readonly onUnmet: (words: string) => void;
+}
+
+const refusal = (message: string, fix?: string) =>
+  new LabError('input/invalid', message, { field: 'for', ...(fix === undefined ? {} : { fix }) });
+
+/** Reads `--for`, as far as that is possible without the lab. @throws LabError 'input/invalid' */
+export function readGoal([given = 'healthy', ...more]: readonly string[]): Goal {
+  if (more.length > 0) throw refusal('`--for` takes one condition.', 'Wait for each with a command of its own.');
+  const text = given.trim();
+  if (text === 'healthy') return { kind: 'healthy', text };
+  if (didYouMean(text, ['healthy']) !== null) throw refusal(`"${text}" is not a condition.`, 'Did you mean "healthy"?');
+  const condition = readCondition(text);
+  if (typeof condition === 'string') throw refusal(condition);
+  if (condition.kind === 'view') refuseFor(whyNoField(condition, { nodes: [], recipe: null, recipes }));
+  else {
+    const { bare, missing } = scanShell(condition.command);
+    if (bare.trim() === '') throw refusal('This command is only a comment.');
+    if (missing !== null) throw refusal(`This command lacks ${missing}.`);
+  }
+  return { ...condition, text };
+}
+
+/**
+ * Refuses a goal that this lab can never reach, or always has.
+ * @returns why it is probably not meant as it is written, or null
+ * @throws LabError 'input/invalid'
+ */
+export function checkGoal(goal: Goal, view: LabView): string | null {
+  if (goal.kind === 'healthy') return null;
+  // A node that was removed already is a fine answer to `not nodes.node-3`.
+  const absent =
+    goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name).filter((name) => /^node-\d+$/.test(name)) : [];
+  const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...absent])];
+  const lab = { nodes, recipe: recipes.get(view.request.recipe)?.info ?? null, recipes };
+  refuseFor(
+    goal.kind === 'command'
+      ? whyNoNode(goal.node, lab)
+      : (whyNoField(goal, lab) ?? whyNeverTrue(goal, lab) ?? whyAlwaysTrue(goal, lab)),
+  );
+  return goal.kind === 'view' ? (whyUnlikely(goal, lab)?.join(' ') ?? null) : null;
+}
+
+function refuseFor(why: Why | null): void {
+  if (why !== null) throw refusal(why[0], why[1]);
+}
+
+/** What a view shows instead, in sentences. Null if it has reached the goal. */
+export function whyNotReached(goal: ViewGoal, view: LabView): string | null {
+  if (goal.kind === 'view') {
+    const { state, message } = askView(goal, view);
+    if (state !== 'done') return message;
+    const countsOnAbsence = goal.path[0]?.name === 'warnings' && (goal.not || goal.compare !== null);
+    return view.unsettled === true && countsOnAbsence ? 'Some checks have not ended.' : null;
+  }
+  const why = whyUnhealthy(view);
+  return why === null ? null : `${why}. Headline: ${headlineText(verdictOf(view, view.at))}.`;
+}
+
+const units: Readonly<Record<string, number>> = { '': 1000, s: 1000, m: 60_000, min: 60_000, h: 3_600_000 };
+
+/** Reads `--timeout` as milliseconds. @throws LabError 'input/invalid' */
+export function readTimeout(text: string): number {
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?) ?(s|m|min|h)?$/.exec(text) ?? [];
+  const timeout = Math.ceil(Number(count) * (units[unit] ?? NaN));
+  if (timeout <= 24 * 3_600_000) return timeout;
+  throw new LabError('input/invalid', `\`--timeout\` must be a duration of up to 24 hours, not "${text}".`, {
+    field: 'timeout',
+    fix: 'Use e.g. 90, 90s or 5m.',
+  });
+}

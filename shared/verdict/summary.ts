@@ -1,0 +1,24 @@
+import type { Judged, Mark } from './judged.ts';
+import { verdictOf } from './verdict.ts';
+
+/** The verdict for scripts and conditions. Its comments are the text of `docs/reference/inspect.md`. */
+export interface VerdictSummary {
+  /** The headline, e.g. `Can lose any 1 node`. Its wording can change. */
+  readonly text: string;
+  /** Its second line. Can be empty. */
+  readonly detail: string;
+  /** `ok` is green, `warn` amber and `danger` red. With the others, the lab is starting, stopped or not known. */
+  readonly mark: Mark;
+  /** How many members can fail at once, whichever they are, so that clients can still write. */
+  readonly margin: number;
+  /** The running members without which clients could still write, each taken alone. */
+  readonly expendable: readonly string[];
+  /** Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to lose a node. */
+  readonly healthy: boolean;
+}
+
+/** The verdict of a lab, without what only the strip shows. */
+export function summaryOf(lab: Judged): VerdictSummary {
+  const { text, detail, mark, margin, expendable, healthy } = verdictOf(lab, 0);
+  return { text, detail, mark, margin, expendable, healthy };
+}
