@@ -59,11 +59,11 @@ export class NorthdWatch implements Part {
     const { part, predictions } = judged;
     this.#hasWorked ||= instances.some(({ hasRun }) => hasRun);
     const { northd: setup } = this.ovn;
-    // A manager starts it wherever it promotes a copy.
-    const nodes = setup.startedBy === 'manager' && part.nodes.length > 0 ? quorumOf(nb).members : part.nodes;
+    // Whoever promotes another copy starts it there, so it adds nothing to what the loss of that node means.
+    const followsPromotion = setup.startedBy !== 'runit' && part.nodes.includes(quorumOf(nb).leader ?? '');
     const withPart: DatabaseView = {
       ...nb,
-      parts: [{ ...part, nodes, ...(this.#hasWorked ? {} : { initial: true }) }],
+      ...(followsPromotion ? {} : { parts: [{ ...part, ...(this.#hasWorked ? {} : { initial: true }) }] }),
       ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
     };
     const isNew = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
