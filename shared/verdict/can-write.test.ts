@@ -195,6 +195,19 @@ describe('the colour of a lab with one primary', () => {
   });
 });
 
+it('keeps its margin beside a warning, but is only green if that is a hint', () => {
+  const beside = (code: `${string}/${string}`) =>
+    verdictOf({ ...labOf([cluster(up(3))]), warnings: [{ code, message: 'No packet reaches 10.0.0.1. It runs.' }] }, 0);
+  const text = 'Can lose any 1 node';
+  expect(beside('tunnel/down')).toMatchObject({
+    text,
+    detail: 'No packet reaches 10.0.0.1',
+    mark: 'warn',
+    healthy: false,
+  });
+  expect(beside('database/even-voters')).toMatchObject({ text, detail: '', mark: 'ok', healthy: true });
+});
+
 it('has the margin of 50 voters, for which no search through all sets would end', () => {
   const predictions = up(50).map((_, at) => ({ without: [`node-${at + 1}`], active: at === 0 ? 'node-2' : 'node-1' }));
   const managed = activeBackup(copies(50), 1, { id: 'sb', promotedBy: 'Pacemaker', predictions });

@@ -4,8 +4,23 @@ import type { WarningCode } from '../model/warning-codes.ts';
 import { obstaclesOf, type Obstacle } from './needs.ts';
 import { cellOf, isSound, type StripCell } from './strip-cell.ts';
 
-/** Warnings about how a lab was built. Nothing is broken. */
-const hints: readonly WarningCode[] = ['database/even-voters', 'database/one-domain'];
+/** Warnings about how a lab was built, and about nodes that are not part of the cluster. Nothing in the cluster is broken. */
+const hints: readonly WarningCode[] = [
+  'database/even-voters',
+  'database/one-domain',
+  'node/not-a-member',
+  'node/removed',
+];
+
+/** What the first warning about something broken says, without a full stop. Null if there is none. */
+export function faultOf({ warnings = [] }: Judged): string | null {
+  return (
+    warnings
+      .find(({ code }) => !hints.includes(code))
+      ?.message.split(/\.(?: |$)/)[0]
+      ?.replaceAll('`', '') ?? null
+  );
+}
 
 const unfinished = {
   forming: 'a run is changing the lab',
@@ -29,7 +44,5 @@ export function whyUnhealthy(
   if (weak !== undefined) return weak.quorum.impaired[0] ?? `${weak.short}: ${weak.words}`;
   const silent = lab.nodes.find(({ answers, outside }) => answers?.answers === false && outside !== true);
   if (silent !== undefined) return `${silent.name} does not respond`;
-  const warning = lab.warnings?.find(({ code }) => !hints.includes(code));
-  if (warning !== undefined) return warning.message.replace(/\.$/, '');
-  return lab.unsettled === true ? 'some checks have not ended' : null;
+  return faultOf(lab) ?? (lab.unsettled === true ? 'some checks have not ended' : null);
 }

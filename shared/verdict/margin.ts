@@ -1,6 +1,7 @@
 import { hasStaleBackup } from './activity.ts';
 import { manualPromotionNote } from './activity-words.ts';
 import { judgeNeeds } from './can-write.ts';
+import { faultOf } from './health.ts';
 import type { Judged, Verdict } from './judged.ts';
 import { leftoverWords } from './leftovers.ts';
 import { marginOf, obstaclesOf, type Cause, type Need, type Obstacle } from './needs.ts';
@@ -23,24 +24,26 @@ export function marginVerdict(
   const aside = lab.nodes.filter((node) => node.aside !== undefined).map(({ name }) => name);
   const margin = Math.min(marginOf(needs, aside), Math.max(0, members.length - 1));
   const numbers = { expendable, margin };
+  const fault = faultOf(lab);
+  const best = fault === null ? green : amber;
 
   if (cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1)) {
     // During a run, the other nodes may be about to get their copies.
     if (lab.state === 'forming' && lab.nodes.length - aside.length > 1)
       return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...numbers };
     if (lab.nodes.filter(({ outside }) => outside !== true).length === 1)
-      return { text: 'Single node, no redundancy', detail: '', ...green, ...numbers };
+      return { text: 'Single node, no redundancy', detail: fault ?? '', ...best, ...numbers };
   }
   const detail = noteOf(lab, cells, losses.flat());
   if (margin > 0) {
     const text = `Can lose any ${margin} ${plural(margin, 'node', 'nodes')}${hostWords(lab, needs)}`;
-    return { text, detail, ...(lab.databases.some(hasStaleBackup) ? amber : green), ...numbers };
+    return { text, detail, ...(lab.databases.some(hasStaleBackup) ? amber : best), ...numbers };
   }
   const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (named.length === 0)
     return { text: `Cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`, detail, ...amber, ...numbers };
   const few = named.length <= 3 ? named : [...named.slice(0, 2), `${named.length - 2} others`];
-  const colour = isAsBuilt(lab, cells, losses.flat()) ? green : amber;
+  const colour = isAsBuilt(lab, cells, losses.flat()) ? best : amber;
   return { text: `Can lose only ${listed(few, 'or')}`, detail, ...colour, ...numbers };
 }
 
@@ -87,6 +90,7 @@ function noteOf(lab: Judged, cells: readonly StripCell[], obstacles: readonly Ob
     why('predicted', 'bad-successor', 'part') ||
     (why('no-successor') && ([...new Set(passedOver())].join('; ') || why('no-successor'))) ||
     leftoverWords(lab.databases) ||
+    faultOf(lab) ||
     standbyNote(lab, cells) ||
     entryNote(lab) ||
     manualPromotionNote(
