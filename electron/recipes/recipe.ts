@@ -59,6 +59,11 @@ export interface Recipe {
    * too long. Needed if such commands could disturb the next plan.
    */
   waitUntilIdle?(node: string): NodeCommand;
+  /**
+   * For databases whose copies are promoted by hand: the ids of those that take writes as soon as this node starts, whatever the others do.
+   * @param file reads a file of the node; null if there is none
+   */
+  startsActive?(file: (path: string) => Promise<string | null>): Promise<readonly string[]>;
   /** True if nodes respond as soon as they run, even without a cluster. A node that does not respond is then busy or broken. */
   readonly respondsUnformed?: true;
   /** False if the nodes of such a lab are not joined to a cluster, because the user wants to do that. Without this function they always are. */

@@ -122,7 +122,11 @@ describe('after the primary is killed', () => {
   });
 
   it.each(['rewind', 'copy'])('the last copy is not erased by a rejoin (%s)', async (how) => {
-    if (how === 'rewind') await lab.act('node-1', 'start');
+    if (how === 'rewind') {
+      await expect(lab.open.runs.finish(name)).rejects.toThrow('node-1 would start as a second primary of PostgreSQL');
+      expect((await lab.inspect()).nodes[0]?.state).toBe('stopped');
+      await lab.act('node-1', 'start');
+    }
     await lab.warned('database/split');
     expect((await lab.refused('rejoin', 'node-1', { how })).message).toContain('node-1 has 1 committed transaction');
     expect(await lab.rows('node-1')).toContain('acknowledged');

@@ -74,6 +74,7 @@ it('can be promoted by hand: the other backup follows, and no acknowledged row i
 });
 
 it('is split when the old active server comes back, and shows which rows only one of them has', async () => {
+  await expect(lab.open.runs.finish(name)).rejects.toThrow('node-1 would start as a second active server of OVN NB');
   await lab.act('node-1', 'start');
   await lab.waitFor((view) => {
     const split = view.databases.filter((database) => quorumOf(database).state === 'split').map(({ id }) => id);

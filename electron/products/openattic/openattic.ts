@@ -15,6 +15,7 @@ import { createPoolAction, createVolumeAction, deleteAction } from './actions/ob
 import { addStandbyAction, pointAction, promoteAndPointAction } from './actions/replication.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import type { LogFile } from '../../recipes/log-file.ts';
+import { startsActive } from '../postgres/server-state.ts';
 import { serverLog } from '../postgres/logs.ts';
 import { streaming } from '../postgres/traits.ts';
 import { openatticWarnings } from './warning-codes.ts';
@@ -65,6 +66,7 @@ export const openattic = defineRecipe({
   networks: () => networks,
   deploy: deploySteps,
   formsCluster: forms,
+  startsActive,
   addMember: addSteps,
   removeMember: removeSteps,
   waitUntilIdle: untilEnded('oaconfig', 90),

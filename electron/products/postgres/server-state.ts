@@ -3,9 +3,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { placeOf } from '../../recipes/lab-objects.ts';
 import type { Subnets } from '../../engines/subnets.ts';
-import type { Lab, LabNow } from '../../recipes/recipe.ts';
+import type { Lab, LabNow, Recipe } from '../../recipes/recipe.ts';
 import { onlyActive, type RoleWords } from '../../recipes/promote-by-hand.ts';
-import type { Server } from './commands.ts';
+import { dataFolder, type Server } from './commands.ts';
 
 /** The database of a lab with PostgreSQL. @throws LabError 'source/silent' if the lab was not observed */
 export function databaseOf({ view }: Pick<LabNow, 'view'>): DatabaseView {
@@ -23,6 +23,14 @@ export const roleWords: RoleWords = {
 
 /** The node with the primary. @throws LabError as {@link onlyActive} */
 export const primaryOf = (database: DatabaseView): string => onlyActive(database, roleWords);
+
+/** A server with data starts as a primary, unless it is marked as a standby or is a copy that has not run yet. */
+export const startsActive: NonNullable<Recipe['startsActive']> = async (file) => {
+  const [version, ...marks] = await Promise.all(
+    ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => file(`${dataFolder}/${name}`)),
+  );
+  return version !== null && marks.every((mark) => mark === null) ? ['postgres'] : [];
+};
 
 export const placeAt = ({ subnets }: Pick<Lab, 'subnets'>, node: string): Server =>
   placeOf<'mgmt'>(node, subnets as Subnets<'mgmt'>);

@@ -13,6 +13,7 @@ import { imagesOf } from '../node-images.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { SubnetChoice } from '../subnet-choice.ts';
 import { needsRecreation, recreateNodes, reuseVolumes } from './recreate-nodes.ts';
+import { refuseSecondActive } from './second-active.ts';
 
 /**
  * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9` of the backend:
@@ -21,7 +22,7 @@ import { needsRecreation, recreateNodes, reuseVolumes } from './recreate-nodes.t
  *    `quorate finish` and the Finish button start a run.
  * 2. The run waits until the commands of the killed backend have ended (`running-commands.ts`).
  * 3. If a snapshot was being restored, or a proof was running, the run restores the snapshot, and that is all (`way-back.ts`).
- * 4. It starts stopped nodes, and recreates missing ones whose data still exists (`recreate-nodes.ts`).
+ * 4. It starts stopped nodes unless that would split a database (`second-active.ts`), and recreates missing ones whose data still exists (`recreate-nodes.ts`).
  * 5. It waits for the nodes to respond, because only they know who is a member of the cluster.
  * 6. It plans the deploy again. The recipe leaves out what already exists, so the plan contains the rest.
  * 7. Finally it runs the actions that a lab file lists for after the deploy, starting with the first one that has not run (`follow-up-states.ts`).
@@ -36,8 +37,7 @@ export async function finishSteps(
   reused: Set<string>,
 ): Promise<readonly Step[]> {
   const { engine, images, labs, recipes } = deps;
-  const stopped = (await labs.find(lab)).nodes.filter(({ state }) => state === 'stopped');
-  await Promise.all(stopped.map(({ id }) => engine.nodes.start(id)));
+  await startStopped(deps, lab);
   await recreateMissing(deps, lab);
   const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
   const request = requestOf(lab, found);
@@ -51,6 +51,18 @@ export async function finishSteps(
   const { upgraded } = await imagesOf(deps, recipe, found);
   const isMixed = upgraded.length > 0 && upgraded.length < found.nodes.length;
   return isMixed ? steps.filter(({ kind }) => kind === 'nodes') : steps;
+}
+
+async function startStopped({ engine, labs, recipes }: RunsDeps, lab: string): Promise<void> {
+  const found = await labs.find(lab);
+  const stopped = found.nodes.filter(({ state }) => state === 'stopped');
+  if (stopped.length === 0) return;
+  const recipe = recipeOf(recipes, requestOf(lab, found).recipe);
+  if (recipe.startsActive !== undefined) {
+    const view = isRunning(found) ? await labs.inspect(lab, { timeout: inspectTimeout }) : null;
+    await refuseSecondActive(engine, { lab, recipe, nodes: found.nodes, view });
+  }
+  await Promise.all(stopped.map(({ id }) => engine.nodes.start(id)));
 }
 
 /** Recreates and starts missing nodes whose data still exists. */

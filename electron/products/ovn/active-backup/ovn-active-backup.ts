@@ -9,6 +9,7 @@ import { networks } from './commands.ts';
 import { deploySteps } from './deploy.ts';
 import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
+import { startsActive } from './server-state.ts';
 import { centralLogs } from '../logs.ts';
 import { ovsdbSync } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
@@ -83,6 +84,7 @@ export const ovnActiveBackup = defineRecipe({
   logs: centralLogs,
   networks: () => networks,
   deploy: deploySteps,
+  startsActive,
   addMember: addSteps,
   removeMember: removeSteps,
   actions,

@@ -3,10 +3,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Subnets } from '../../../engines/subnets.ts';
-import type { LabNow } from '../../../recipes/recipe.ts';
+import type { LabNow, Recipe } from '../../../recipes/recipe.ts';
 import { placeOf } from '../../../recipes/lab-objects.ts';
 import { onlyActive, replicaOn, responds, type RoleWords } from '../../../recipes/promote-by-hand.ts';
-import { databases, type OvnDatabase, type Server } from './commands.ts';
+import { databases, optionsFile, type OvnDatabase, type Server } from './commands.ts';
 
 /** @throws LabError 'source/silent' if the lab was not observed */
 export function viewOf({ view }: LabNow): LabView {
@@ -33,6 +33,14 @@ export const roleWords = ({ short }: { readonly short: string }): RoleWords => (
 /** The node on which a database is active. @throws LabError as {@link onlyActive} */
 export const activeOf = (view: LabView, database: OvnDatabase): string =>
   onlyActive(databaseIn(view, database), roleWords(database));
+
+/** A node starts its servers if it has saved options, and each is active unless these name a source. */
+export const startsActive: NonNullable<Recipe['startsActive']> = async (file) => {
+  const options = [...((await file(optionsFile)) ?? '').matchAll(/^OVN_CTL_OPTS=["']?([^"']*)/gm)].at(-1)?.[1] ?? '';
+  return options.trim() === ''
+    ? []
+    : databases.map(({ id }) => id).filter((id) => !options.includes(`--db-${id}-sync-from-addr=`));
+};
 
 /** Running nodes, sorted. */
 export function runningNodes({ found }: LabNow): readonly string[] {

@@ -1,0 +1,57 @@
+import { expect, it } from 'vitest';
+import { LabError } from '../../../shared/errors.ts';
+import { replicaWith } from '../../../shared/model/database.ts';
+import { streaming } from '../../../test/fakes/shared/traits.ts';
+import { refuseSecondActive } from './second-active.ts';
+
+const info = { id: 'main', title: 'Main', short: 'Main', ...streaming };
+
+/** Each node as `STATE ROLE`: the role is that of its server if it runs, and otherwise that in its files. `?`: they cannot be read. */
+function check(...all: readonly string[]): Promise<void> {
+  const nodes = all.map((one, at) => {
+    const [state, role = ''] = one.split(' ');
+    return {
+      id: role,
+      node: `node-${at + 1}`,
+      state: state === 'running' ? ('running' as const) : ('stopped' as const),
+    };
+  });
+  const replicas = nodes.map(({ node, id, state }) =>
+    replicaWith({
+      node,
+      kind: 'unknown',
+      leads: state === 'running' ? id === 'primary' : null,
+      source: '',
+      observedAt: 1,
+      answers: state === 'running',
+    }),
+  );
+  const copyFrom = (id: string) =>
+    id === '?' ? Promise.reject(new LabError('node/not-running', 'It is off.')) : Promise.resolve(Buffer.from(id));
+  return refuseSecondActive(
+    { copyFrom },
+    {
+      lab: 'a',
+      nodes,
+      view: { databases: [{ ...info, electionTimer: null, replicas }] },
+      recipe: {
+        info: { databases: [info] },
+        startsActive: async (file) => ((await file('/role')) === 'primary' ? ['main'] : []),
+      },
+    },
+  );
+}
+
+it.each([
+  ['stopped primary', 'running primary', 'node-1 would start as a second primary of Main, beside node-2.'],
+  ['stopped primary', 'stopped primary', 'node-1 would start as a second primary of Main, beside node-2.'],
+  ['stopped ?', 'running primary', 'node-1 may start as a second primary of Main, beside node-2.'],
+])('refuses %s and %s', (first, second, message) => expect(check(first, second)).rejects.toThrow(message));
+
+it.each([
+  ['stopped primary', 'running standby'],
+  ['stopped primary', 'stopped standby'],
+  ['stopped standby', 'running primary'],
+  ['running primary', 'stopped ?'],
+  ['stopped ?', 'stopped ?'],
+])('starts %s and %s', (first, second) => expect(check(first, second)).resolves.toBeUndefined());
