@@ -32,6 +32,9 @@ export const startServer = (node: string) => pgCtl(node, 'start', `--log=${logFi
 export const stopServer = (node: string) => pgCtl(node, 'stop', '--mode=fast');
 /** Brings a server back in any state: stopped, still stopping, or hanging. It recovers all commits from its write-ahead log. */
 export const restartServer = (node: string) => pgCtl(node, 'restart', '--mode=immediate', `--log=${logFile}`);
+/** Ends a server that does not react to `pg_ctl`, with all its sessions, and returns when they are gone. */
+export const killServer = (node: string) =>
+  asPostgres(node, 'sh', '-c', 'while pkill -KILL -x postgres; do sleep 0.1; done');
 export const reloadServer = (node: string) => pgCtl(node, 'reload');
 export const promoteServer = (node: string) => pgCtl(node, 'promote');
 

@@ -25,8 +25,12 @@ export interface Promotion {
   readonly standbys: readonly string[];
   /** Those of both that can reach the new primary, and will follow it. */
   readonly following: readonly string[];
-  /** Running nodes with data whose server does not respond. They are not changed. */
+  /** Running nodes with data whose server does not respond. */
   readonly silent: readonly string[];
+  /** Those of them on which a primary runs. It could wake up, so it is killed. */
+  readonly hung: readonly string[];
+  /** Paused nodes with a primary. They are killed as a whole, since nothing runs in them. */
+  readonly paused: readonly string[];
 }
 
 /** Before anything is stopped: compares the standby with every copy that can be read. */
@@ -41,8 +45,7 @@ export function compareStep(promotion: Promotion): Step {
     const losses = new Map<string, string>();
     const skipped: string[] = [];
     for (const [other, copy] of copies) {
-      // What was left behind by an earlier promotion stays where it is.
-      if (silent.includes(other) && (copy === null || timelineOf(copy) < timelineOf(own))) {
+      if (silent.includes(other) && isLeftBehind(copy, own)) {
         skipped.push(other);
         continue;
       }
@@ -55,9 +58,12 @@ export function compareStep(promotion: Promotion): Step {
       await checkLogin(operator, other, node, hostOf(asked, node));
     const compared = [...copies.keys()].filter((other) => !skipped.includes(other));
     const has = `${node} is at ${positionText(own.end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
-    return `${lost ?? has}${skipped.length === 0 ? '' : ` Not compared, and not changed: ${listed(skipped)}.`}`;
+    return `${lost ?? has}${skipped.length === 0 ? '' : ` Not compared, and not erased: ${listed(skipped)}.`}`;
   });
 }
+
+/** What cannot be read, or was left behind by an earlier promotion, stays where it is. */
+const isLeftBehind = (copy: Copy | null, own: Copy): boolean => copy === null || timelineOf(copy) < timelineOf(own);
 
 /** Gives a standby some seconds to receive what its primary has just written. */
 async function caughtUp(operator: Operator, node: string, primary: Copy | null): Promise<ServedCopy> {
@@ -69,11 +75,13 @@ async function caughtUp(operator: Operator, node: string, primary: Copy | null):
 }
 
 /** How to keep the writes of the copies that are ahead. */
-function instead({ asked, database, node }: Promotion, ahead: readonly Copy[]): string {
+function instead({ asked, database, node, hung }: Promotion, ahead: readonly Copy[]): string {
   const command = (action: string, on: string) => `${quoted(asked.request.name, actionRemedy(action, on))}.`;
   const reach = ({ end }: Copy) => end ?? 0n;
   const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(reach(b) - reach(a)));
   if (best === undefined) return '';
+  if (hung.includes(best.node))
+    return `Bring back the server of ${best.node}: ${quoted(asked.request.name, { do: 'restart', nodes: [best.node] })}.`;
   if (!responds(database, best.node))
     return `Bring back the server of ${best.node}: ${command('start-server', best.node)}`;
   return best.isPrimary
@@ -82,15 +90,21 @@ function instead({ asked, database, node }: Promotion, ahead: readonly Copy[]): 
 }
 
 /** The primary has accepted writes until it stopped. Only now are the positions final. */
-export function compareAgainStep({ asked, node, old }: Promotion): Step {
+export function compareAgainStep({ asked, node, old, hung }: Promotion): Step {
+  const ended = [...old, ...hung];
   return procedureStep('compare-again', `Check that ${node} has the last writes`, async (operator) => {
     const losses: (string | null)[] = [];
-    for (const other of old) {
+    for (const other of ended) {
       const copy = await readStopped(operator, other);
-      losses.push(await lossOf(operator, other, copy, await caughtUp(operator, node, copy)));
+      const own = await caughtUp(operator, node, copy);
+      if (!hung.includes(other) || !isLeftBehind(copy, own)) losses.push(await lossOf(operator, other, copy, own));
     }
-    const lost = acceptLosses(losses, consentTo('promote', asked), `Let ${node} replicate from ${listed(old)} first.`);
-    return lost ?? `${node} has everything until the shutdown of ${listed(old)}.`;
+    const lost = acceptLosses(
+      losses,
+      consentTo('promote', asked),
+      `Let ${node} replicate from ${listed(ended)} first.`,
+    );
+    return lost ?? `${node} has everything until the ${hung.length === 0 ? 'shutdown' : 'end'} of ${listed(ended)}.`;
   });
 }
 

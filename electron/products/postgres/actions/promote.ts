@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
+import type { Replica } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
@@ -10,6 +11,7 @@ import {
   asPostgres,
   dataFolder,
   follow,
+  killServer,
   promoteServer,
   restartServer,
   rewindTo,
@@ -29,7 +31,7 @@ export const promoteAction = nodeAction({
   info: {
     id: 'promote',
     title: 'Promote NODE',
-    help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, and started again if the promotion fails.',
+    help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, or killed if it hangs, and started again if the promotion fails.',
     group: 'Roles',
     whichNode: 'The standby to promote.',
     parameters: [
@@ -55,12 +57,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const rewound = old.filter((one) => following.includes(one));
   return [
     ...(old.length + standbys.length + silent.length === 0 ? [] : [compareStep(promotion)]),
-    ...(old.length === 0
-      ? []
-      : [
-          stopStep(`Stop the primary on ${listed(old)}`, old, (one) => dropSilentStandbys(promotion, one)),
-          compareAgainStep(promotion),
-        ]),
+    ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
       // The restart ends a promotion that is still under way. After it, the file says for certain what the server is.
@@ -87,6 +84,36 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   ];
 }
 
+/** Makes sure that no other server takes writes, now or when it wakes up. */
+function fenceSteps(promotion: Promotion): readonly Step[] {
+  const { old, hung, paused } = promotion;
+  const kill = commandsStep(
+    'fence',
+    `Kill the primary on ${listed(hung)}, which does not respond`,
+    hung.map((one) => [killServer(one)]),
+    {
+      undo: hung.map(restartServer),
+      undoAtOnce: true,
+      nothingToUndo: () => false,
+    },
+  );
+  const powerCut: Step = {
+    kind: 'power-cut',
+    id: 'power-cut',
+    title: `Kill ${listed(paused)}, the paused primary`,
+    timeout: 30_000,
+    nodes: paused,
+  };
+  return [
+    ...steps(
+      stopStep(`Stop the primary on ${listed(old)}`, old, (one) => dropSilentStandbys(promotion, one)),
+      kill,
+    ),
+    ...(old.length + hung.length === 0 ? [] : [compareAgainStep(promotion)]),
+    ...(paused.length === 0 ? [] : [powerCut]),
+  ];
+}
+
 /** @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary */
 function promotionOf(asked: NodeActionRequest): Promotion {
   const { node } = asked;
@@ -108,14 +135,21 @@ function promotionOf(asked: NodeActionRequest): Promotion {
     });
   const runs = (name: string) => asked.found.nodes.some((one) => one.node === name && one.state === 'running');
   const names = (replicas: typeof all) => replicas.map((one) => one.node);
+  const old = names(responding.filter(({ leads }) => leads === true));
+  const silent = all.filter((one) => !responding.includes(one) && one.kind !== 'none' && runs(one.node));
+  // A node that was paused before Quorate looked cannot be asked, but its standbys still name it.
+  const isPrimary = ({ node: name, leads }: Replica) =>
+    leads ?? (old.length === 0 && database.replicas.some(({ sync }) => sync?.node === name));
   return {
     asked,
     database,
     node,
-    old: names(responding.filter(({ leads }) => leads === true)),
+    old,
     standbys: names(responding.filter(({ leads }) => leads === false)),
     following: names(connected),
-    silent: names(all.filter((one) => !responding.includes(one) && one.kind !== 'none' && runs(one.node))),
+    silent: names(silent),
+    hung: names(silent.filter((one) => one.kind === 'unknown' && isPrimary(one))),
+    paused: names(all.filter((one) => one.kind === 'frozen' && isPrimary(one))),
   };
 }
 
