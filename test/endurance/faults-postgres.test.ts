@@ -1,4 +1,4 @@
-import { pidFile } from '../../electron/products/postgres/commands.ts';
+import { pidFile, settingsFolder, walFolder } from '../../electron/products/postgres/commands.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
 
 /** Root in these nodes cannot send signals to other users. */
@@ -60,7 +60,31 @@ const faults: readonly Fault[] = [
   ]),
   onPrimary('the server of the primary was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'database/no-active' }),
   onPrimary('the server of the primary hangs', `${pkill} -STOP -x postgres`),
-  onStandby('the server of a standby was killed', `${pkill} -KILL -F ${pidFile}`),
+  onStandby('the server of a standby was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'replica/stopped' }),
+  onPrimary('the role of clients is read-only', "psql -c 'ALTER ROLE app SET default_transaction_read_only = on'", {
+    warning: 'client/refused',
+  }),
+  onPrimary(
+    'the primary only listens on localhost',
+    `psql -c "ALTER SYSTEM SET listen_addresses = 'localhost'" && systemctl restart postgresql`,
+    { warning: 'client/unreachable' },
+  ),
+  onPrimary(
+    'the primary requires TLS',
+    `sed -i 's/^host app/hostssl app/' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
+    { canLose: 'backups', inSync: 2 },
+  ),
+  onPrimary(
+    'the synchronous standby does not exist',
+    `psql -c "ALTER SYSTEM SET synchronous_standby_names = 'typo'" -c 'SELECT pg_reload_conf()'`,
+    { warning: 'database/commits-wait' },
+  ),
+  onStandby(
+    'the disk with the log of a standby is full',
+    `systemctl stop postgresql && runuser -u postgres -- sh -c 'mv ${walFolder} /dev/shm/wal && ln -s /dev/shm/wal ${walFolder}'
+      systemctl start postgresql && ! head -c 70M /dev/zero >/dev/shm/fill`,
+    { warning: 'replica/cannot-write' },
+  ),
   onStandby('a standby responds, but its receiver hangs', `${pkill} -STOP -u postgres -f walreceiver`, {
     warning: 'replica/behind',
   }),

@@ -4,6 +4,7 @@ import { postgres } from '../../electron/products/postgres/postgres.ts';
 import { databaseOf } from '../../electron/products/postgres/server-state.ts';
 import type { WireError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/model/lab.ts';
+import { readRemedy, type Advice } from '../../shared/verdict/remedy.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { replicaOn, responds } from '../../electron/recipes/promote-by-hand.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
@@ -28,15 +29,48 @@ export interface PostgresLab extends ByHandLab {
   until(node: string, condition: string): Promise<unknown>;
   /** Runs an action that must fail, and returns its error. */
   refused(id: string, node: string, settings?: Record<string, string | boolean>): Promise<WireError>;
-  /** Waits for a warning with this code, whose message matches. */
-  warning(code: string, message?: RegExp): Promise<Warning>;
+  /** Waits for a warning with this code, whose message or quote matches. */
+  warning(code: string, words?: RegExp): Promise<Warning>;
+  /** Runs the commands in the text of an advice, in their order. */
+  follow(advice: Advice): Promise<void>;
+  /** Waits until there is no warning, and a client has been seen to write. */
+  calm(): Promise<unknown>;
+  sh(node: string, line: string): Promise<string>;
+  /** Changes a setting of a server, e.g. `SET work_mem = 1024`, and reloads it. */
+  set(node: string, setting: string): Promise<string>;
 }
 
 export async function openPostgres(name: string): Promise<PostgresLab> {
   const lab = await openByHand(name, postgres);
   const create = 'CREATE TABLE IF NOT EXISTS notes (note text)';
+  const sh = (node: string, line: string) => lab.on(node, 'sh', '-c', line);
+  const sql = (node: string, ...statements: string[]) =>
+    lab.on(node, 'psql', '-qAt', ...statements.flatMap((one) => ['-c', one]));
   return {
     ...lab,
+    sh,
+    sql,
+    set: (node, setting) => sql(node, `ALTER SYSTEM ${setting}`, 'SELECT pg_reload_conf()'),
+    follow: async ({ fix = '' }) => {
+      const commands = [...fix.matchAll(/(?:On (node-\d): )?`(.+?)`/g)];
+      expect(commands, fix).not.toEqual([]);
+      for (const [, node, command = ''] of commands) {
+        const { remedy } = readRemedy(command) ?? {};
+        if (node !== undefined) await sh(node, command);
+        else if (remedy?.do === 'flow')
+          await lab.open.done(
+            lab.open.runs.flow(name, { flow: remedy.flow, node: remedy.node ?? '', settings: remedy.settings ?? {} }),
+          );
+        else if (remedy?.do === 'finish') await lab.open.done(lab.open.runs.finish(name));
+        else if (remedy?.do === 'restore') await lab.act(remedy.nodes[0] ?? '', 'restore');
+        else expect.fail(`Cannot follow: ${fix}`);
+      }
+    },
+    calm: () =>
+      lab.waitFor((view) => {
+        if (view.warnings.length > 0) return JSON.stringify(view.warnings);
+        return databaseOf({ view }).clientCheck?.works === true ? null : 'no client has written';
+      }),
     healthy: async () => lab.waitFor(healthStep(await lab.open.nodes()).unmet),
     write: (node, row) => lab.on(node, 'psql', ...app, `${create}; INSERT INTO notes VALUES ('${row}')`),
     rows: async (node) => (await lab.on(node, 'psql', ...app, 'TABLE notes')).split('\n'),
@@ -48,14 +82,13 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
         return isSeen ? null : `${node} is ${replicaOn(database, node)?.kind}`;
       });
     },
-    sql: (node, ...statements) => lab.on(node, 'psql', '-qAt', ...statements.flatMap((one) => ['-c', one])),
     until: (node, condition) =>
       lab.on(node, 'sh', '-c', 'until [ "$(psql -Atc "SELECT $0" app)" = t ]; do sleep 0.1; done', condition),
     refused: (flow, node, settings = {}) => failureOf(lab.open, lab.open.runs.flow(name, { flow, node, settings })),
-    warning: async (code, message = /./) => {
+    warning: async (code, words = /./) => {
       let found: Warning | undefined;
       await lab.waitFor(({ warnings }) => {
-        found = warnings.find((one) => one.code === code && message.test(one.message));
+        found = warnings.find((one) => one.code === code && words.test(`${one.message} ${one.quote?.text ?? ''}`));
         return found === undefined ? `warnings: ${JSON.stringify(warnings)}` : null;
       });
       return found ?? expect.fail(`no warning ${code}`);

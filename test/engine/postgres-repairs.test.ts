@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { databaseOf } from '../../electron/products/postgres/server-state.ts';
+import { responds } from '../../electron/recipes/promote-by-hand.ts';
 import { failureOf } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
@@ -13,24 +15,17 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => lab.open.close());
 
-const set = (node: string, setting: string) => lab.sql(node, `ALTER SYSTEM ${setting}`, 'SELECT pg_reload_conf()');
 const has = (node: string, row: string) => lab.until(node, `count(*) > 0 FROM notes WHERE note = '${row}'`);
 
-/** Runs the action that the warning with this message advises. */
-async function followAdvice(message: RegExp): Promise<void> {
-  const { fix = '' } = await lab.warning('replica/not-in-sync', message);
-  const [, action = '', node, how] =
-    /`quorate do \S+ (\S+) (node-\d)(?: --set how=(\w+))?`/.exec(fix) ?? expect.fail(fix);
-  await lab.flow(action, node, how === undefined ? {} : { how });
-}
+const followAdvice = async (words: RegExp) => lab.follow(await lab.warning('replica/not-in-sync', words));
 
 it('counts a cascading standby as healthy, unless its source is not', async () => {
-  await set('node-3', "SET primary_conninfo = 'host=node-2 user=replicator'");
+  await lab.set('node-3', "SET primary_conninfo = 'host=node-2 user=replicator'");
   await lab.until('node-2', 'count(*) = 1 FROM pg_stat_replication');
   await lab.write('node-1', 'cascade');
   await has('node-3', 'cascade');
   await lab.healthy();
-  await set('node-2', "SET primary_conninfo = 'host=node-3 user=replicator'");
+  await lab.set('node-2', "SET primary_conninfo = 'host=node-3 user=replicator'");
   await lab.warning('replica/not-in-sync', /on node-3 does not replicate/);
   await followAdvice(/on node-2 does not replicate/);
   await lab.healthy();
@@ -39,27 +34,27 @@ it('counts a cascading standby as healthy, unless its source is not', async () =
 it('gives a new primary the slot that a standby uses, and creates a missing one', async () => {
   await lab.flow('rejoin', 'node-3');
   await lab.sql('node-1', "SELECT pg_create_physical_replication_slot('n3', true)");
-  await set('node-3', "SET primary_slot_name = 'n3'");
+  await lab.set('node-3', "SET primary_slot_name = 'n3'");
   await lab.flow('promote', 'node-2');
   await lab.write('node-2', 'slot');
   await has('node-3', 'slot');
-  await set('node-3', "SET primary_slot_name = 'other'");
+  await lab.set('node-3', "SET primary_slot_name = 'other'");
   await followAdvice(/replication slot "other" does not exist/);
   await lab.write('node-2', 'other slot');
   await has('node-3', 'other slot');
-  await set('node-3', 'RESET primary_slot_name');
+  await lab.set('node-3', 'RESET primary_slot_name');
   await lab.until('node-2', 'NOT bool_or(active) FROM pg_replication_slots');
   await lab.sql('node-2', 'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots');
 });
 
 it('advises a copy for a standby whose write-ahead log is gone, and refuses pg_rewind', async () => {
   await lab.service('node-1', 'stop');
-  await set('node-2', 'SET wal_keep_size = 0');
+  await lab.set('node-2', 'SET wal_keep_size = 0');
   for (const row of ['a', 'b', 'c'])
     await lab.sql('node-2', `\\c app`, `INSERT INTO notes VALUES ('${row}')`, 'SELECT pg_switch_wal()');
   await has('node-3', 'c');
   await lab.sql('node-2', 'CHECKPOINT');
-  await set('node-2', 'RESET wal_keep_size');
+  await lab.set('node-2', 'RESET wal_keep_size');
   await lab.flow('start-server', 'node-1');
   expect((await lab.refused('rejoin', 'node-1')).message).toContain('has removed the write-ahead log that it needs');
   await followAdvice(/has already been removed/);
@@ -90,6 +85,30 @@ it('switches over although another standby is paused, and fences a primary that 
   await lab.flow('rejoin', 'node-1');
   await has('node-1', 'after the cut');
 });
+
+it.each(['hangs', 'is paused'])(
+  'fences a primary that %s, so that it cannot wake up beside the new one',
+  async (how) => {
+    const [old, heir] = how === 'hangs' ? ['node-2', 'node-1'] : ['node-1', 'node-2'];
+    await lab.healthy();
+    await lab.write(old, how);
+    await has(heir, how);
+    if (how === 'hangs') await lab.sh(old, 'runuser -u postgres -- pkill -STOP -x postgres');
+    else await lab.act(old, 'pause');
+    await lab.waitFor((view) => (responds(databaseOf({ view }), old) ? `${old} still responds` : null));
+    await lab.flow('promote', heir);
+    await lab.write(heir, `after it ${how}`);
+    if (how === 'hangs') {
+      expect((await lab.open.exec(old, 'pgrep', '-x', 'postgres')).stdout).toBe('');
+      await lab.follow(await lab.warning('replica/stopped', new RegExp(old)));
+    } else {
+      expect((await lab.inspect()).nodes.find((one) => one.name === old)?.state).toBe('stopped');
+      await lab.act(old, 'start');
+      await lab.follow(await lab.warning('database/split'));
+    }
+    await has(old, `after it ${how}`);
+  },
+);
 
 it('tells two standbys apart that were promoted to the same timeline', async () => {
   await lab.healthy();

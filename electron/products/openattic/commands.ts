@@ -6,7 +6,8 @@ import { hostNameOf } from './hosts.ts';
 /** The role and the database of the hosts. */
 export const client = 'openattic';
 
-const databaseIni = '/etc/openattic/database.ini';
+/** Has the login of a host. */
+export const databaseIni = '/etc/openattic/database.ini';
 const password = 'database-password';
 
 export const install = (node: string): NodeCommand => on(node, 'oaconfig', 'install');

@@ -9,7 +9,9 @@ export function missingRoles(databases: readonly DatabaseView[], nodes: readonly
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined) return 'PostgreSQL is not observed yet';
   const missing = missingActive(database, nodes, roleWords, (node) => missingStandby(database, node));
-  return missing ?? database.outage?.why ?? null;
+  // What the user has done to the clients, or to a disk, does not keep a standby from joining.
+  const isOthers = database.clientCheck?.works === false || database.outage?.partly === true;
+  return missing ?? (isOthers ? null : (database.outage?.why ?? null));
 }
 
 /** Why a standby does not replicate yet. Null if it does. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { readCommits, readReplicas, type ServerFacts } from './observe/database-view.ts';
+import { readCommits } from './observe/commits.ts';
+import { readReplicas, type ServerFacts } from './observe/database-view.ts';
 import { place, primary, server, standby } from '../../../test/fakes/products/postgres-servers.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Setting } from '../../../shared/model/request.ts';
@@ -66,6 +67,16 @@ describe('promote', () => {
       'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
       'node-1: pg_ctl start',
     ]);
+  });
+
+  it('kills a primary that hangs, but not a standby that does', () => {
+    const hung = server('node-1', {}, { answers: false, report: null, startsAsPrimary: true });
+    const steps = plan(
+      'promote',
+      lab(hung, standby('node-2', 1), standby('node-3', 1, {}, { answers: false })),
+      'node-2',
+    );
+    expect(steps).toEqual(['node-1: sh -c', 'node-2: pg_ctl promote']);
   });
 
   it('is refused for a primary, and for a server that is stopped', () => {

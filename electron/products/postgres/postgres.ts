@@ -1,13 +1,17 @@
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import { advise } from '../../../shared/verdict/remedy.ts';
 import { observeWith } from '../../observe/observed-lab.ts';
 import { watchPostgres } from './observe/observe-postgres.ts';
+import type { Clients } from './observe/clients.ts';
+import { passwordIn } from './password-file.ts';
 import { on } from '../../recipes/commands.ts';
 import { defineRecipe } from '../../recipes/recipe.ts';
 import { canaryOf } from './canary.ts';
-import { networks } from './commands.ts';
+import { clientPasswordFile, networks } from './commands.ts';
 import { client, deploySteps, forms } from './deploy.ts';
 import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
+import { startsActive } from './server-state.ts';
 import { serverLog } from './logs.ts';
 import { streaming } from './traits.ts';
 import { psql } from './psql.ts';
@@ -50,6 +54,14 @@ const info: Omit<RecipeInfo, 'flows'> = {
   canResize: true,
 };
 
+const clientsOf = (lab: string): Clients => ({
+  name: client,
+  passwordFile: clientPasswordFile,
+  passwordIn: (text, hosts) => passwordIn(text, { hosts, user: client, database: client }),
+  printPassword: `sed -n 's/^.*:${client}://p' ${clientPasswordFile}`,
+  recreate: advise(lab, `This creates the role and the database ${client} again, without its tables`, { do: 'finish' }),
+});
+
 /** PostgreSQL with streaming replication, without a cluster manager. Somebody has to promote standbys by hand. */
 export const postgres = defineRecipe({
   info,
@@ -60,6 +72,7 @@ export const postgres = defineRecipe({
   networks: () => networks,
   deploy: deploySteps,
   formsCluster: forms,
+  startsActive,
   addMember: addSteps,
   removeMember: removeSteps,
   // They work in a folder that the next plan would use, too.
@@ -74,5 +87,5 @@ export const postgres = defineRecipe({
     ),
   actions,
   canary: canaryOf(client),
-  observe: observeWith((lab) => watchPostgres(lab, database)),
+  observe: observeWith((lab) => watchPostgres(lab, database, clientsOf(lab.request.name))),
 });

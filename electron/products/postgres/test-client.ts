@@ -9,7 +9,8 @@ import {
   type TestClient,
 } from '../../recipes/test-client.ts';
 import { clientPasswordFile } from './commands.ts';
-import { PostgresClient } from './observe/postgres-client.ts';
+import { mayBeEncryption, PostgresClient } from './observe/postgres-client.ts';
+import { passwordIn } from './password-file.ts';
 import { hostOf } from './server-state.ts';
 
 /** The canary's own table. The first mark creates it, and it is dropped with its last row. */
@@ -22,20 +23,24 @@ const noTable = '42P01';
 export function sqlClient(from: ClientNode, name: string): TestClient {
   const { sockets, nodes } = from;
   let known: Promise<string> | null = null;
-  const password = () => (known ??= text(sockets.stream(`file:${clientPasswordFile}`)).then(lastField));
-  const login = { user: name, database: name, password };
+  const file = () => (known ??= text(sockets.stream(`file:${clientPasswordFile}`)));
+  const remotes = nodes.map((node) => ({ address: `tcp:${hostOf(from, node)}:5432`, node }));
+  const needsTls = new Set<string>();
   return {
-    remotes: nodes.map((node) => ({ address: `tcp:${hostOf(from, node)}:5432`, node })),
+    remotes,
     connect: ({ address }, events) => {
-      const session = new PostgresClient(sockets.stream(`peer:${address}`, events.arrived), login, events.ended);
+      const hosts = remotes.flatMap((one) => (one.address === address ? [one.node, hostOf(from, one.node)] : []));
+      const password = async () => passwordIn(await file(), { hosts, user: name, database: name }) ?? '';
+      const login = { user: name, database: name, password, tls: needsTls.has(address) };
+      const session = new PostgresClient(sockets.stream(`peer:${address}`, events.arrived), login, (reason) => {
+        if (mayBeEncryption(reason)) needsTls[login.tls ? 'delete' : 'add'](address);
+        events.ended();
+      });
       void greet(session, events);
       return connectionOf(session);
     },
   };
 }
-
-/** The password in a line of `.pgpass`: `HOST:PORT:DATABASE:USER:PASSWORD`. */
-const lastField = (line: string): string => line.trim().split(':').at(-1) ?? '';
 
 async function greet(session: PostgresClient, events: ConnectionEvents): Promise<void> {
   try {

@@ -1,8 +1,5 @@
-import {
-  readCommits,
-  readReplicas,
-  type ServerFacts,
-} from '../../../electron/products/postgres/observe/database-view.ts';
+import { readCommits } from '../../../electron/products/postgres/observe/commits.ts';
+import { readReplicas, type ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
 import { readEntities } from '../../../electron/products/postgres/observe/entities.ts';
 import { linkCommands } from '../../../electron/products/postgres/observe/stream.ts';
 import { place } from '../../fakes/products/postgres-servers.ts';

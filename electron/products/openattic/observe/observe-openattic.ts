@@ -1,6 +1,7 @@
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import { pollNodes } from '../../../observe/poll-nodes.ts';
 import { watchPostgres, type PostgresSubject } from '../../postgres/observe/observe-postgres.ts';
+import { client, databaseIni } from '../commands.ts';
 import { agentPoll } from './agent-source.ts';
 import { blindWarnings, readEntities, readMembers, type AgentFacts } from './inventory.ts';
 import { mirrorEntities, mirrorWarnings } from './mirrors.ts';
@@ -8,7 +9,16 @@ import { mirrorEntities, mirrorWarnings } from './mirrors.ts';
 /** Watches the agents of all hosts, and their shared database. */
 export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watch {
   const agents = pollNodes(lab, agentPoll);
-  const postgres = lab.nest((inner) => watchPostgres(inner, subject));
+  const postgres = lab.nest((inner) =>
+    watchPostgres(inner, subject, {
+      name: client,
+      passwordFile: databaseIni,
+      passwordIn: (text) => /^[ \t]*password[ \t]*=[ \t]*(.*?)[ \t]*$/m.exec(text)?.[1] ?? null,
+      printPassword: `sed -n 's/^password *= *//p' ${databaseIni}`,
+      canRunOn: (node) => agents().some(({ name, report }) => name === node && report?.isSetUp === true),
+      useLoopback: true,
+    }),
+  );
   return {
     current: () => {
       const database = postgres();

@@ -1,8 +1,8 @@
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { advise, actionRemedy, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { ServerFacts } from './database-view.ts';
+import { canStart } from './stop-causes.ts';
 import { readPosition } from './wal-position.ts';
 
 /** What to do in a lab without a primary: the way that loses least comes first. */
@@ -23,7 +23,9 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
         Number(b.isReady) - Number(a.isReady) ||
         Number(b.replayed - a.replayed),
     );
-  const stopped = replicas.filter(({ kind }) => kind === 'stopped');
+  const stopOf = (node: string) => facts.find((one) => one.node.name === node)?.stop ?? null;
+  // One that does not start has a warning of its own.
+  const stopped = replicas.filter(({ kind, node }) => kind === 'stopped' && canStart(stopOf(node)));
   // An old primary that another has replaced would split the cluster.
   const newest = Math.max(...replicas.map(({ term }) => term ?? 0));
   const primary = stopped.find(({ leads, term }) => leads === true && (term ?? newest) === newest);
@@ -51,32 +53,4 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
     fix: `${advice} Or start the server on ${primary.node} again, which keeps all its writes: ${quoted(lab, start)}`,
     remedies: [start, ...remedies],
   };
-}
-
-/**
- * The repair for a standby that does not replicate, but only for a cause that is recognised. Empty while there is no primary to follow.
- * @param error its last error, from its log
- */
-export function standbyAdvice(lab: string, replica: Replica, database: DatabaseView, error: string | null): Advice {
-  const { node, cut, sync } = replica;
-  const { leader } = quorumOf(database);
-  const rejoin = actionRemedy('rejoin', node);
-  if (leader === null) return {};
-  if (cut === true) return advise(lab, `Reconnect ${node}`, { do: 'restore', nodes: [node] });
-  if (sync?.node !== leader || error?.includes('forked off') === true)
-    return advise(lab, `Let it follow ${leader}`, rejoin);
-  if (/has already been removed|can no longer get changes from replication slot/.test(error ?? ''))
-    return advise(lab, `Copy everything from ${leader}`, {
-      do: 'flow',
-      flow: 'rejoin',
-      node,
-      settings: { how: 'copy' },
-    });
-  if (/replication slot "\w+" does not exist/.test(error ?? ''))
-    return advise(lab, `This creates the slot on ${leader}`, rejoin);
-  if (/password authentication failed|no password supplied/.test(error ?? ''))
-    return { fix: `Correct the password of replicator in /var/lib/postgresql/.pgpass on ${node}.` };
-  if (/pg_hba\.conf/.test(error ?? ''))
-    return { fix: `Allow replication from ${node} in pg_hba.conf on ${leader}, and reload it.` };
-  return { fix: `The cause is not known. See /var/log/postgresql/postgresql-17-main.log on ${node} and ${leader}.` };
 }

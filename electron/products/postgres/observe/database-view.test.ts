@@ -3,7 +3,8 @@ import { followers, followingOf } from '../../../../shared/verdict/activity.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { verdictOf } from '../../../../shared/verdict/verdict.ts';
 import { failoverAdvice } from './advice.ts';
-import { readCommits, readReplicas, type ServerFacts } from './database-view.ts';
+import { readCommits } from './commits.ts';
+import { readReplicas, type ServerFacts } from './database-view.ts';
 import { commitsWaitFor } from './report.ts';
 import { place, primary, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
 import { streaming } from '../traits.ts';
@@ -119,6 +120,32 @@ describe('synchronous_commit', () => {
     expect([commitsNeed, replicas[1]?.sync?.synchronous]).toEqual([undefined, undefined]);
   });
 
+  it("goes by the value of the clients' role, and not by the server's", () => {
+    const outageOf = (commit: string, value: string) => {
+      const client = {
+        exists: true,
+        settings: [{ name: 'synchronous_commit', value, forRole: true, forDatabase: false }],
+      };
+      return readCommits([primary('node-1', [], { synchronous, commit, client })], place).outage?.why;
+    };
+    expect([outageOf('on', 'local'), outageOf('local', 'on')]).toEqual([
+      undefined,
+      'Commits wait for a synchronous standby: 0 connected',
+    ]);
+  });
+
+  it('waits for a paused first standby, although a second one could replace it', () => {
+    const { standbys } = primary('node-1', [2, 3]).report ?? expect.fail('no report');
+    const first = server('node-1', {
+      synchronous: '*',
+      standbys: standbys.map((one, at) => ({ ...one, sync: at === 0 ? 'sync' : 'potential' })),
+    });
+    const paused = server('node-2', { recovery: true }, { answers: false }, { state: 'paused' });
+    expect(readCommits([first, paused, standby('node-3', 1)], place).outage?.why).toMatch(
+      /^Commits wait for node-2 until/,
+    );
+  });
+
   it.each([
     [{ paused: true }, 'its replay is paused'],
     [{ applyDelay: 3_600_000 }, 'its replay is delayed by 3600 s'],
@@ -131,7 +158,10 @@ describe('synchronous_commit', () => {
     expect(commitsOf('remote_apply', [2]).outage?.why).toBe(
       `Commits wait until node-2 has applied them (remote_apply), but ${why}`,
     );
-    expect(commitsOf('remote_apply', [2, 3])).toEqual({ commitsNeed: ['node-3'] });
-    expect(commitsOf('on', [2])).toEqual({ commitsNeed: ['node-2'] });
+    expect(commitsOf('remote_apply', [2, 3])).toEqual({
+      commitsNeed: ['node-3'],
+      needsFollowers: { count: 1, among: ['node-3'] },
+    });
+    expect(commitsOf('on', [2])).toEqual({ commitsNeed: ['node-2'], needsFollowers: { count: 1, among: ['node-2'] } });
   });
 });

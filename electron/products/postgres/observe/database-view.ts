@@ -1,16 +1,14 @@
-import {
-  replicaWith,
-  type DatabaseView,
-  type Impairment,
-  type Outage,
-  type Replica,
-  type ReplicaKind,
-} from '../../../../shared/model/database.ts';
+import { replicaWith, type Impairment, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { WatchedNode } from '../../../observe/node-sources.ts';
-import { commitsWaitFor, waitsForStandbys, type ServerReport } from './report.ts';
+import { unknownCause } from '../../../recipes/causes.ts';
+import { roomAdvice, sentenceOf } from './low-disk.ts';
+import type { ServerReport } from './report.ts';
+import type { LowDisk } from './server-files.ts';
 import type { Absence } from './server-source.ts';
+import type { Stop } from './stop-reason.ts';
 import { streamOf } from './stream.ts';
+import { restartLine, typed } from './typed.ts';
 
 /** What is known about the server of one node. */
 export interface ServerFacts {
@@ -18,11 +16,14 @@ export interface ServerFacts {
   readonly answers: boolean;
   readonly asking: boolean;
   readonly absence: Absence;
-  /** The role of a stopped server, according to its files. */
+  /** The role of a server that does not respond, according to its files. */
   readonly startsAsPrimary?: boolean | null;
   readonly refusal: string | null;
   readonly report: ServerReport | null;
   readonly lastAnswerAt: Millis | null;
+  /** Why it is stopped. */
+  readonly stop?: Stop | null;
+  readonly lowDisk?: LowDisk | null;
   /** See `stalls.ts`. */
   readonly isStalled?: boolean;
 }
@@ -86,29 +87,37 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Addre
 }
 
 /** Why a standby that responds cannot take over. */
-function impairmentOf({ node, report, isStalled }: ServerFacts, all: readonly ServerFacts[]): Impairment | null {
+function impairmentOf(
+  { node, report, isStalled, lowDisk }: ServerFacts,
+  all: readonly ServerFacts[],
+): Impairment | null {
   const primaries = all.flatMap((one) => (one.answers && one.report?.recovery === false ? [one.report] : []));
   // In a split, the settings of the other side do not count.
   const needed = { ...(primaries.length === 1 ? primaries[0]?.limits : {}) };
   for (const [name, value] of Object.entries(report?.neededLimits ?? {}))
     needed[name] = Math.max(needed[name] ?? 0, value);
   const low = Object.entries(needed).filter(([name, value]) => (report?.limits[name] ?? value) < value);
-  if (low.length === 0) return isStalled === true ? stalled(node.name) : null;
+  if (low.length === 0 && isStalled === true) return stalled(node.name);
+  if (low.length === 0) return lowDisk == null ? null : full(node.name, lowDisk);
   const differences = low.map(([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`);
-  const settings = low.map(([name, value]) => `-c 'ALTER SYSTEM SET ${name} = ${value}'`);
-  const command = `psql ${settings.join(' ')} && systemctl restart postgresql`;
   return {
     cause: 'blocked',
     message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
-    fix: `On ${node.name}: \`${command}\``,
-    remedies: [{ do: 'type', node: node.name, command }],
+    ...typed('Raise the setting', node.name, restartLine(...low)),
+    ...(report?.limitsQuote == null ? {} : { quote: report.limitsQuote }),
   };
 }
+
+const full = (node: string, disk: LowDisk): Impairment => ({
+  cause: 'cannot-write',
+  message: `The standby on ${node} cannot take over: ${sentenceOf(disk)}`,
+  fix: roomAdvice(node, disk),
+});
 
 const stalled = (node: string): Impairment => ({
   cause: 'behind',
   message: `The standby on ${node} does not confirm new writes`,
-  fix: `Check the network, the disk and the process \`walreceiver\` of ${node}.`,
+  fix: `${unknownCause} Check the network, the disk and the process \`walreceiver\` of ${node}.`,
 });
 
 function kindOf({ node, answers, absence, report }: ServerFacts): ReplicaKind {
@@ -125,59 +134,4 @@ function statusOf({ refusal, report }: ServerFacts): string | null {
   if (report === null) return null;
   if (!report.recovery) return 'accepts writes';
   return `${report.receiver ?? 'not receiving'}${report.paused ? ', replay paused' : ''}`;
-}
-
-/** The standbys that commits cannot do without, or why commits wait already. */
-export function readCommits(
-  all: readonly ServerFacts[],
-  { nodeAt }: AddressBook,
-): Pick<DatabaseView, 'commitsNeed' | 'outage'> {
-  const primaries = all.filter(
-    ({ node, answers, report }) => node.state === 'running' && answers && report?.recovery === false,
-  );
-  const [primary] = primaries;
-  const hung = all.find(({ isStalled, report }) => isStalled === true && report?.recovery === false);
-  if (primary === undefined && hung !== undefined)
-    return { outage: { why: `${hung.node.name} is the primary, but does not respond` } };
-  const report = primary?.report ?? null;
-  if (primaries.length !== 1 || report === null || !waitsForStandbys(report)) return {};
-  const needed = commitsWaitFor(report.synchronous);
-  if (needed === 0) return {};
-  const connected = report.standbys.flatMap(({ state, sync, address }) => {
-    const node = address === null ? null : nodeAt(address);
-    if (state !== 'streaming' || sync === null || sync === 'async' || !isReachable(all, node)) return [];
-    return [{ node, sync, held: report.commit === 'remote_apply' ? whyNotApplying(all, node) : null }];
-  });
-  const confirming = connected.filter(({ held }) => held === null);
-  // A `potential` standby only replaces a `sync` one that has lost its connection.
-  const blocking = connected.find(({ sync, held }) => held !== null && (sync === 'sync' || confirming.length < needed));
-  if (blocking !== undefined)
-    return {
-      outage: { why: `Commits wait until ${blocking.node} has applied them (remote_apply), but ${blocking.held}` },
-    };
-  if (confirming.length > needed) return {};
-  if (confirming.length === needed) return { commitsNeed: confirming.flatMap(({ node }) => node ?? []) };
-  const outage: Outage = {
-    why: `Commits wait for ${needed === 1 ? 'a synchronous standby' : `${needed} synchronous standbys`}: ${confirming.length} connected`,
-  };
-  return { outage };
-}
-
-/** Commits that take this many milliseconds count as hanging. */
-const longDelay = 5000;
-
-function whyNotApplying(all: readonly ServerFacts[], name: string | null): string | null {
-  const report = all.find(({ node }) => node.name === name)?.report;
-  if (report?.paused === true) return 'its replay is paused';
-  const delay = report?.applyDelay ?? 0;
-  return delay >= longDelay ? `its replay is delayed by ${Math.round(delay / 1000)} s` : null;
-}
-
-/** The primary notices only after a minute that a standby is gone. The engine knows it at once. */
-function isReachable(all: readonly ServerFacts[], name: string | null): boolean {
-  const facts = all.find(({ node }) => node.name === name);
-  return (
-    facts === undefined ||
-    (facts.node.state === 'running' && facts.node.detached.length === 0 && facts.isStalled !== true)
-  );
 }

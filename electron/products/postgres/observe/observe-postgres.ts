@@ -5,8 +5,12 @@ import { Leaderless } from '../../../observe/leaderless.ts';
 import type { NodeSources } from '../../../observe/node-sources.ts';
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
+import { forms } from '../deploy.ts';
 import { streaming } from '../traits.ts';
-import { readCommits, readReplicas, type AddressBook, type ServerFacts } from './database-view.ts';
+import { watchClients } from './client-watch.ts';
+import type { Clients } from './clients.ts';
+import { readCommits } from './commits.ts';
+import { readReplicas, type AddressBook, type ServerFacts } from './database-view.ts';
 import { readEntities } from './entities.ts';
 import { ServerSource } from './server-source.ts';
 import { withStalls } from './stalls.ts';
@@ -16,11 +20,31 @@ import { postgresWarnings } from './warnings.ts';
 /** How a recipe calls its database. */
 export type PostgresSubject = Pick<DatabaseView, 'id' | 'title' | 'short'>;
 
+/** Milliseconds. */
+const commandLimit = 5000;
+
+/** Milliseconds in which a server that hung from the beginning is found. */
+const firstLook = 6000;
+
 /** Watches a primary and its standbys. */
-export function watchPostgres(lab: ObservedLab, subject: PostgresSubject): Watch {
+export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, clients: Clients): Watch {
   const { nodes } = lab;
-  const sources = lab.sources((options) => new ServerSource(options));
-  const stalls = lab.add(new Lasting(lab.changed));
+  const sources = lab.sources((options, { id }) => {
+    const exec = (command: readonly string[]) =>
+      lab.engine.exec(id, command, { timeout: commandLimit * options.sockets.timeoutFactor });
+    return new ServerSource({ ...options, exec }, clients.name);
+  });
+  // Whoever sets up the servers by hand also chooses the clients.
+  const asClients = forms(lab.request) ? watchClients(lab, clients) : null;
+  const stalls = new Lasting(lab.changed);
+  const openedAt = lab.now();
+  lab.add({
+    // A busy standby is always behind, and each time at a new position. That must not keep a view waiting forever.
+    get waiting() {
+      return stalls.waiting && lab.now() - openedAt < firstLook;
+    },
+    close: () => stalls.close(),
+  });
   const leaderless = new Leaderless();
   const book: AddressBook = {
     nodeAt: (host) => nodes.at(host) ?? nodes.named(host.split('.')[0] ?? '')?.node ?? null,
@@ -56,12 +80,13 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject): Watch
     current: (lasts) => {
       const servers = serversOf(sources);
       const database = databaseOf(servers);
+      const probed = asClients?.(database, servers, lasts) ?? { database, warnings: [] };
       return {
-        databases: [database],
+        databases: [probed.database],
         entities: readEntities(servers),
         services: new Map(nodes.names.map((node) => [node, sources.of(node)?.answers === true ? ['postgresql'] : []])),
         answers: new Map(servers.map((server) => [server.node.name, answersOf(server)])),
-        warnings: postgresWarnings({ lab: lab.request.name, database, servers }, lasts),
+        warnings: [...probed.warnings, ...postgresWarnings({ lab: lab.request.name, database, servers }, lasts)],
       };
     },
   };
@@ -76,6 +101,8 @@ function serversOf(sources: NodeSources<ServerSource>): readonly ServerFacts[] {
       asking: sources.asking(node.name),
       absence: source?.absence ?? 'unknown',
       startsAsPrimary: source?.startsAsPrimary ?? null,
+      stop: source?.stop ?? null,
+      lowDisk: source?.lowDisk ?? null,
       refusal: source?.refusal ?? null,
       report: source?.report ?? null,
       lastAnswerAt: source?.lastAnswerAt ?? null,

@@ -8,6 +8,14 @@ export interface PostgresLogin {
   readonly database: string;
   /** Empty on the node's own socket, where the server trusts the operating system's user. */
   readonly password: string | (() => Promise<string>);
+  /** Encrypts without checking the certificate, as libpq does by default. */
+  readonly tls?: boolean;
+}
+
+/** A statement that the server plans only once in a session. */
+export interface Prepared {
+  readonly name: string;
+  readonly text: string;
 }
 
 export interface PostgresResult {
@@ -19,6 +27,8 @@ export interface PostgresResult {
 /** A session with a PostgreSQL server in a node. */
 export class PostgresClient {
   readonly #client: pg.Client;
+  readonly #stream: Duplex;
+  #isLoggedIn = false;
   readonly #ready: Promise<unknown>;
   #ended: string | null = null;
   /** The query before. A session runs one after the other. */
@@ -28,14 +38,15 @@ export class PostgresClient {
    * @param stream to the server, e.g. from `NodeSockets.stream`
    * @param onEnd called once, with the reason
    */
-  constructor(stream: Duplex, { user, database, password }: PostgresLogin, onEnd: (reason: string) => void) {
+  constructor(stream: Duplex, { user, database, password, tls }: PostgresLogin, onEnd: (reason: string) => void) {
+    this.#stream = stream;
     // Without explicit values, pg uses the environment variables and the password file of this process.
     this.#client = new pg.Client({
       user,
       database,
       host: 'node',
       port: 5432,
-      ssl: false,
+      ssl: tls === true && { rejectUnauthorized: false },
       application_name: 'quorate',
       password: typeof password === 'string' ? () => password : password,
       stream: () => asSocket(stream),
@@ -46,6 +57,7 @@ export class PostgresClient {
       onEnd(reason);
     };
     this.#client.on('error', (error) => end(error.message));
+    this.#client.on('connect', () => (this.#isLoggedIn = true));
     this.#client.on('end', () => end('end of file'));
     this.#ready = this.#client.connect().catch((error: unknown) => {
       end(messageOf(error));
@@ -64,14 +76,14 @@ export class PostgresClient {
    * @param timeout milliseconds
    * @throws LabError 'source/silent' if the server does not respond, 'source/unreadable' with the SQLSTATE as detail if it refused
    */
-  async query(text: string, values: readonly unknown[], timeout: number): Promise<PostgresResult> {
+  async query(statement: string | Prepared, values: readonly unknown[], timeout: number): Promise<PostgresResult> {
     let stop = () => {};
     const late = new Promise<never>((_, reject) => {
       const silent = () => reject(new LabError('source/silent', `no answer within ${timeout / 1000} s`));
       stop = nodeTimers.after(timeout, silent);
     });
     try {
-      return await Promise.race([this.#run(text, values), late]);
+      return await Promise.race([this.#run(statement, values), late]);
     } catch (error) {
       if (error instanceof LabError) throw error;
       const code = error instanceof pg.DatabaseError ? error.code : undefined;
@@ -86,16 +98,24 @@ export class PostgresClient {
     this.#ended ??= 'closed';
     // The server may hang, so this does not wait for its end.
     void this.#client.end().catch(() => undefined);
+    // pg would leave it open until the server closes it.
+    if (!this.#isLoggedIn) this.#stream.destroy();
   }
 
-  async #run(text: string, values: readonly unknown[]): Promise<PostgresResult> {
+  async #run(statement: string | Prepared, values: readonly unknown[]): Promise<PostgresResult> {
     await this.#ready;
-    const query = this.#last.then(() => this.#client.query<Record<string, unknown>>(text, [...values]));
+    const config = typeof statement === 'string' ? { text: statement } : statement;
+    const query = this.#last.then(() =>
+      this.#client.query<Record<string, unknown>>({ ...config, values: [...values] }),
+    );
     this.#last = query.catch(() => undefined);
     const { rows, rowCount } = await query;
     return { rows, count: rowCount ?? 0 };
   }
 }
+
+/** Whether the other setting of `tls` may work. libpq tries both (`sslmode=prefer`), because `pg_hba.conf` can allow only one. */
+export const mayBeEncryption = (reason: string): boolean => /pg_hba\.conf|does not support SSL/.test(reason);
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 

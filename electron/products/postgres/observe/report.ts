@@ -1,14 +1,18 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
+import { readLines } from '../../../recipes/log-file.ts';
+import { serverLog } from '../logs.ts';
 import { limits, readLog, type Logged } from './server-log.ts';
 
-const logFile = '/var/log/postgresql/postgresql-17-main.log';
+const logFile = serverLog.path;
 
 /**
  * What a server reports about itself and its standbys. Sources: the views `pg_stat_replication` and `pg_stat_wal_receiver`, and the functions
  * `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). Only the host is read from `primary_conninfo`, since that can contain a password.
  * The timeline of a standby that does not stream is that of its newest file of write-ahead log: its last checkpoint can be minutes older.
  * A standby that does not replicate or replay adds the end of its log, because only that has the reason.
+ * A receiver that works asks for a message after half of `wal_receiver_timeout` (19.6.3), so a longer silence means that it hangs or is cut off.
+ * `$1` is the name of the clients' role and database.
  */
 export const reportQuery = `SELECT json_build_object(
   'recovery', pg_is_in_recovery(),
@@ -23,13 +27,26 @@ export const reportQuery = `SELECT json_build_object(
   'limits', json_build_object(${limits.map((name) => `'${name}', current_setting('${name}')::int`).join(', ')}),
   'log', CASE WHEN NOT pg_is_in_recovery() THEN NULL
     WHEN pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
-    THEN encode(pg_read_binary_file('${logFile}', greatest((pg_stat_file('${logFile}', true)).size - 16384, 0), 16384, true), 'escape') END,
+    THEN encode(pg_read_binary_file('${logFile}', greatest((pg_stat_file('${logFile}', true)).size - 16384, 0), 16384, true), 'base64') END,
   'paused', CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
   'receiver', (SELECT status FROM pg_stat_wal_receiver),
   'primary', substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)'),
   'synchronous', current_setting('synchronous_standby_names'),
   'commit', current_setting('synchronous_commit'),
-  'applyDelay', (SELECT setting::int FROM pg_settings WHERE name = 'recovery_min_apply_delay'),
+  'applyDelay', extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000,
+  'isDeaf', EXISTS (SELECT FROM pg_stat_wal_receiver, CAST(current_setting('wal_receiver_timeout') AS interval) AS patience
+    WHERE status = 'streaming' AND patience > '0' AND now() - last_msg_receipt_time > patience / 2 + '10s'),
+  'readOnly', current_setting('default_transaction_read_only')::bool,
+  'listen', current_setting('listen_addresses'),
+  'port', current_setting('port')::int,
+  'isStopping', pg_read_file('postmaster.pid', true) ~ '\\nstopping',
+  'expired', (SELECT coalesce(json_agg(rolname ORDER BY rolname), '[]') FROM pg_roles WHERE rolvaliduntil < now()),
+  'client', json_build_object('exists', to_regrole($1::text) IS NOT NULL, 'settings', (SELECT coalesce(json_agg(json_build_object(
+      'name', split_part(entry, '=', 1), 'value', lower(split_part(entry, '=', 2)), 'forRole', setrole <> 0, 'forDatabase', setdatabase <> 0)
+      ORDER BY setrole = 0, setdatabase = 0), '[]')
+    FROM pg_db_role_setting, unnest(setconfig) AS entry
+    WHERE setrole IN (0, to_regrole($1::text)::oid) AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = $1::text))
+      AND entry ~ '^(default_transaction_read_only|synchronous_commit)=')),
   'roles', (SELECT coalesce(json_agg(json_build_object('name', rolname, 'replication', rolreplication, 'superuser', rolsuper) ORDER BY rolname), '[]')
     FROM pg_roles WHERE rolcanlogin),
   'databases', (SELECT coalesce(json_agg(json_build_object('name', datname, 'owner', pg_get_userbyid(datdba)) ORDER BY datname), '[]')
@@ -78,10 +95,29 @@ const report = v.object({
   primary: v.nullable(v.string()),
   /** `synchronous_standby_names`, empty if no commit waits for a standby. */
   synchronous: v.string(),
-  /** `synchronous_commit` of the server, e.g. `on`, `local`, `remote_apply`. Roles and sessions can override it. */
+  /** `synchronous_commit` of the server, e.g. `on`, `local`, `remote_apply`. See {@link commitModeOf}. */
   commit: v.string(),
   /** `recovery_min_apply_delay`, in milliseconds. */
   applyDelay: v.number(),
+  /** A standby that calls itself `streaming`, but has not heard of its source for too long. */
+  isDeaf: v.boolean(),
+  /** `default_transaction_read_only` of the server. */
+  readOnly: v.boolean(),
+  /** `listen_addresses`. */
+  listen: v.string(),
+  port: v.number(),
+  /** It shuts down as soon as all sessions have ended. Null if its pid file is gone. */
+  isStopping: v.nullable(v.boolean()),
+  /** Roles whose password is no longer valid. */
+  expired: v.array(v.string()),
+  client: v.object({
+    /** Whether the clients' role does. */
+    exists: v.boolean(),
+    /** What `ALTER ROLE` and `ALTER DATABASE` have set for their commits, the one that counts first. */
+    settings: v.array(
+      v.object({ name: v.string(), value: v.string(), forRole: v.boolean(), forDatabase: v.boolean() }),
+    ),
+  }),
   /** Those that can log in. */
   roles: v.array(v.object({ name: v.string(), replication: v.boolean(), superuser: v.boolean() })),
   databases: v.array(v.object({ name: v.string(), owner: v.string() })),
@@ -91,12 +127,13 @@ const report = v.object({
 export type ServerReport = Omit<v.InferOutput<typeof report>, 'log'> & Logged;
 
 /** @param value the column `report` of {@link reportQuery} @throws LabError 'source/unreadable' */
-export function readReport(value: unknown): ServerReport {
+export function readReport(value: unknown, node: string): ServerReport {
   const parsed = v.safeParse(report, value);
   if (!parsed.success)
     throw new LabError('source/unreadable', `PostgreSQL's report cannot be read: ${v.summarize(parsed.issues)}`);
   const { log, ...rest } = parsed.output;
-  return { ...rest, ...readLog(log ?? '') };
+  const text = Buffer.from(log ?? '', 'base64').toString();
+  return { ...rest, ...readLog(readLines(text, serverLog, { node, before: null, changedAt: Date.now() })) };
 }
 
 /**
@@ -108,5 +145,14 @@ export function commitsWaitFor(names: string): number {
   return Number(/^\s*(?:FIRST|ANY)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1);
 }
 
+/** A setting that overrides the server's in the sessions of clients. */
+export const clientSetting = ({ client }: ServerReport, name: string) =>
+  client.settings.find((one) => one.name === name);
+
+/** `synchronous_commit` as clients get it. A session can still override it. */
+export const commitModeOf = (report: ServerReport): string =>
+  clientSetting(report, 'synchronous_commit')?.value ?? report.commit;
+
 /** With `synchronous_commit` `off` or `local`, commits wait for no standby, whatever `synchronous_standby_names` says (19.5.1). */
-export const waitsForStandbys = ({ commit }: ServerReport): boolean => commit !== 'off' && commit !== 'local';
+export const waitsForStandbys = (report: ServerReport): boolean =>
+  !['off', 'false', 'no', '0', 'local'].includes(commitModeOf(report));

@@ -1,12 +1,24 @@
-import { expect, it } from 'vitest';
-import { readLog } from './server-log.ts';
+import { describe, expect, it } from 'vitest';
+import { readLines } from '../../../recipes/log-file.ts';
+import { serverLog } from '../logs.ts';
+import { readLog, whyStopped } from './server-log.ts';
 
-const log = (...lines: readonly string[]) => lines.map((line) => `2026-01-02 10:00:00.123 UTC [57] ${line}\n`).join('');
+const log = (...lines: readonly string[]) =>
+  readLines(lines.map((line, at) => `2026-01-02 10:00:0${at}.000 UTC [57] ${line}\n`).join(''), serverLog, {
+    node: 'node-2',
+    before: null,
+    changedAt: 0,
+  });
 const slot = 'FATAL:  could not start WAL streaming: ERROR:  replication slot "n3" does not exist';
+const lower = 'DETAIL:  max_connections = 100 is a lower setting than on the primary server, where its value was 200.';
 
 it('finds the last error of the server itself, not of a session', () => {
-  const text = log(slot, 'app@app FATAL:  password authentication failed for user "app"', 'LOG:  waiting for WAL');
-  expect(readLog(text).error).toBe('could not start WAL streaming: ERROR: replication slot "n3" does not exist');
+  const lines = log(slot, 'app@app FATAL:  password authentication failed for user "app"', 'LOG:  waiting for WAL');
+  expect(readLog(lines).error).toEqual({
+    node: 'node-2',
+    text: `[57] ${slot}`,
+    log: { file: 'postgresql', at: Date.parse('2026-01-02T10:00:00Z') },
+  });
 });
 
 it('forgets errors from before a change of the source', () => {
@@ -18,7 +30,33 @@ it('forgets errors from before a change of the source', () => {
 });
 
 it('finds the settings because of which replay has paused', () => {
-  const detail =
-    'DETAIL:  max_connections = 100 is a lower setting than on the primary server, where its value was 200.';
-  expect(readLog(log(detail, 'LOG:  recovery has paused')).neededLimits).toEqual({ max_connections: 200 });
+  expect(readLog(log(lower, 'LOG:  recovery has paused')).neededLimits).toEqual({ max_connections: 200 });
+});
+
+describe('the reason of a stopped server', () => {
+  const ready = 'LOG:  database system is ready to accept connections';
+  const asked = 'LOG:  received fast shutdown request';
+  const down = 'LOG:  database system is shut down';
+  const library = 'FATAL:  could not access file "missing": No such file or directory';
+  const panic = 'app@app PANIC:  could not write to file "pg_wal/xlogtemp.9": No space left on device';
+  const startup = 'LOG:  startup process (PID 9) exited with exit code 1';
+
+  it.each([
+    ['a shutdown', [ready, asked, 'FATAL:  terminating walreceiver process due to administrator command', down], asked],
+    ['a start that failed after a shutdown', [ready, asked, down, library, down], library],
+    ['a start that failed after a kill', [ready, library, down], library],
+    ['a crash in a session', [ready, panic, 'LOG:  terminating any other active server processes', down], panic],
+    [
+      'a failed replay',
+      [ready, 'FATAL:  recovery aborted because of insufficient parameter settings', lower, startup, down],
+      lower,
+    ],
+    [
+      'a kill, whatever failed before',
+      [library, down, ready, slot, 'FATAL:  archive command failed', 'LOG:  checkpoint starting'],
+      null,
+    ],
+  ])('is found for %s', (_what, lines, reason) => {
+    expect(whyStopped(log(...lines))?.text.slice('[57] '.length) ?? null).toBe(reason);
+  });
 });

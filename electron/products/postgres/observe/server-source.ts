@@ -1,19 +1,26 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { readFile } from '../../../nodes/read-file.ts';
-import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
 import { PostgresClient } from './postgres-client.ts';
 import { readReport, reportQuery, type ServerReport } from './report.ts';
+import { findLowDisk, hasFile, isPrimaryByFiles, runningServer, type LowDisk } from './server-files.ts';
+import { StopReason, type ServerOptions, type Stop } from './stop-reason.ts';
 
-/** Milliseconds between two questions, the same while the server does not respond, and the time limit of a response. */
-const intervals = { usual: 500, silent: 250, timeout: 3000 };
+/** All in milliseconds. */
+const intervals = {
+  usual: 500,
+  silent: 250,
+  /** While the server has refused sessions for long. It logs each refusal. */
+  refused: 2000,
+  disks: 5000,
+  /** For a response. */
+  timeout: 3000,
+};
 
 /** A reason of `byteStream`. */
 const nobodyListens = /nobody listens/;
 
-/** Debian's paths of the server's own socket and of its data. */
-const socket = '/var/run/postgresql/.s.PGSQL.5432';
-const dataFolder = '/var/lib/postgresql/17/main';
+/** Debian's path of the server's own socket. */
+const usualSocket = '/var/run/postgresql/.s.PGSQL.5432';
 
 /** Why a server does not respond: it has no data, it is stopped, or neither is known. */
 export type Absence = 'none' | 'stopped' | 'unknown';
@@ -26,8 +33,16 @@ export class ServerSource extends PolledSource {
   #startsAsPrimary: boolean | null = null;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
+  #socket = usualSocket;
+  #stop: StopReason | null = null;
+  #lowDisk: LowDisk | null = null;
+  #measuredAt = Number.NEGATIVE_INFINITY;
 
-  constructor(private readonly options: SourceOptions) {
+  /** @param clientName of the clients' role and database */
+  constructor(
+    private readonly options: ServerOptions,
+    private readonly clientName: string,
+  ) {
     super(options.now);
     void this.poll();
   }
@@ -41,9 +56,18 @@ export class ServerSource extends PolledSource {
     return this.#absence;
   }
 
-  /** The role of a stopped server, according to its files. Null if it is not stopped. */
+  /** The role of a server that is stopped or has never responded, according to its files. Otherwise null. */
   get startsAsPrimary(): boolean | null {
-    return this.#absence === 'stopped' ? this.#startsAsPrimary : null;
+    return this.#startsAsPrimary;
+  }
+
+  /** Null unless it is stopped, and the reason was looked for. */
+  get stop(): Stop | null {
+    return this.#stop?.found ?? null;
+  }
+
+  get lowDisk(): LowDisk | null {
+    return this.#lowDisk;
   }
 
   /** Why the server accepts no sessions although it runs. Null if it does, or if it does not run. */
@@ -52,7 +76,7 @@ export class ServerSource extends PolledSource {
   }
 
   override get settled(): boolean {
-    return !this.asking && !(this.#absence === 'unknown' && this.mayBeSlow);
+    return !this.asking && this.#stop?.found !== null && !(this.#absence === 'unknown' && this.mayBeSlow);
   }
 
   override close(): void {
@@ -61,38 +85,59 @@ export class ServerSource extends PolledSource {
   }
 
   protected async ask(): Promise<void> {
-    try {
-      this.#client ??= this.#connect();
-      const { rows } = await this.#client.query(
-        reportQuery,
-        [],
-        intervals.timeout * this.options.sockets.timeoutFactor,
-      );
-      this.#report = readReport(rows[0]?.['report']);
-      this.#absence = 'unknown';
-      this.#refusal = null;
-      this.heard();
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      this.#drop();
-      this.#refusal = error.code === 'source/unreadable' ? error.message : null;
-      this.#absence = nobodyListens.test(error.message) ? await this.#findAbsence() : 'unknown';
-      this.silent();
-    }
+    await Promise.all([this.#askServer(), this.#measure()]);
+    this.#stop = this.#absence === 'stopped' ? (this.#stop ?? new StopReason(this.options)) : null;
+    void this.#stop?.refresh();
   }
 
   protected asked(): void {
-    if (this.isNews(this.answers, this.#absence, this.startsAsPrimary, this.#refusal, this.#report))
+    if (this.isNews(this.answers, this.#absence, this.#startsAsPrimary, this.#refusal, this.#report, this.#lowDisk))
       this.options.onChange();
   }
 
   protected pause(): number {
-    return this.answers ? intervals.usual : intervals.silent;
+    if (this.answers) return intervals.usual;
+    return this.#refusal !== null && !this.mayBeSlow ? intervals.refused : intervals.silent;
   }
 
-  #connect(): PostgresClient {
-    const login = { user: 'postgres', database: 'postgres', password: '' };
-    return new PostgresClient(this.options.sockets.stream(socket), login, () => undefined);
+  async #askServer(): Promise<void> {
+    const { sockets, node } = this.options;
+    try {
+      const login = { user: 'postgres', database: 'postgres', password: '' };
+      this.#client ??= new PostgresClient(sockets.stream(this.#socket), login, () => undefined);
+      const statement = { name: 'report', text: reportQuery };
+      const { rows } = await this.#client.query(
+        statement,
+        [this.clientName],
+        intervals.timeout * sockets.timeoutFactor,
+      );
+      this.#report = readReport(rows[0]?.['report'], node);
+      this.#absence = 'unknown';
+      this.#refusal = null;
+      this.#startsAsPrimary = null;
+      this.heard();
+      // A smart shutdown would wait for this session forever.
+      if (this.#report.isStopping === true) this.#drop();
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      this.#drop();
+      const absence = nobodyListens.test(error.message) ? await this.#findAbsence() : 'unknown';
+      if (absence === 'moved') return this.#askServer();
+      const needsFiles =
+        absence === 'stopped' ||
+        (this.#report === null && absence === 'unknown' && (await hasFile(sockets, 'PG_VERSION')) === true);
+      this.#startsAsPrimary = needsFiles ? await isPrimaryByFiles(sockets) : null;
+      this.#refusal = error.code === 'source/unreadable' ? error.message : null;
+      this.#absence = absence;
+      this.silent();
+    }
+  }
+
+  async #measure(): Promise<void> {
+    const { now, sockets } = this.options;
+    if (now() - this.#measuredAt < intervals.disks) return;
+    this.#measuredAt = now();
+    this.#lowDisk = await findLowDisk(sockets);
   }
 
   #drop(): void {
@@ -100,30 +145,15 @@ export class ServerSource extends PolledSource {
     this.#client = null;
   }
 
-  /** Nobody listens on its socket. The server was stopped if there is data, otherwise there was never one. */
-  async #findAbsence(): Promise<Absence> {
-    const hasData = await this.#has('PG_VERSION');
-    if (hasData !== true) return hasData === false ? 'none' : 'unknown';
-    // `pg_basebackup` writes the label first, and the signal last.
-    const marks = await Promise.all([this.#has('standby.signal'), this.#has('backup_label')]);
-    this.#startsAsPrimary = marks.includes(true) ? false : marks.includes(null) ? null : true;
-    return 'stopped';
-  }
-
-  /** Whether the data folder has this file. Null if it cannot be read. */
-  async #has(file: string): Promise<boolean | null> {
+  /** Nobody listens on its socket. `moved`: it has another one, e.g. after a change of `port`. */
+  async #findAbsence(): Promise<Absence | 'moved'> {
     const { sockets } = this.options;
-    try {
-      return (
-        (await readFile(
-          sockets,
-          `file-as:postgres:${dataFolder}/${file}`,
-          intervals.timeout * sockets.timeoutFactor,
-        )) !== null
-      );
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      return null;
-    }
+    const hasData = await hasFile(sockets, 'PG_VERSION');
+    if (hasData !== true) return hasData === false ? 'none' : 'unknown';
+    const running = await runningServer(sockets);
+    if (running === null) return 'stopped';
+    if (running.socket === null || running.socket === this.#socket) return 'unknown';
+    this.#socket = running.socket;
+    return 'moved';
   }
 }

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { Lasting } from '../../../observe/lasting.ts';
-import { readCommits, readReplicas } from './database-view.ts';
+import { readCommits } from './commits.ts';
+import { readReplicas } from './database-view.ts';
 import { place, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
 import { withStalls } from './stalls.ts';
 
-/** A primary with one synchronous standby, after it has reported these positions of the standby two seconds apart. */
+/** A primary with one synchronous standby, after it has reported these positions of the standby five seconds apart. */
 function after(...reports: readonly (readonly (string | null)[])[]) {
   const lasting = new Lasting();
   const row = { address: '172.28.0.12', name: 'node-2', state: 'streaming', sync: 'quorum', bytes: 1, seconds: null };
@@ -15,7 +16,7 @@ function after(...reports: readonly (readonly (string | null)[])[]) {
           synchronous: '*',
           standbys: positions.map((behindAt) => ({ ...row, behindAt })),
         });
-        return lasting.round(index * 2000, (lasts) => withStalls([primary, standby('node-2', 1)], place, lasts));
+        return lasting.round(index * 5000, (lasts) => withStalls([primary, standby('node-2', 1)], place, lasts));
       })
       .at(-1) ?? [];
   return { cause: readReplicas(facts, place)[1]?.impaired?.cause, commitsWait: 'outage' in readCommits(facts, place) };

@@ -1,8 +1,8 @@
 import type { Lasts } from '../../../observe/lasting.ts';
 import type { AddressBook, ServerFacts } from './database-view.ts';
 
-/** Milliseconds. A working standby confirms a write within a few. A primary has already missed its time limit before this begins. */
-const limits = { standby: 1000, primary: 2000 };
+/** Milliseconds. A working standby confirms a write within a few, but a slow link must not count as a broken one. A primary has already missed its time limit before this begins. */
+const limits = { standby: 4000, primary: 2000 };
 
 /**
  * Marks servers that hang: a primary that no longer responds, and standbys that confirm none of its new writes. Both sides call such a connection
@@ -10,9 +10,12 @@ const limits = { standby: 1000, primary: 2000 };
  */
 export function withStalls(all: readonly ServerFacts[], { nodeAt }: AddressBook, lasts: Lasts): readonly ServerFacts[] {
   const standbys = all.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
-  const isStalled = ({ node, answers, absence, report }: ServerFacts) => {
-    if (node.state !== 'running' || report === null) return false;
-    if (!report.recovery) return !answers && absence === 'unknown' && lasts(node.name, limits.primary);
+  const isStalled = ({ node, answers, absence, report, startsAsPrimary }: ServerFacts) => {
+    if (node.state !== 'running') return false;
+    if (startsAsPrimary ?? report?.recovery === false)
+      return !answers && absence === 'unknown' && lasts(node.name, limits.primary);
+    if (report === null) return false;
+    if (answers && report.isDeaf) return true;
     // After a restart, the primary lists the old connection beside the new one.
     const own = standbys.filter(
       ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,

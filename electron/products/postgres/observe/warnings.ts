@@ -1,5 +1,5 @@
 import { followingOf } from '../../../../shared/verdict/activity.ts';
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
@@ -7,21 +7,19 @@ import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
 import { impairments } from '../../../observe/quorum-remedies.ts';
-import { failoverAdvice, standbyAdvice } from './advice.ts';
-import type { ServerFacts } from './database-view.ts';
+import { failoverAdvice } from './advice.ts';
+import { serverWarnings, type WarningFacts } from './server-warnings.ts';
+import { standbyAdvice } from './standby-causes.ts';
 
 /** Milliseconds that a problem must last. Servers report a promotion one by one, and a standby needs up to 5 s to connect again. */
 const delays = { role: 500, connection: 6000 };
 
-export interface WarningFacts {
-  /** Name of the lab, for commands. */
-  readonly lab: string;
-  readonly database: DatabaseView;
-  readonly servers: readonly ServerFacts[];
+/** Warnings about several primaries, none, standbys that do not replicate, and single servers. */
+export function postgresWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  return [...roleWarnings(facts, lasts), ...serverWarnings(facts, lasts)];
 }
 
-/** Warnings about several primaries, none, and standbys that do not replicate. */
-export function postgresWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+function roleWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { database } = facts;
   const quorum = quorumOf(database);
   if (quorum.state === 'split') return split(facts, quorum, lasts);
@@ -69,7 +67,18 @@ function noPrimary(
       ? `Its ${plural(stopped.length, 'server', 'servers')} on ${listed(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
       : `The ${plural(standbys.length, 'standby', 'standbys')} on ${listed(standbys)} can only be read.`;
   const advice = failoverAdvice(lab, database, servers);
-  return [{ code: 'database/no-active', message: `${why} ${rest}`, ...advice, database: id }];
+  // `initdb` leaves data without a server for a moment.
+  const isNew =
+    standby === undefined && servers.every(({ absence, stop }) => absence !== 'stopped' || stop?.neverRan !== false);
+  return [
+    {
+      code: 'database/no-active',
+      message: `${why} ${rest}`,
+      ...advice,
+      database: id,
+      ...(isNew ? { unfinished: true } : {}),
+    },
+  ];
 }
 
 function notReplicating(replica: Replica, { lab, database, servers }: WarningFacts, lasts: Lasts): readonly Warning[] {
@@ -78,13 +87,13 @@ function notReplicating(replica: Replica, { lab, database, servers }: WarningFac
   if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync')
     return impairments({ ...database, replicas: [replica] });
   if (!lasts(node, delays.connection)) return [];
-  const error = servers.find((one) => one.node.name === node)?.report?.error ?? null;
+  const advice = standbyAdvice(lab, replica, database, servers);
   const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
   return [
     {
       code: 'replica/not-in-sync',
-      message: `The standby on ${node} does not replicate: ${following.why}.${error === null ? status : ` Its log says: \`${error}\``}`,
-      ...standbyAdvice(lab, replica, database, error),
+      message: `The standby on ${node} does not replicate: ${following.why}.${advice.quote === undefined ? status : ''}`,
+      ...advice,
       node,
       database: database.id,
     },

@@ -1,0 +1,102 @@
+import type { Advice } from '../../../../shared/verdict/remedy.ts';
+import type { Failure } from '../../../observe/client-probe.ts';
+import { explain, unknownCause, type KnownCause } from '../../../recipes/causes.ts';
+import type { Clients } from './clients.ts';
+import { clientSetting, type ServerReport } from './report.ts';
+import { allowLine, psqlLine, restartLine, setLine, typed } from './typed.ts';
+
+/** Who has refused a client. */
+export interface Refusing {
+  readonly clients: Clients;
+  /** Of the server that has refused. */
+  readonly report: ServerReport;
+  /** Roles and databases are changed there. */
+  readonly primary: string;
+}
+
+/** The repair for what a client got. The patterns are messages of PostgreSQL 17. */
+export function clientAdvice({ node, address, quote }: Failure, refusing: Refusing): Advice {
+  const { clients, report, primary } = refusing;
+  const { name, passwordFile, recreate = { fix: `The role or the database ${name} does not exist.` } } = clients;
+  const change = (lead: string, statement: string) => () => typed(lead, primary, psqlLine(statement));
+  const known: readonly KnownCause[] = [
+    { pattern: /in a read-only transaction/, advice: () => readOnlyAdvice(refusing) },
+    { pattern: /pg_hba\.conf/, advice: () => typed(`Allow ${name} in pg_hba.conf`, node, allowLine(name, name)) },
+    { pattern: /^password authentication failed/, advice: () => passwordAdvice(refusing) },
+    {
+      pattern: /has no password for/,
+      advice: () => ({ fix: `Put the password of ${name} into ${passwordFile} on ${quote.node}.` }),
+    },
+    { pattern: /is not permitted to log in/, advice: change('Let the role log in', `ALTER ROLE ${name} LOGIN`) },
+    {
+      pattern: /^too many connections for (role|database)/,
+      advice: ([, kind = '']) =>
+        change(
+          `End some sessions, or lift the limit of the ${kind}`,
+          `ALTER ${kind.toUpperCase()} ${name} CONNECTION LIMIT -1`,
+        )(),
+    },
+    {
+      pattern: /^remaining connection slots are reserved|too many clients already/,
+      advice: () => ({
+        fix: `The sessions on ${node} have reached max_connections. End some of those in pg_stat_activity.`,
+      }),
+    },
+    { pattern: /^(?:database|role) "\w+" does not exist/, advice: () => recreate },
+    {
+      pattern: /is not currently accepting connections/,
+      advice: change('Open the database', `ALTER DATABASE ${name} ALLOW_CONNECTIONS true`),
+    },
+    {
+      pattern: /^permission denied for database/,
+      advice: change('Let the role connect', `GRANT CONNECT ON DATABASE ${name} TO ${name}`),
+    },
+    {
+      pattern: /^permission denied for (schema|table) ([a-z_]\w*)$/,
+      advice: ([, kind = '', object = '']) => {
+        const grant = `GRANT ${kind === 'schema' ? 'USAGE, CREATE ON SCHEMA' : 'INSERT ON'} ${object} TO ${name}`;
+        return typed('Grant the right', primary, `${psqlLine(grant)} ${name}`);
+      },
+    },
+    {
+      pattern: /^Connection refused/,
+      advice: () => listenAdvice(node, address.split(':')[1] ?? '', report) ?? { fix: unknownCause },
+    },
+  ];
+  return explain(quote, known);
+}
+
+/** Null if the server listens at this address, so that something else refuses the connections. */
+export function listenAdvice(node: string, host: string, { listen, port }: ServerReport): Advice | null {
+  if (port !== 5432)
+    return typed(`The server listens on port ${port}`, node, `PGPORT=${port} ${restartLine(['port', 5432])}`);
+  const addresses = listen.split(',').map((one) => one.trim());
+  if (['*', '0.0.0.0', host, node].some((one) => addresses.includes(one))) return null;
+  return typed(`listen_addresses is '${listen}'`, node, restartLine(['listen_addresses', "'*'"]));
+}
+
+function readOnlyAdvice({ clients: { name }, report, primary }: Refusing): Advice {
+  const setting = 'default_transaction_read_only';
+  const own = clientSetting(report, setting);
+  if (own === undefined)
+    return report.readOnly ? typed(`${setting} is on`, primary, setLine(setting, 'off')) : { fix: unknownCause };
+  const role = own.forRole ? `ROLE ${name}${own.forDatabase ? ` IN DATABASE ${name}` : ''}` : 'ROLE ALL';
+  const target = own.forDatabase && !own.forRole ? `DATABASE ${name}` : role;
+  const whom = own.forRole ? `the role ${name}` : own.forDatabase ? `the database ${name}` : 'all roles';
+  // The superuser's own session can be read-only, too.
+  const first = report.readOnly || target === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
+  return typed(`${setting} is on for ${whom}`, primary, psqlLine(...first, `ALTER ${target} RESET ${setting}`));
+}
+
+/** The server tells a client the same for a wrong password, an expired one, and a role that does not exist. */
+function passwordAdvice({ clients, report, primary }: Refusing): Advice {
+  const { name, passwordFile, printPassword, recreate } = clients;
+  if (!report.client.exists) return recreate ?? { fix: `The role ${name} does not exist.` };
+  if (report.expired.includes(name))
+    return typed(`The password of ${name} has expired`, primary, psqlLine(`ALTER ROLE ${name} VALID UNTIL 'infinity'`));
+  return typed(
+    `Put the new password of ${name} into ${passwordFile} on each node, or set the old one again`,
+    primary,
+    `psql -c "ALTER ROLE ${name} PASSWORD '$(${printPassword})'"`,
+  );
+}

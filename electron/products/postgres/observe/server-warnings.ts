@@ -1,0 +1,103 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Warning } from '../../../../shared/model/lab.ts';
+import { followers } from '../../../../shared/verdict/activity.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import type { Lasts } from '../../../observe/lasting.ts';
+import { explain } from '../../../recipes/causes.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
+import { anyStandby } from '../commands.ts';
+import type { ServerFacts } from './database-view.ts';
+import { roomAdvice, sentenceOf } from './low-disk.ts';
+import { commitsWaitFor, waitsForStandbys } from './report.ts';
+import { canStart, stoppedAdvice } from './stop-causes.ts';
+import { setLine, typed } from './typed.ts';
+
+/** Milliseconds that a problem must last: a restart, a recovery and the first confirmation of a standby take a moment. */
+const delays = { stopped: 1000, refusal: 8000, confirmation: 1500 };
+
+export interface WarningFacts {
+  /** Name of the lab, for commands. */
+  readonly lab: string;
+  readonly database: DatabaseView;
+  readonly servers: readonly ServerFacts[];
+}
+
+/** Warnings about servers that are stopped or refuse every session, and about what the commits of the primary depend on. */
+export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const running = facts.servers.filter(({ node }) => node.state === 'running');
+  return running.flatMap((server) =>
+    [
+      stopped(server, facts, lasts),
+      refusing(server, lasts),
+      lowOnDisk(server),
+      unconfirmed(server, facts, lasts),
+    ].flatMap((warning) =>
+      warning === null ? [] : [{ ...warning, node: server.node.name, database: facts.database.id }],
+    ),
+  );
+}
+
+function stopped({ node: { name }, stop }: ServerFacts, { lab, database }: WarningFacts, lasts: Lasts): Warning | null {
+  const replica = replicaOn(database, name);
+  if (replica?.kind !== 'stopped' || !lasts(`${name} stopped`, delays.stopped) || stop == null) return null;
+  const { leaders } = quorumOf(database);
+  const how = canStart(stop) ? 'is stopped' : 'has failed';
+  const trace = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
+  return {
+    code: 'replica/stopped',
+    message: `The server on ${name} ${how}.${trace}`,
+    ...stoppedAdvice({ lab, replica, stop, primary: leaders[0] ?? null }),
+    ...(stop.neverRan ? { unfinished: true } : {}),
+  };
+}
+
+function refusing({ node: { name }, refusal }: ServerFacts, lasts: Lasts): Warning | null {
+  if (refusal === null || !lasts(`${name} refuses`, delays.refusal)) return null;
+  const shuttingDown = {
+    pattern: /the database system is shutting down/,
+    advice: () =>
+      typed(
+        'It waits for its last sessions. This ends them, and starts it again',
+        name,
+        'systemctl restart postgresql',
+      ),
+  };
+  return {
+    code: 'replica/stopped',
+    message: `The server on ${name} runs, but accepts no session of the superuser.`,
+    ...explain({ node: name, text: refusal }, [shuttingDown]),
+  };
+}
+
+/** That of a standby is an impairment. */
+function lowOnDisk({ node: { name }, answers, report, lowDisk }: ServerFacts): Warning | null {
+  if (!answers || report?.recovery !== false || lowDisk == null) return null;
+  const effect = lowDisk.holds === 'data' ? 'cannot grow its tables' : 'crashes when it needs another file for its log';
+  return {
+    code: 'replica/low-on-disk',
+    message: `The primary on ${name} ${effect}: ${sentenceOf(lowDisk)}.`,
+    fix: roomAdvice(name, lowDisk),
+  };
+}
+
+/** Every standby works, so the setting asks for others or for more. */
+function unconfirmed(
+  { node: { name }, answers, report }: ServerFacts,
+  { database }: WarningFacts,
+  lasts: Lasts,
+): Warning | null {
+  const { replicas } = database;
+  if (!answers || report?.recovery !== false || !waitsForStandbys(report)) return null;
+  const direct = report.standbys.filter(({ state }) => state === 'streaming');
+  const named = direct.filter(({ sync }) => sync !== 'async');
+  const isWhole =
+    direct.length > 0 && followers(database).length === replicas.filter(({ kind }) => kind !== 'none').length - 1;
+  if (!isWhole || named.length >= commitsWaitFor(report.synchronous) || !lasts('unconfirmed', delays.confirmation))
+    return null;
+  return {
+    code: 'database/commits-wait',
+    message: `Commits wait although every standby replicates: synchronous_standby_names is '${report.synchronous}', and the standbys of ${name} are called ${direct.map((one) => one.name).join(', ')}.`,
+    ...typed('Let any standby confirm them', name, setLine('synchronous_standby_names', `'${anyStandby}'`)),
+    unfinished: true,
+  };
+}

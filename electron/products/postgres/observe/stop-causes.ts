@@ -1,0 +1,87 @@
+import type { Replica } from '../../../../shared/model/database.ts';
+import { actionRemedy, advise, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
+import { explain, type KnownCause } from '../../../recipes/causes.ts';
+import { dataFolder, settingsFolder, walFolder } from '../commands.ts';
+import { roomAdvice } from './low-disk.ts';
+import { lowerLimit } from './server-log.ts';
+import type { Stop } from './stop-reason.ts';
+import { typed } from './typed.ts';
+
+const byHand = /received \w+ shutdown request|unexpected postmaster exit/;
+
+/** Nothing is known that would keep it from starting: somebody has stopped or killed it. */
+export const canStart = (stop: Stop | null): boolean => stop?.quote == null || byHand.test(stop.quote.text);
+
+/** A server that is stopped while its node runs. */
+export interface Stopped {
+  readonly lab: string;
+  readonly replica: Replica;
+  readonly stop: Stop;
+  /** The node of the primary that runs, if there is one. */
+  readonly primary: string | null;
+}
+
+/** The repair for a stopped server. The patterns are messages of PostgreSQL 17. */
+export function stoppedAdvice({ lab, replica, stop, primary }: Stopped): Advice {
+  const { node } = replica;
+  const isReplaced = replica.leads === true && primary !== null;
+  const start = actionRemedy(isReplaced ? 'rejoin' : 'start-server', node);
+  const lead = isReplaced ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
+  if (canStart(stop)) return { ...advise(lab, lead, start), ...(stop.quote === null ? {} : { quote: stop.quote }) };
+  const then = `Then: ${quoted(lab, start)}`;
+  const first = (repair: string): Advice => ({ fix: `${repair} ${then}` });
+  const firstType = (what: string, command: string): Advice => {
+    const { fix, remedies } = typed(what, node, command);
+    return { fix: `${fix}. ${then}`, remedies };
+  };
+  const known: readonly KnownCause[] = [
+    {
+      pattern: /No space left on device/,
+      advice: ({ input }) =>
+        first(roomAdvice(node, { folder: input.includes('"base/') ? `${dataFolder}/base` : walFolder })),
+    },
+    {
+      pattern: lowerLimit,
+      advice: ([, name = '', value = '']) =>
+        firstType(
+          `Raise ${name}`,
+          `echo '${name} = ${value}' | runuser -u postgres -- tee -a ${dataFolder}/postgresql.auto.conf`,
+        ),
+    },
+    {
+      pattern: /in file "(.+?)" line (\d+)/,
+      advice: ([, file, line]) => first(`Correct line ${line} of ${file} on ${node}.`),
+    },
+    {
+      pattern: /(?:invalid value for|outside the valid range for) parameter "(\w+)"/,
+      advice: ([, name]) => first(`Correct ${name} in ${settingsFolder} or in postgresql.auto.conf on ${node}.`),
+    },
+    {
+      pattern: /could not load (\S*pg_hba\.conf)/,
+      advice: ([, file]) => first(`Correct ${file} on ${node}. The log names the line.`),
+    },
+    {
+      pattern: /could not access file "([\w-]+)": No such file/,
+      advice: ([, library]) =>
+        first(
+          `Remove ${library} from shared_preload_libraries in ${settingsFolder} or in postgresql.auto.conf on ${node}.`,
+        ),
+    },
+    {
+      pattern: /data directory ".*" has invalid permissions/,
+      advice: () =>
+        firstType('Only its owner may write to the folder', `runuser -u postgres -- chmod 0750 ${dataFolder}`),
+    },
+  ];
+  const damaged: KnownCause = {
+    pattern: /could not locate a valid checkpoint record/,
+    advice: () =>
+      advise(lab, `Copy everything from ${primary}. This asks for force if ${node} may have writes of its own`, {
+        do: 'flow',
+        flow: 'rejoin',
+        node,
+        settings: { how: 'copy' },
+      }),
+  };
+  return explain(stop.quote, primary === null ? known : [...known, damaged]);
+}
