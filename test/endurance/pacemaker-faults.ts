@@ -1,5 +1,6 @@
 import { until } from '../engine/until.ts';
 import type { Fault, FaultLab, FaultSuite } from './fault-suite.ts';
+import { pacemakerChanges } from './hunt/changes-pacemaker.ts';
 
 const file = '/var/lib/ovn/ovnnb_db.db';
 const pidFile = '/var/run/ovn/ovnnb_db.pid';
@@ -196,12 +197,38 @@ export const resourceFaults: readonly Fault[] = [
   }),
 ];
 
+/** The change of the hunt with this title, and what Quorate must show after it. */
+function changed(title: string, more: Omit<Fault, 'title' | 'strike'>): Fault {
+  const change = pacemakerChanges.find((one) => one.title === title);
+  if (change === undefined) throw new Error(`There is no change "${title}".`);
+  return { title, ...more, strike: (lab) => change.apply(lab).then(() => []) };
+}
+
+/** Nothing looks wrong in `pcs status` until a node fails. */
+export const failoverFaults: readonly Fault[] = [
+  ...[
+    'fencing is on without a device',
+    'fencing is on with a device that lacks the promoted node',
+    'the address is unmanaged',
+  ].map((title) => changed(title, { canLose: 'backups', warning: 'failover/blocked' })),
+  changed('only the promoted node has capacity', { canLose: 'backups', warning: 'replica/blocked' }),
+  changed('the address avoids both backups', { canLose: 'backups', warning: 'replica/blocked' }),
+  changed('the cluster is opt-in, and one backup was forgotten', { canLose: 1, warning: 'replica/blocked' }),
+  changed('fencing is on with a device that works', { canLose: 1 }),
+  changed('only Pacemaker is stopped on a backup', { canLose: 1, warning: 'replica/offline' }),
+];
+
 export const addressFaults: readonly Fault[] = [
   typed(
     'the address was removed from its interface',
     // The first monitor runs after the start. It would repair this.
     () => `crm_resource --wait --timeout=50; set -- ${virtualIp}; ip address del "$1" dev "$2"`,
     { canLose: 'broken', warning: 'address/nowhere' },
+  ),
+  typed(
+    'the port of the Northbound is closed',
+    () => `${control} ovsdb-server/list-remotes | grep -v ^punix | xargs -n 1 ${control} ovsdb-server/remove-remote`,
+    { canLose: 'broken', warning: 'client/unreachable' },
   ),
   typed('the address was disabled', () => 'pcs resource disable VirtualIP', {
     canLose: 'broken',

@@ -8,10 +8,16 @@ const libqb = (level: RegExp): LogFormat => ({
   levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', crit: 'error', alert: 'error' },
 });
 
+/** `node-1 pacemaker-controld [123] (do_state_transition) notice: …` */
+export const pacemakerLog: LogFile = {
+  name: 'pacemaker',
+  path: '/var/log/pacemaker/pacemaker.log',
+  format: libqb(/\s([a-z]+): /),
+};
+
 /** The logs of the members, and that of the load balancer. */
 export const logs: readonly LogFile[] = [
-  // `node-1 pacemaker-controld [123] (do_state_transition) notice: …`
-  { name: 'pacemaker', path: '/var/log/pacemaker/pacemaker.log', format: libqb(/\s([a-z]+): /) },
+  pacemakerLog,
   // `[123] node-1 corosync notice  [QUORUM] …`
   { name: 'corosync', path: '/var/log/corosync/corosync.log', format: libqb(/ corosync (\w+)/) },
   // `Sat Dec 26 03:10:36 2026: stood still for 4.0 s, …: reset`

@@ -1,4 +1,5 @@
 import { watchBalancer } from './haproxy/observe-balancer.ts';
+import { watchClients } from './observe/clients.ts';
 import { membership } from './observe/membership.ts';
 import { watchPacemaker } from './observe/observe-pacemaker.ts';
 import { observeWith, type OpenWatch } from '../../../observe/observed-lab.ts';
@@ -92,6 +93,9 @@ const watchCluster: OpenWatch = (lab) =>
       }),
   });
 
+const watchBalanced: OpenWatch = (lab) =>
+  watchBalancer(lab, { node: balancer, backends, resource, behind: watchCluster });
+
 /** OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation. */
 export const ovnPacemaker = defineRecipe({
   info,
@@ -110,9 +114,5 @@ export const ovnPacemaker = defineRecipe({
   canary,
   documents: ({ request, subnets, found }) =>
     balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),
-  observe: observeWith((lab) =>
-    hasBalancer(lab.request)
-      ? watchBalancer(lab, { node: balancer, backends, resource, behind: watchCluster })
-      : watchCluster(lab),
-  ),
+  observe: observeWith((lab) => watchClients(lab, hasBalancer(lab.request) ? watchBalanced : watchCluster)),
 });

@@ -67,7 +67,16 @@ export function readCib(text: string): Cib {
 const pairs = (set: Element): readonly (readonly [string, string])[] =>
   children(set, 'nvpair').map((pair) => [attribute(pair, 'name'), attribute(pair, 'value')] as const);
 
-function readConstraint(element: Element): Constraint {
+/** The resources that hold the address which the clients of a resource use. Empty behind a load balancer. */
+export function addressesIn({ resources }: Cib, resource: string): readonly string[] {
+  const ip = resources.find(({ id }) => id === resource)?.parameters['master_ip'];
+  return resources
+    .filter(({ agent, parameters }) => /:IPaddr2?$/.test(agent) && parameters['ip'] === ip)
+    .map(({ id }) => id);
+}
+
+/** An element below `<constraints>`. */
+export function readConstraint(element: Element): Constraint {
   const at = (name: string) => attribute(element, name);
   const id = at('id');
   const leftByMove = /^cli-(prefer|ban)-/.test(id);
@@ -84,14 +93,12 @@ function readConstraint(element: Element): Constraint {
       return { id, resources: [at('rsc'), at('with-rsc')], text, leftByMove };
     }
     case 'rsc_location': {
-      const where =
-        at('node') === '' ? 'by a rule' : `${at('score').startsWith('-') ? 'avoids' : 'prefers'} ${at('node')}`;
-      return {
-        id,
-        resources: [at('rsc')],
-        text: `${role('role')}${at('rsc')} ${where} (score ${at('score')})`,
-        leftByMove,
-      };
+      const rule = child(element, 'rule');
+      const score = at('score') || attribute(rule, 'score') || attribute(rule, 'score-attribute');
+      const where = at('node') || `the nodes of a rule`;
+      const subject = `${role('role') || (attribute(rule, 'role') && `${attribute(rule, 'role')} `)}${at('rsc') || at('rsc-pattern')}`;
+      const text = `${subject} ${score.startsWith('-') ? 'avoids' : 'prefers'} ${where} (score ${score})`;
+      return { id, resources: [at('rsc')], text, leftByMove };
     }
     default:
       return { id, resources: [at('rsc')].filter(Boolean), text: `${element.tagName} ${id}`, leftByMove };

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Element } from '@xmldom/xmldom';
 import { attribute, child, children, descendants, isTrue, readXml } from './xml.ts';
 
@@ -49,22 +50,27 @@ export interface Failure {
   /** Key of the operation, e.g. `ovndb_servers_demote_0`. */
   readonly key: string;
   readonly task: string;
-  /** What the action returned, e.g. `not running`. */
+  /** Number of the call on its node. */
+  readonly call: string;
+  /** What the action returned, e.g. `not running`, or why it returned nothing, e.g. `Timed Out`. */
   readonly result: string;
   readonly reason: string;
   /** Time, as printed. */
   readonly at: string;
 }
 
+/** The id of the resource whose action failed. */
+export const resourceOf = ({ key, task }: Failure): string => key.slice(0, key.lastIndexOf(`_${task}_`));
+
 /** The cluster, as seen by Pacemaker on one node. */
 export interface CrmMon {
+  /** Changes with the state, and with the second in which the configuration was last changed. */
+  readonly digest: string;
   /** Name of the designated controller, the node that makes the decisions. Null while there is none. */
   readonly dc: string | null;
   /** Whether the partition of this node has quorum. */
   readonly quorate: boolean;
   readonly noQuorumPolicy: string;
-  /** `maintenance-mode`: Pacemaker starts, stops and promotes nothing. */
-  readonly maintenance: boolean;
   readonly nodes: readonly ClusterNode[];
   readonly instances: readonly Instance[];
   readonly history: readonly History[];
@@ -87,10 +93,12 @@ export function readCrmMon(text: string): CrmMon {
     ]),
   );
   return {
+    digest: createHash('sha256')
+      .update(text.replace(/<last_update [^>]*>|last_updated="[^"]*"/g, ''))
+      .digest('hex'),
     dc: isTrue(dc, 'present') ? attribute(dc, 'name') : null,
     quorate: isTrue(dc, 'with_quorum'),
     noQuorumPolicy: attribute(child(summary, 'cluster_options'), 'no-quorum-policy'),
-    maintenance: isTrue(child(summary, 'cluster_options'), 'maintenance-mode'),
     nodes: children(child(root, 'nodes'), 'node').map((node) => ({
       name: attribute(node, 'name'),
       id: attribute(node, 'id'),
@@ -117,7 +125,8 @@ export function readCrmMon(text: string): CrmMon {
       node: attribute(one, 'node'),
       key: attribute(one, 'op_key'),
       task: attribute(one, 'task'),
-      result: attribute(one, 'exitstatus'),
+      call: attribute(one, 'call'),
+      result: attribute(one, attribute(one, 'status') === 'complete' ? 'exitstatus' : 'status'),
       reason: attribute(one, 'exitreason'),
       at: attribute(one, 'last-rc-change'),
     })),

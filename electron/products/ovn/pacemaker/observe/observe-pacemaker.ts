@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { EntityView, MemberView, Observed } from '../../../../../shared/model/lab.ts';
+import type { MemberView, Observed } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../../engines/engine.ts';
 import { detachedAddresses } from '../../../../nodes/addresses.ts';
@@ -9,17 +9,19 @@ import type { NodeSources } from '../../../../observe/node-sources.ts';
 import type { ObservedLab, OpenWatch, Watch } from '../../../../observe/observed-lab.ts';
 import type { Observations } from '../../../../observe/observer.ts';
 import { observedBy } from '../../../../observe/poll-nodes.ts';
-import { blockerOf, withBlockers, type Blocker } from './blockers.ts';
-import type { CrmMon } from './crm-mon.ts';
+import { virtualIp } from '../commands.ts';
+import { Forecaster } from '../failover/forecaster.ts';
+import { withPredictions } from '../failover/predictions.ts';
+import { withAbsent } from './absent.ts';
+import { addressesIn } from './cib.ts';
 import { readEntities } from './entities.ts';
+import { FailureLines } from './failure-lines.ts';
 import { membershipView } from './membership.ts';
 import { readMembers } from './members.ts';
 import { bestReport, type NodeReport } from './node-reports.ts';
 import { NodeSource } from './node-source.ts';
 import { addressOutage } from './outages.ts';
 import { ownRoles } from './own-roles.ts';
-import type { Scores } from './scores.ts';
-import { unmanagedIn } from './unmanaged.ts';
 import { pacemakerWarnings } from './warnings.ts';
 
 export interface PacemakerSources {
@@ -37,6 +39,8 @@ export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): Wat
 class PacemakerWatch implements Watch {
   readonly #sources: NodeSources<NodeSource>;
   readonly #managed: () => Observations;
+  readonly #forecaster: Forecaster;
+  readonly #failureLines: FailureLines;
   readonly #leaderless = new Leaderless();
 
   constructor(
@@ -48,12 +52,19 @@ class PacemakerWatch implements Watch {
       return new NodeSource({ ...options, onMembers });
     });
     this.#managed = lab.nest(sources.managed);
+    this.#forecaster = lab.add(new Forecaster(lab, sources.resource));
+    this.#failureLines = lab.add(new FailureLines(lab));
   }
 
   react(): void {
     const { state, leader } = quorumOf(this.#membership());
     // If nobody responds, it is unknown whether there is a DC.
     if (state !== 'unknown') this.#leaderless.see(leader !== null, this.lab.now());
+    const best = bestReport(this.#reports());
+    const mon = best?.opinion?.pacemaker;
+    const exists = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
+    this.#forecaster.see(best !== null && exists ? { node: best.node, mon } : null);
+    if (mon != null) this.#failureLines.see(mon.failures);
   }
 
   current(lasts: Lasts): Observations {
@@ -72,21 +83,14 @@ class PacemakerWatch implements Watch {
     const mon = best?.opinion?.pacemaker ?? null;
     const members: readonly MemberView[] =
       mon === null ? [] : readMembers(mon, observed, (node) => this.#address(node));
-    const blockers = this.#blockers(reports, mon, entities, reasons?.scores ?? null);
-    const corosync = withBlockers(this.#membership(), blockers);
-    // If Pacemaker does not manage the promoted server, or may not start anything, it promotes no other. Somebody has to do it by hand.
-    const isFrozen = mon?.quorate === false && mon.noQuorumPolicy === 'freeze';
-    const promotes = mon === null || (!isFrozen && unmanagedIn(mon, this.sources.resource)?.promoted !== true);
-    const databases = managed.databases
-      .map((database) => withBlockers(database, blockers))
-      .map(({ promotedBy, ...database }): DatabaseView => {
-        const outage = mon === null ? null : addressOutage(database, entities);
-        return {
-          ...database,
-          ...(promotes && promotedBy !== undefined ? { promotedBy } : {}),
-          ...(outage === null ? {} : { outage }),
-        };
-      });
+    const corosync = withAbsent(this.#membership(), reports);
+    const names = reasons?.cib == null ? [virtualIp] : addressesIn(reasons.cib, this.sources.resource);
+    const addresses = entities.filter(({ name }) => names.includes(name));
+    const outlook = mon === null ? { forecast: null, failure: null } : this.#forecaster;
+    const databases = managed.databases.map((database): DatabaseView => {
+      const outage = mon === null ? null : addressOutage(database, addresses);
+      return { ...withAbsent(withPredictions(database, outlook), reports), ...(outage === null ? {} : { outage }) };
+    });
     return {
       ...managed,
       databases: [corosync, ...databases],
@@ -112,6 +116,9 @@ class PacemakerWatch implements Watch {
             databases,
             reports,
             reasons,
+            outlook,
+            lineOf: this.#failureLines.of,
+            addresses,
             entities,
             roles: ownRoles(databases),
             resource: this.sources.resource,
@@ -136,25 +143,6 @@ class PacemakerWatch implements Watch {
         opinion: source?.opinion ?? null,
       };
     });
-  }
-
-  /** Only for nodes that respond and are connected. For the others, the engine knows better than Pacemaker what is wrong. */
-  #blockers(
-    reports: readonly NodeReport[],
-    mon: CrmMon | null,
-    entities: readonly EntityView[],
-    scores: Scores | null,
-  ): ReadonlyMap<string, Blocker> {
-    if (mon === null) return new Map();
-    const addresses = entities.filter(({ kind }) => kind === 'address').map(({ name }) => name);
-    return new Map(
-      reports
-        .filter(({ answers, cut }) => answers && !cut)
-        .flatMap(({ node }) => {
-          const blocker = blockerOf(mon, node, [this.sources.resource, ...addresses], scores);
-          return blocker === null ? [] : [[node, blocker] as const];
-        }),
-    );
   }
 
   #membership(): DatabaseView {

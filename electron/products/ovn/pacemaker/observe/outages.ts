@@ -6,12 +6,12 @@ import { listed } from '../../../../../shared/text/sentences.ts';
 
 /**
  * Why clients cannot write though a copy is active: they only know the virtual IP address, and it is not on the active node. Null if it is.
- * @param entities what Pacemaker runs; empty if that is not known
+ * @param addresses the resources with that address; empty if they are not known
  */
-export function addressOutage(database: DatabaseView, entities: readonly EntityView[]): Outage | null {
+export function addressOutage(database: DatabaseView, addresses: readonly EntityView[]): Outage | null {
   const { leader } = quorumOf(database);
   if (leader === null) return null;
-  for (const entity of entities.filter(({ kind }) => kind === 'address')) {
+  for (const entity of addresses) {
     const holders = holdersOf(entity);
     if (holders.includes(leader)) continue;
     const where = holders.length === 0 ? 'is on no node' : `is on ${listed(holders)}, but ${leader} is active`;

@@ -2,15 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { readCib } from './cib.ts';
 import { readCrmMon, type CrmMon } from './crm-mon.ts';
 import { readEntities } from './entities.ts';
-import {
-  healthy,
-  opinionOf,
-  reasons,
-  recorded,
-  reportsOf,
-} from '../../../../../test/fakes/products/pacemaker-opinions.ts';
-import { unmanagedIn } from './unmanaged.ts';
-import { factsOf, warningsAtOnce } from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
+import { opinionOf, reasons, recorded, reportsOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import { forecastFor, simulated } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
+import { factsOf, warningsAtOnce, warningsLater } from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
 
 /** Reports of a cluster in which p1 is the only node that responds. */
 const reportsWith = (mon: CrmMon) =>
@@ -62,6 +56,25 @@ it('describes a resource that is blocked after a failure with the same words eve
   );
 });
 
+it('does not offer a cleanup for a start that would fail again, and quotes its error', () => {
+  const report = recorded('crm-mon-failed.xml')
+    .replaceAll('node-', 'p')
+    .replace('fail-count="2"', 'fail-count="1000000"')
+    .replace(/<failure [^>]*>/, (failure) =>
+      failure
+        .replaceAll('demote', 'start')
+        .replace('status="complete"', 'status="Timed Out"')
+        .replace('exitreason=""', 'exitreason="Resource agent did not complete within 90s"'),
+    );
+  expect(warningsAtOnce(factsOf(reportsWith(readCrmMon(report))))).toContainEqual({
+    code: 'resource/failed',
+    message: 'ovndb_servers is blocked on p2 after a failure: start timed out.',
+    fix: 'The cause is not known. When it is repaired, let Pacemaker try again: `pcs resource cleanup ovndb_servers`',
+    quote: { node: 'p2', text: 'Resource agent did not complete within 90s' },
+    node: 'p2',
+  });
+});
+
 it('warns about a disabled resource once, with the command that enables it', () => {
   const text = recorded('crm-mon.xml').replaceAll('role="Unpromoted"', 'role="Stopped" target_role="Stopped"');
   expect(warningsAtOnce(factsOf(reportsWith(readCrmMon(text))))).toContainEqual({
@@ -73,38 +86,23 @@ it('warns about a disabled resource once, with the command that enables it', () 
 });
 
 describe('a resource that Pacemaker does not manage', () => {
-  const mon = healthy();
-  const warned = (change: Partial<CrmMon>, managed: (node: string | undefined) => boolean) => {
-    const instances = mon.instances.map((one) => ({ ...one, managed: managed(one.nodes[0]) }));
-    const opinion = (node: string) => ({ opinion: opinionOf(node, { pacemaker: { ...mon, ...change, instances } }) });
-    return warningsAtOnce(factsOf(reportsOf({ p1: opinion('p1'), p2: opinion('p2') }))).map(
-      ({ code, message, fix }) => [code, message, fix],
-    );
-  };
+  const reports = reportsWith(simulated('maintenance').mon);
 
-  it.each<[string, Partial<CrmMon>, string, string]>([
-    ['the whole cluster', { maintenance: true }, 'maintenance-mode=true', 'pcs property set maintenance-mode=false'],
-    ['the resource', {}, 'is-managed=false', 'pcs resource manage ovndb_servers'],
-  ])('has a warning with the reason and the fix: %s', (_what, change, why, fix) => {
-    const message = `Pacemaker does not manage ovndb_servers on p1, p2 and p3 (${why}). If it fails there, it is not repaired.`;
-    expect(warned(change, () => false)).toEqual([['resource/unmanaged', message, fix]]);
+  it('has one warning, with the cause from the CIB', async () => {
+    const outlook = { forecast: await forecastFor('maintenance'), failure: null };
+    expect(warningsAtOnce(factsOf(reports, { outlook })).filter(({ fix }) => fix?.startsWith('pcs'))).toMatchObject([
+      {
+        code: 'resource/unmanaged',
+        message:
+          'Pacemaker does not manage ovndb_servers on node-1, node-2 and node-3: the cluster has maintenance-mode=true. If it fails there, it is not repaired.',
+        fix: 'pcs property set maintenance-mode=false',
+      },
+    ]);
   });
 
-  it('names the node, and knows whether another node can still be promoted', () => {
-    const nodes = mon.nodes.map((one) => (one.name === 'p3' ? { ...one, status: 'maintenance' } : one));
-    expect(warned({ nodes }, (node) => node !== 'p3')).toEqual([
-      [
-        'resource/unmanaged',
-        'Pacemaker does not manage ovndb_servers on p3 (p3 is in maintenance). If it fails there, it is not repaired.',
-        'pcs node unmaintenance p3',
-      ],
-    ]);
-    const promoted = (...names: string[]) => {
-      const instances = mon.instances.map((one) => ({ ...one, managed: !names.includes(one.nodes[0] ?? '') }));
-      return unmanagedIn({ ...mon, instances }, 'ovndb_servers')?.promoted;
-    };
-    expect([promoted(), promoted('p3'), promoted('p1'), promoted('p1', 'p2', 'p3')]).toEqual([
-      ...[undefined, false, true, true],
-    ]);
+  it('is reported without a cause if none is found in time', () => {
+    const fixOf = (warnings: typeof warningsLater) =>
+      warnings(factsOf(reports)).find(({ code }) => code === 'resource/unmanaged')?.fix;
+    expect([fixOf(warningsAtOnce), fixOf(warningsLater)]).toEqual([undefined, 'The cause is not known.']);
   });
 });

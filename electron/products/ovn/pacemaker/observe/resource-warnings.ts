@@ -1,16 +1,23 @@
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
+import type { Lasts } from '../../../../observe/lasting.ts';
+import { unknownCause } from '../../../../recipes/causes.ts';
+import { adviceFor, causesOf } from '../failover/obstacle-words.ts';
+import { clearing } from '../failover/repairs.ts';
+import { resourceOf } from './crm-mon.ts';
 import { bestReport } from './node-reports.ts';
-import { unmanagedIn } from './unmanaged.ts';
 import type { WarningFacts } from './warning-facts.ts';
 
+/** Milliseconds that a warning waits for its cause, which comes with the next forecast. */
+const causeDelay = 5000;
+
 /** Warnings about the configuration and the failures of resources. */
-export function resourceWarnings(facts: WarningFacts): readonly Warning[] {
+export function resourceWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   return [
     ...ineffectiveNotify(facts),
     ...disabled(facts),
-    ...unmanaged(facts),
+    ...unmanaged(facts, lasts),
     ...failures(facts),
     ...leftByMove(facts),
   ];
@@ -42,28 +49,40 @@ function disabled({ reports }: WarningFacts): readonly Warning[] {
 }
 
 /** Maintenance is easily forgotten, because nothing looks wrong until something fails. */
-function unmanaged({ reports, resource }: WarningFacts): readonly Warning[] {
-  const mon = bestReport(reports)?.opinion?.pacemaker;
-  const found = mon == null ? null : unmanagedIn(mon, resource);
-  if (found === null) return [];
-  const where = found.nodes.length === 0 ? '' : ` on ${listed(found.nodes)}`;
-  const message = `Pacemaker does not manage ${resource}${where} (${found.why}). If it fails there, it is not repaired.`;
-  return [{ code: 'resource/unmanaged', message, ...adviseCommand(found.fix) }];
+function unmanaged({ reports, resource, outlook }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const instances = bestReport(reports)?.opinion?.pacemaker?.instances ?? [];
+  const found = instances.filter(({ id, managed }) => id === resource && !managed);
+  const repairs = (outlook.forecast?.repairs ?? []).filter(({ name }) => /^(?:is-managed|maintenance)/.test(name));
+  if (found.length === 0 || (repairs.length === 0 && !lasts('unmanaged', causeDelay))) return [];
+  const nodes = found.flatMap((one) => one.nodes).toSorted();
+  const where = nodes.length === 0 ? '' : ` on ${listed(nodes)}`;
+  const why = repairs.length === 0 ? '' : `: ${causesOf(repairs)}`;
+  const message = `Pacemaker does not manage ${resource}${where}${why}. If it fails there, it is not repaired.`;
+  return [{ code: 'resource/unmanaged', message, ...adviceFor(repairs) }];
 }
 
-function failures({ reports }: WarningFacts): readonly Warning[] {
+/** A cleanup repairs nothing. It is advised if the resource works again, or was only given up for its fail count. */
+function failures({ reports, lineOf }: WarningFacts): readonly Warning[] {
   const mon = bestReport(reports)?.opinion?.pacemaker;
-  return (mon?.failures ?? []).map(({ key, task, node, result }) => {
-    const resource = key.slice(0, key.lastIndexOf(`_${task}_`));
+  return (mon?.failures ?? []).map((failure) => {
+    const { task, node, result, reason } = failure;
+    const resource = resourceOf(failure);
     const past = mon?.history.find((one) => one.node === node && one.resource === resource);
     const count = past?.failCount ?? 0;
+    const ended = result === 'Timed Out' ? `${task} timed out` : `${task} returned "${result}"`;
+    const cleanup = adviseCommand(`pcs resource cleanup ${resource}`, actionRemedy('cleanup'));
+    const wouldFailAgain = past?.blocked === true && (task === 'start' || task === 'stop');
+    const quote = lineOf(failure) ?? (reason === '' ? null : { node, text: reason });
     return {
       code: 'resource/failed',
       message:
         past?.blocked === true
-          ? `${resource} is blocked on ${node} after a failure: ${task} returned "${result}".`
-          : `${resource} failed on ${node}: ${task} returned "${result}"${count > 0 ? ` (fail count ${count})` : ''}.`,
-      ...adviseCommand(`pcs resource cleanup ${resource}`, actionRemedy('cleanup')),
+          ? `${resource} is blocked on ${node} after a failure: ${ended}.`
+          : `${resource} failed on ${node}: ${ended}${count > 0 ? ` (fail count ${count})` : ''}.`,
+      ...(wouldFailAgain
+        ? { fix: `${unknownCause} When it is repaired, let Pacemaker try again: \`${cleanup.fix}\`` }
+        : cleanup),
+      ...(quote === null ? {} : { quote }),
       node,
     };
   });
@@ -73,9 +92,9 @@ function failures({ reports }: WarningFacts): readonly Warning[] {
 function leftByMove({ reasons }: WarningFacts): readonly Warning[] {
   return (reasons?.cib?.constraints ?? [])
     .filter((constraint) => constraint.leftByMove)
-    .map(({ text, resources }) => ({
-      code: 'resource/moved',
-      message: `A constraint from an earlier move or ban is still in effect: ${text}.`,
-      ...adviseCommand(`pcs resource clear ${resources[0] ?? ''}`, actionRemedy('clear')),
-    }));
+    .map(({ text, resources }) => {
+      const { command, remedy } = clearing(resources[0] ?? '');
+      const message = `A constraint from an earlier move or ban is still in effect: ${text}.`;
+      return { code: 'resource/moved', message, ...adviseCommand(command, remedy) };
+    });
 }

@@ -1,5 +1,8 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../../shared/model/lab.ts';
+import type { Quote } from '../../../../../shared/model/quote.ts';
+import type { Outlook } from '../failover/predictions.ts';
+import type { Failure } from './crm-mon.ts';
 import type { NodeReport } from './node-reports.ts';
 import type { Reasons } from './opinion.ts';
 import type { OwnRole } from './own-roles.ts';
@@ -11,6 +14,11 @@ export interface WarningFacts {
   readonly databases: readonly DatabaseView[];
   readonly reports: readonly NodeReport[];
   readonly reasons: Reasons | null;
+  readonly outlook: Outlook;
+  /** The line of the log about a failure. Null if it is not known. */
+  readonly lineOf: (failure: Failure) => Quote | null;
+  /** The resources with the address that clients use. */
+  readonly addresses: readonly EntityView[];
   readonly entities: readonly EntityView[];
   readonly roles: readonly OwnRole[];
   /** The resource that manages the databases. */

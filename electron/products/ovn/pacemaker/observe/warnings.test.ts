@@ -107,35 +107,6 @@ it('warns if no node has the address of the databases', () => {
   ]);
 });
 
-it('shows why a node cannot take over only once, and not if another warning has the same fix', () => {
-  const impaired = {
-    cause: 'blocked',
-    message: 'p3 cannot take over: it is in standby',
-    fix: 'pcs node unstandby p3',
-  } as const;
-  const base = activeBackup(['active', 'backup', 'backup']);
-  const withFix = (fix: string) => ({
-    ...base,
-    replicas: base.replicas.map((one, index) => (index === 2 ? { ...one, impaired: { ...impaired, fix } } : one)),
-  });
-  const nb = withFix(impaired.fix);
-  expect(warningsAtOnce(factsOf(reportsOf(), { databases: [nb, { ...nb, id: 'sb' }] }))).toEqual([
-    { code: 'replica/blocked', message: `${impaired.message}.`, fix: impaired.fix, node: 'node-3', database: 'nb' },
-  ]);
-  const mon = healthy();
-  const pacemaker = {
-    ...mon,
-    nodes: mon.nodes.map((one) => (one.name === 'p3' ? { ...one, status: 'maintenance' } : one)),
-    instances: mon.instances.map((one) => ({ ...one, managed: one.nodes[0] !== 'p3' })),
-  };
-  const reports = reportsOf({
-    p1: { opinion: opinionOf('p1', { pacemaker }) },
-    p2: { opinion: opinionOf('p2', { pacemaker }) },
-  });
-  const databases = [withFix('pcs node unmaintenance p3')];
-  expect(codesOf(warningsAtOnce(factsOf(reports, { databases })))).toEqual(['resource/unmanaged']);
-});
-
 it('warns about a lost quorum with the effect of the policy, and about a node outside the cluster', () => {
   const reports = reportsOf({ p1: { opinion: isolated('p1') }, p2: { answers: false }, p3: { answers: false } });
   const lost = warningsAtOnce(factsOf(reports)).find(({ code }) => code === 'database/no-quorum');

@@ -5,6 +5,7 @@ import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
 import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
+import { failoverWarnings } from '../failover/warnings.ts';
 import { bestReport, reportedRoles, silentNodes } from './node-reports.ts';
 import { resourceWarnings } from './resource-warnings.ts';
 import type { WarningFacts } from './warning-facts.ts';
@@ -20,12 +21,20 @@ export function pacemakerWarnings(facts: WarningFacts, lasts: Lasts): readonly W
     ...disagreement(facts.corosync, lasts),
     ...split(facts),
     // Causes come before their effects.
-    ...resourceWarnings(facts),
-    ...addresses(facts, lasts),
+    ...resourceWarnings(facts, lasts),
+    ...nowhere(facts, lasts),
     ...differing(facts, lasts),
     ...outsiders(facts, lasts),
+    ...absent(facts),
   ];
-  return [...warnings, ...impaired(facts, warnings)];
+  return [...warnings, ...failover(facts, warnings, lasts)];
+}
+
+/** If Pacemaker gives up for lack of a quorum, that is the cause, and it has a warning. */
+function failover({ reports, outlook, databases }: WarningFacts, others: readonly Warning[], lasts: Lasts) {
+  const mon = bestReport(reports)?.opinion?.pacemaker;
+  if (mon == null || (!mon.quorate && mon.noQuorumPolicy !== 'ignore')) return [];
+  return failoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, lasts);
 }
 
 /** Servers whose role differs from what Pacemaker says, and backups that replicate nothing. Pacemaker itself notices neither. */
@@ -55,17 +64,17 @@ function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: L
   });
 }
 
-/** Clients only know this address. */
-function addresses({ entities, reports, databases }: WarningFacts, lasts: Lasts): readonly Warning[] {
+/** Clients only know this address. A refresh only helps if Pacemaker believes that it runs; otherwise the forecast has the cause. */
+function nowhere({ addresses, reports, databases }: WarningFacts, lasts: Lasts): readonly Warning[] {
   if (bestReport(reports) === null) return [];
-  return entities
-    .filter((entity) => entity.kind === 'address' && holdersOf(entity).length === 0)
+  return addresses
+    .filter((entity) => holdersOf(entity).length === 0)
     .filter(() => databases.some((database) => quorumOf(database).leaders.length > 0))
     .filter(({ name }) => lasts(`address ${name}`, delays.address))
-    .map(({ name }) => ({
+    .map(({ name, on }) => ({
       code: 'address/nowhere',
       message: `No node has the address of ${name}, so clients cannot reach the databases.`,
-      ...adviseCommand(`pcs resource refresh ${name}`),
+      ...(on.length === 0 ? {} : adviseCommand(`pcs resource refresh ${name}`)),
     }));
 }
 
@@ -91,14 +100,9 @@ function outsiders({ running, reports }: WarningFacts, lasts: Lasts): readonly W
     }));
 }
 
-/** Why nodes do not vote or cannot take over. Each reason is shown once, and only if no other warning has the same fix. */
-function impaired({ corosync, databases }: WarningFacts, others: readonly Warning[]): readonly Warning[] {
-  const fixes = new Set(others.map(({ fix }) => fix).filter((fix) => fix !== undefined));
-  const all = [corosync, ...databases]
-    .flatMap(impairments)
-    // The databases have warnings of their own about everything else.
-    .filter(({ code }) => code === 'replica/offline' || code === 'replica/blocked')
-    .filter(({ fix }) => fix === undefined || !fixes.has(fix));
+/** Why nodes that respond do not take part, once for each. The databases have warnings of their own about other impairments. */
+function absent({ corosync, databases }: WarningFacts): readonly Warning[] {
+  const all = [corosync, ...databases].flatMap(impairments).filter(({ code }) => code === 'replica/offline');
   return all.filter(({ message }, index) => all.findIndex((one) => one.message === message) === index);
 }
 
@@ -130,6 +134,8 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
   const promoted = new Map<string, readonly string[]>();
   for (const { resource, role, node, by } of reportedRoles(reports))
     if (role === 'Promoted' && node === by) promoted.set(resource, [...(promoted.get(resource) ?? []), node]);
+  const isOnline = (node: string) =>
+    bestReport(reports)?.opinion?.pacemaker?.nodes.some(({ name, online }) => name === node && online) === true;
   const holders = entities
     .filter(({ kind }) => kind === 'address')
     .map((address) => ({
@@ -141,8 +147,10 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
       .filter(([, nodes]) => nodes.length > 1)
       .map(([resource, nodes]): Warning => ({
         code: 'resource/two-promoted',
-        message: `${resource} is promoted on ${listed(nodes)} at the same time, and both take writes: after a network failure, neither side was fenced (stonith-enabled=false).`,
-        fix: 'Before you reconnect them, kill the node whose writes can be lost. Then start it: it comes back as a backup. Otherwise Pacemaker chooses which writes are lost.',
+        ...twoPromoted(
+          `${resource} is promoted on ${listed(nodes)} at the same time, and both take writes`,
+          nodes.every(isOnline),
+        ),
         database: corosync.id,
       })),
     ...holders
@@ -155,3 +163,15 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
       })),
   ];
 }
+
+/** @param isIntended Pacemaker sees both, so its configuration allows it */
+const twoPromoted = (fact: string, isIntended: boolean) =>
+  isIntended
+    ? {
+        message: `${fact}.`,
+        fix: 'Pacemaker sees both. When it demotes one, the writes that only this one has are lost.',
+      }
+    : {
+        message: `${fact}: after a network failure, neither side was fenced.`,
+        fix: 'Before you reconnect them, kill the node whose writes can be lost. Then start it: it comes back as a backup. Otherwise Pacemaker chooses which writes are lost.',
+      };

@@ -1,0 +1,33 @@
+import type { Advice } from '../../../../../shared/verdict/remedy.ts';
+import { unknownCause } from '../../../../recipes/causes.ts';
+import type { Obstacle } from './forecast.ts';
+import type { Repair } from './repairs.ts';
+
+/** E.g. `node-3 is in standby, and the cluster has maintenance-mode=true`. */
+export const causesOf = (repairs: readonly Repair[]): string => repairs.map(({ cause }) => cause).join(', and ');
+
+/** One command for all repairs, because each of them is needed. */
+export function adviceFor(repairs: readonly Repair[] | null): Advice {
+  const [first, second] = repairs ?? [];
+  if (repairs === null || first === undefined) return { fix: unknownCause };
+  const command = repairs.map((one) => one.command).join(' && ');
+  return { fix: command, remedies: [(second === undefined ? first.remedy : undefined) ?? { do: 'type', command }] };
+}
+
+export const adviceAgainst = ({ repairs, quote }: Obstacle): Advice => ({
+  ...adviceFor(repairs),
+  ...(quote === undefined ? {} : { quote }),
+});
+
+/** E.g. `Pacemaker would promote no server: node-3 is in standby`. */
+export function sentenceOf({ would, repairs }: Obstacle): string {
+  return `Pacemaker would ${would}${repairs === null || repairs.length === 0 ? '' : `: ${causesOf(repairs)}`}`;
+}
+
+/** E.g. `node-3 cannot take over: it is in standby`. */
+export function cannotTakeOver(node: string, obstacle: Obstacle): string {
+  const { repairs } = obstacle;
+  if (repairs?.length === 0) return `${node} cannot take over yet: it has no promotion score`;
+  const why = repairs === null ? sentenceOf(obstacle) : causesOf(repairs);
+  return `${node} cannot take over: ${why.startsWith(`${node} `) ? `it${why.slice(node.length)}` : why}`;
+}

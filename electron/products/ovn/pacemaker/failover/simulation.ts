@@ -1,0 +1,70 @@
+import type { Element } from '@xmldom/xmldom';
+import { valueOf } from '../observe/scores.ts';
+import { attribute, child, children, descendants, isTrue, readXml } from '../observe/xml.ts';
+import type { Answer } from './ask.ts';
+
+/** The role of a resource on a node that is online. */
+export interface Place {
+  readonly resource: string;
+  readonly node: string;
+  /** As printed, e.g. `Promoted`, `Started`. */
+  readonly role: string;
+}
+
+/** What Pacemaker's scheduler would do, if every action succeeds. */
+export interface Simulation {
+  /** Before its actions, without the nodes that fail. */
+  readonly before: readonly Place[];
+  readonly after: readonly Place[];
+  /** The nodes that it would fence first. */
+  readonly fences: readonly string[];
+  /** The nodes with the highest promotion score. Which of several is promoted depends on the order of the instances. */
+  readonly favourites: readonly string[];
+  /** Its errors and warnings, errors first, each once and without the name of the function. */
+  readonly complaints: readonly string[];
+}
+
+/** Simulates the failure of nodes in the CIB on stdin. It contacts no daemon. The quorum stays as it is in the CIB. */
+export const simulateWords = (without: readonly string[]): readonly string[] => [
+  ...['crm_simulate', '--xml-pipe', '--simulate', '--show-scores', '-VV', '--output-as=xml'],
+  ...without.map((node) => `--node-fail=${node}`),
+];
+
+/**
+ * The output of {@link simulateWords} in Pacemaker 2.1 (xml/api/crm_simulate-2.25.rng). Lines on stderr look like
+ * `(schedule_fencing_and_shutdowns) 	warning: Node node-2 is unclean but cannot be fenced`.
+ * @throws LabError 'source/unreadable'
+ */
+export function readSimulation({ stdout, stderr }: Answer, without: readonly string[]): Simulation {
+  const root = readXml(stdout, 'pacemaker-result');
+  const scores = descendants(root, 'promotion_score')
+    .map((one) => ({ node: attribute(one, 'node'), score: valueOf(attribute(one, 'score')) }))
+    .filter(({ node }) => node !== '' && !without.includes(node));
+  const highest = Math.max(...scores.map(({ score }) => score));
+  const lines = (level: string) =>
+    [...stderr.matchAll(new RegExp(`^\\(\\w+\\)\\s+${level}: ([^|\\n]+)`, 'gm'))].map(([, text = '']) => text.trim());
+  return {
+    before: placesIn(child(root, 'cluster_status'), without),
+    after: placesIn(child(root, 'revised_cluster_status'), without),
+    fences: descendants(root, 'fencing_action')
+      .filter((one) => attribute(one, 'op') !== 'on')
+      .map((one) => attribute(one, 'target')),
+    favourites: scores.filter(({ score }) => score === highest).map(({ node }) => node),
+    complaints: [...new Set([...lines('error'), ...lines('warning')])].filter((text) => !routine.test(text)),
+  };
+}
+
+/** What the scheduler says about every failed node, also if the failover works. */
+const routine = /^Blind faith|is unclean(?::|$)|is unrunnable|will be fenced|^Scheduling node|^Unexpected result/;
+
+/** A resource that is not managed is still listed on a node that has failed. */
+function placesIn(status: Element | null, without: readonly string[]): readonly Place[] {
+  const online = children(child(status, 'nodes'), 'node')
+    .filter((node) => isTrue(node, 'online'))
+    .map((node) => attribute(node, 'name'));
+  return descendants(child(status, 'resources'), 'resource').flatMap((one) =>
+    children(one, 'node')
+      .map((node) => ({ resource: attribute(one, 'id'), node: attribute(node, 'name'), role: attribute(one, 'role') }))
+      .filter(({ node }) => online.includes(node) && !without.includes(node)),
+  );
+}

@@ -1,0 +1,52 @@
+import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Lasts } from '../../../../observe/lasting.ts';
+import { unknownCause } from '../../../../recipes/causes.ts';
+import type { Obstacle } from './forecast.ts';
+import { adviceAgainst, cannotTakeOver, causesOf, sentenceOf } from './obstacle-words.ts';
+import { isOwnProblem, type Outlook } from './predictions.ts';
+
+/** Milliseconds for which a problem without a known cause must last. It can be a step of a change. */
+const unexplained = 5000;
+
+/**
+ * What Pacemaker does not do, or would not do.
+ * @param database id of the database that the warnings about nodes belong to
+ * @param others warnings that are shown anyway. What one of them advises is not repeated
+ */
+export function failoverWarnings(
+  { forecast, failure }: Outlook,
+  { database, others }: { readonly database: string; readonly others: readonly Warning[] },
+  lasts: Lasts,
+): readonly Warning[] {
+  if (failure !== null && lasts('no forecast', unexplained)) {
+    const message = 'Pacemaker could not simulate a failover, so it is not known whether one would work.';
+    return [{ code: 'failover/unknown', message, fix: unknownCause, quote: failure, node: failure.node }];
+  }
+  if (forecast === null) return [];
+  const warn = (warning: Warning, obstacle: Obstacle, shown: readonly Warning[]): readonly Warning[] => {
+    const { repairs } = obstacle;
+    const isSaid = repairs?.every(({ command }) => shown.some(({ fix }) => fix?.includes(command) === true));
+    return (isSaid ?? !lasts(warning.message, unexplained)) ? [] : [{ ...warning, ...adviceAgainst(obstacle) }];
+  };
+  const { stuck, passedOver, losses } = forecast;
+  if (stuck !== null) {
+    const why = stuck.repairs === null ? '' : `: ${causesOf(stuck.repairs)}`;
+    const message = `Unless something is changed, Pacemaker will ${stuck.would}${why}.`;
+    return warn({ code: 'failover/stuck', message }, stuck, others);
+  }
+  const nodes = passedOver
+    .filter(({ obstacle }) => isOwnProblem(forecast, obstacle))
+    .flatMap(({ node, obstacle }) =>
+      warn(
+        { code: 'replica/blocked', message: `${cannotTakeOver(node, obstacle)}.`, node, database },
+        obstacle,
+        others,
+      ),
+    );
+  const failovers = losses.flatMap(({ without: [node, second], obstacle }) => {
+    if (node === undefined || second !== undefined || obstacle === undefined) return [];
+    const message = `If ${node} fails, ${sentenceOf(obstacle)}.`;
+    return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodes]);
+  });
+  return [...failovers, ...nodes];
+}

@@ -1,0 +1,46 @@
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import { addressOn } from '../../../../nodes/addresses.ts';
+import { probeClients, type Probed } from '../../../../observe/client-probe.ts';
+import type { ObservedLab, OpenWatch, Watch } from '../../../../observe/observed-lab.ts';
+import { ovsdbProbe } from '../../client/probe.ts';
+import { ovnSources } from '../../info.ts';
+import { masterIp, remotes } from '../commands.ts';
+import { settingsOf } from '../settings.ts';
+import { certificateOf } from '../tls.ts';
+
+/**
+ * Adds to a watch what clients get at the only address that they know: the virtual one, or that of the load balancer. It wraps all other
+ * watches, so that nothing is tried during an outage that one of them explains.
+ */
+export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
+  const observe = lab.nest(behind);
+  const settings = settingsOf(lab.request);
+  const probes = new Map<string, (database: DatabaseView) => Probed>(
+    ovnSources.databases.map((database) => {
+      const id = database.id === 'sb' ? 'sb' : 'nb';
+      const usesTls = settings[`${id}Protocol`] === 'ssl';
+      const probe = probeClients(lab, {
+        ...ovsdbProbe(lab, database, { tlsOf: (node) => (usesTls ? certificateOf(node) : null) }),
+        addressOf: ({ node }, writes) => {
+          const mgmt = addressOn(lab.nodes.named(node), 'mgmt')?.replace(/\.\d+$/, '');
+          return writes && mgmt !== undefined
+            ? remotes(masterIp({ mgmt, underlay: '' }, settings), settings)[id]
+            : null;
+        },
+      });
+      return [database.id, probe] as const;
+    }),
+  );
+  const probed = (database: DatabaseView) => probes.get(database.id)?.(database) ?? { database, warnings: [] };
+  return {
+    current: () => {
+      const seen = observe();
+      const all = seen.databases.map(probed);
+      return {
+        ...seen,
+        databases: all.map(({ database }) => database),
+        warnings: [...seen.warnings, ...all.flatMap(({ warnings }) => warnings)],
+      };
+    },
+  };
+}
