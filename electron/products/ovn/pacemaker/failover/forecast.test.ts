@@ -103,6 +103,24 @@ it('a node that gets no server cannot take over, although Pacemaker would start 
   expect(warningsOf(outlook)[0]?.message).toBe('node-1 cannot take over: ovndb_servers-master has clone-max=1.');
 });
 
+describe('with fencing, which a simulation assumes to succeed', () => {
+  it.each(['fence-lacks', 'fence-broken'])('the active node cannot be lost if no device can fence it: %s', async (name) => {
+    const outlook = await outlookOf(name);
+    expect(expendable(outlook)).toEqual(['node-1', 'node-3']);
+    expect(warningsOf(outlook)).toMatchObject([
+      {
+        message: 'If node-2 fails, Pacemaker would wait for the fencing of node-2: fencing is on (stonith-enabled), but no fence device works.',
+        fix: 'pcs property set stonith-enabled=false',
+      },
+    ]);
+  });
+
+  it('a device that works is no problem', async () => {
+    const outlook = await outlookOf('fence-works');
+    expect([expendable(outlook), warningsOf(outlook, 60_000)]).toEqual([['node-1', 'node-2', 'node-3'], []]);
+  });
+});
+
 it('says why clients cannot write now', async () => {
   expect(warningsOf(await outlookOf('promoted-max'))).toMatchObject([
     {

@@ -93,11 +93,11 @@ export async function forecastOf({ ask, node, mon, resource }: ForecastOptions):
       return { would: 'run no server there', ...(await causeOf(scheduler, [], runsThere)) };
     return line.includes(backup) ? undefined : (await lose(online.filter((one) => one !== backup))).obstacle;
   };
-  const passedOver = [];
-  for (const backup of backups) {
-    const obstacle = await obstacleTo(backup);
-    if (obstacle !== undefined) passedOver.push({ node: backup, obstacle });
-  }
+  const obstacles = await Promise.all(backups.map(obstacleTo));
+  const passedOver = backups.flatMap((backup, index) => {
+    const obstacle = obstacles[index];
+    return obstacle === undefined ? [] : [{ node: backup, obstacle }];
+  });
   return { ...known, active, stuck: null, losses, passedOver };
 }
 
