@@ -59,6 +59,11 @@ export const parts = [
     images: 'ovn microovn ovn-active-backup',
   },
   {
+    name: 'advice-ovn',
+    files: 'endurance/advice-ovn-raft endurance/advice-microovn endurance/advice-ovn-active-backup',
+    images: 'ovn microovn ovn-active-backup',
+  },
+  {
     name: 'faults-pacemaker',
     files: 'endurance/faults-ovn-pacemaker* endurance/faults-ovn-balancer',
     images: 'pacemaker haproxy',

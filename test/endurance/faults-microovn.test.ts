@@ -1,5 +1,6 @@
 import { faultSuite } from './fault-suite.ts';
 import { raftFaults, writes } from './ovn-faults.ts';
+import { microovn } from './ovn-layouts.ts';
 
 const common = '/var/snap/microovn/common';
 
@@ -10,6 +11,7 @@ faultSuite({
   write: writes('microovn.ovn-nbctl'),
   faults: raftFaults({
     nbctl: 'microovn.ovn-nbctl',
+    layout: microovn,
     service: 'ovn-ovsdb-server-nb',
     pidFile: `${common}/run/ovn/ovnnb_db.pid`,
     file: `${common}/data/central/db/ovnnb_db.db`,

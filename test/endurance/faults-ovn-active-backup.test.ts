@@ -1,4 +1,5 @@
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
+import { activeBackup, removeRemote } from './ovn-layouts.ts';
 
 const file = '/var/lib/ovn/ovnnb_db.db';
 const pidFile = '/var/run/ovn/ovnnb_db.pid';
@@ -90,6 +91,15 @@ const faults: readonly Fault[] = [
     },
     canLose: 'broken',
     warning: 'replica/cannot-write',
+  },
+  {
+    title: 'the active server without a remote',
+    strike: async ({ sh, leader }) => {
+      await sh(leader, removeRemote(activeBackup, 'nb'));
+      return [leader];
+    },
+    canLose: 'broken',
+    warning: 'client/unreachable',
   },
   {
     title: 'two active servers',

@@ -1,5 +1,6 @@
 import { faultSuite } from './fault-suite.ts';
 import { raftFaults, writes } from './ovn-faults.ts';
+import { ovnRaft } from './ovn-layouts.ts';
 
 faultSuite({
   recipe: 'ovn-raft',
@@ -11,5 +12,6 @@ faultSuite({
     pidFile: '/var/run/ovn/ovnnb_db.pid',
     file: '/var/lib/ovn/ovnnb_db.db',
     nbctl: 'ovn-nbctl',
+    layout: ovnRaft('tcp'),
   }),
 });

@@ -1,5 +1,6 @@
 import { until } from '../engine/until.ts';
 import type { Fault, FaultLab, FaultSuite } from './fault-suite.ts';
+import { blockPort, removeRemote, type OvnLayout } from './ovn-layouts.ts';
 
 /** Where a node has the server of its Northbound. */
 export interface NorthboundServer {
@@ -9,6 +10,7 @@ export interface NorthboundServer {
   readonly file: string;
   /** The product's `ovn-nbctl`. */
   readonly nbctl: string;
+  readonly layout: OvnLayout;
 }
 
 /** Writes with the product's own `ovn-nbctl`, which finds the leader. */
@@ -59,7 +61,33 @@ export function raftFaults(server: NorthboundServer): readonly Fault[] {
       canLose: 0,
     })),
     ...fileFaults(server),
+    ...clientFaults(server.layout),
   ];
+}
+
+/** Servers that are healthy members, but closed to clients. `ovn-advice.ts` follows the advice for these, and for northd. */
+function clientFaults(layout: OvnLayout): readonly Fault[] {
+  const ways = { 'without a remote': removeRemote(layout, 'nb'), 'with a blocked port': blockPort(6641) };
+  return Object.entries(ways).flatMap(([how, line]): readonly Fault[] => [
+    {
+      title: `the leader ${how}`,
+      strike: async ({ sh, leader }) => {
+        await sh(leader, line);
+        return [leader];
+      },
+      canLose: 'broken',
+      warning: 'client/unreachable',
+    },
+    {
+      title: `both followers ${how}`,
+      strike: async ({ sh, followers }) => {
+        for (const node of followers) await sh(node, line);
+        return [];
+      },
+      canLose: 'backups',
+      warning: 'client/unreachable',
+    },
+  ]);
 }
 
 /** Faults of a server's database file. */

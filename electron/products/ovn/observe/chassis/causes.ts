@@ -16,8 +16,8 @@ export interface ChassisFacts extends TimedNode {
   readonly registered: boolean;
   /** The name of a chassis on this node in the Southbound. Null if there is none. */
   readonly listedAs: string | null;
-  /** Set if it has not confirmed the last `nb_cfg`. */
-  readonly lag: { readonly has: number; readonly of: number } | null;
+  /** The `nb_cfg` that it has confirmed, if that is not the last one. */
+  readonly lag: number | null;
   /** Null while they are not known. */
   readonly settings: ChassisSettings | null;
   /** Its address on the network of the tunnels. */
@@ -33,9 +33,7 @@ export interface ChassisContext {
 }
 
 export type ChassisProblem =
-  | ChassisFault
-  | { readonly is: 'unregistered' | 'unconfigured' }
-  | { readonly is: 'behind'; readonly has: number; readonly last: number };
+  ChassisFault | { readonly is: 'unregistered' | 'unconfigured' } | { readonly is: 'behind'; readonly has: number };
 
 const stale = 'Its flows no longer follow changes of the network.';
 const effects = { controller: stale, database: stale, vswitchd: 'The workloads there have no network.' };
@@ -75,7 +73,7 @@ export function explainChassis(
       };
     case 'behind':
       return {
-        message: `Changes do not reach the chassis ${node}: it has confirmed nb_cfg ${problem.has}, and the last one is ${problem.last}.`,
+        message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.has}, behind that of OVN SB.`,
         ...logged([/mismatch with northd version/, ...commitLines]),
       };
     case 'no-bridge':

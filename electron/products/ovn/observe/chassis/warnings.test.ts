@@ -105,7 +105,7 @@ test.each<[string, Lab, string]>([
 test.each<[string, Partial<ChassisFacts>]>([
   ['is not connected despite the right address', { fault: disconnected }],
   ['keeps ending', { fault: { of: 'controller', is: 'failing' } }],
-  ['does not confirm changes', { lag: { has: 1, of: 2 } }],
+  ['does not confirm changes', { lag: 1 }],
 ])('a chassis that %s gets the line of its log instead of a repair', (_what, third) => {
   const [{ fix, remedies, quote: shown } = expect.fail('no warning')] = firstWarnings({ third }, 0)?.found ?? [];
   expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);

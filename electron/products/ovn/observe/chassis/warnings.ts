@@ -41,7 +41,7 @@ function problemOf({ fault, registered, lag, settings }: ChassisFacts): ChassisP
   if (settings !== null && !(settings.has('ovn-encap-ip') && settings.has('ovn-encap-type')))
     return { is: 'unconfigured' };
   if (!registered) return { is: 'unregistered' };
-  return lag === null ? null : { is: 'behind', has: lag.has, last: lag.of };
+  return lag === null ? null : { is: 'behind', has: lag };
 }
 
 function delayOf({ is }: ChassisProblem): Parameters<IsDue>[1] {

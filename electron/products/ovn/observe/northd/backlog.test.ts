@@ -34,7 +34,7 @@ const southbound = {
 
 test.each<[Contents, Contents, string | undefined]>([
   [{}, {}, undefined],
-  [{ NB_Global: { g: { nb_cfg: 1 } } }, {}, 'nb_cfg is 1, but sb_cfg is still 0'],
+  [{ NB_Global: { g: { nb_cfg: 1 } } }, {}, 'sb_cfg stays at 0, behind nb_cfg'],
   [{}, { Datapath_Binding: {} }, 'the switch ls0 is missing there'],
   [{ Logical_Switch: {} }, {}, 'the deleted switch ls0 is still there'],
   [{}, { Port_Binding: {} }, 'the port vm1 is missing there'],
@@ -45,7 +45,5 @@ test.each<[Contents, Contents, string | undefined]>([
 
 test('a chassis lags until it has confirmed the last nb_cfg', () => {
   const Chassis_Private = { a: { name: 'node-1', nb_cfg: 3 }, b: { name: 'node-2' } };
-  expect([...laggingChassis(tablesOf({ SB_Global: { g: { nb_cfg: 3 } }, Chassis_Private }))]).toEqual([
-    ['node-2', { has: 0, of: 3 }],
-  ]);
+  expect([...laggingChassis(tablesOf({ SB_Global: { g: { nb_cfg: 3 } }, Chassis_Private }))]).toEqual([['node-2', 0]]);
 });

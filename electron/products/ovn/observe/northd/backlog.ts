@@ -15,7 +15,7 @@ const globalOf = (tables: Tables, table: string, column: string) =>
 export function backlogOf(northbound: Tables, southbound: Tables): Backlog | null {
   const asked = globalOf(northbound, 'NB_Global', 'nb_cfg');
   const done = globalOf(northbound, 'NB_Global', 'sb_cfg');
-  if (done < asked) return { key: `sb_cfg ${done}`, words: `nb_cfg is ${asked}, but sb_cfg is still ${done}` };
+  if (done < asked) return { key: `sb_cfg ${done}`, words: `sb_cfg stays at ${done}, behind nb_cfg` };
   const switches = northbound.table('Logical_Switch');
   const datapaths = new Map(
     [...southbound.table('Datapath_Binding').values()].flatMap((row) => {
@@ -42,12 +42,12 @@ export function backlogOf(northbound: Tables, southbound: Tables): Backlog | nul
   return null;
 }
 
-/** By the name of each chassis that has not confirmed the last `nb_cfg`: the one that it has confirmed, and the last one. */
-export function laggingChassis(southbound: Tables): ReadonlyMap<string, { readonly has: number; readonly of: number }> {
-  const of = globalOf(southbound, 'SB_Global', 'nb_cfg');
+/** By the name of each chassis that has not confirmed the last `nb_cfg`: the one that it has confirmed. */
+export function laggingChassis(southbound: Tables): ReadonlyMap<string, number> {
+  const last = globalOf(southbound, 'SB_Global', 'nb_cfg');
   return new Map(
     [...southbound.table('Chassis_Private').values()]
-      .map((row) => [text(row['name']), { has: integer(row['nb_cfg']), of }] as const)
-      .filter(([, { has }]) => has < of),
+      .map((row) => [text(row['name']), integer(row['nb_cfg'])] as const)
+      .filter(([, confirmed]) => confirmed < last),
   );
 }

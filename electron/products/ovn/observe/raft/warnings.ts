@@ -104,11 +104,21 @@ function noQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {
   const { id, short } = database;
   const verb = answering === 1 ? 'responds' : 'respond';
   const fix = remedies(database, quorum);
+  // The leader counts a new server a moment before that server has joined, or has answered Quorate.
+  const isNew = (node: string) =>
+    database.replicas.some(
+      (one) =>
+        one.node === node &&
+        (['joining', 'none'].includes(one.kind) || (one.kind === 'unknown' && one.observedAt === null)),
+    );
+  const isGrowing =
+    quorum.leader !== null && quorum.members.every((node) => quorum.voting.includes(node) || isNew(node));
   return [
     {
       code: 'database/no-quorum',
       message: `${short} has no quorum. ${answering} of ${voters} ${verb}, ${needed} are needed. Writes fail; existing network flows keep working.`,
       ...(fix === '' ? {} : { fix }),
+      ...(isGrowing ? { unfinished: true } : {}),
       database: id,
     },
   ];
@@ -121,6 +131,7 @@ function evenVoters({ id, short }: DatabaseView, { state, voters }: Quorum): rea
       code: 'database/even-voters',
       message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
+      unfinished: true,
       database: id,
     },
   ];
