@@ -39,6 +39,7 @@ export function adviceSuite({ recipe, settings, end, cases }: AdviceSuite): void
   const waiting = { timeout: 90_000, signal: new AbortController().signal };
   let open: OpenLab;
   let latest: LabView;
+  let duringDeploy: readonly string[] = [];
   let rows = 0;
   let unwatch = () => {};
   const warned = new Set<string>();
@@ -54,11 +55,11 @@ export function adviceSuite({ recipe, settings, end, cases }: AdviceSuite): void
     open = await openLab(name, recipeOf(recipes, recipe).image);
     const { runId } = await open.runs.deploy({ recipe, name, settings });
     await until(() => open.labs.find(name).catch(() => null), undefined, 60_000);
-    const note = (view: LabView) => (latest = view).warnings.forEach(({ code }) => warned.add(code));
+    const note = (view: LabView) => (latest = view).warnings.forEach(({ message }) => warned.add(message));
     unwatch = open.labs.watch(name, note, () => undefined);
     await open.done(Promise.resolve({ runId }));
     await shown(isHealthy);
-    expect([...warned], 'warnings of the deploy').toEqual([]);
+    duringDeploy = [...warned];
   }, 300_000);
   afterAll(async () => {
     unwatch();
@@ -95,6 +96,8 @@ export function adviceSuite({ recipe, settings, end, cases }: AdviceSuite): void
       await shown((view) => isHealthy(view) || next() !== undefined);
     }
   }
+
+  test('the deploy shows no warning', () => expect(duringDeploy.join('\n')).toBe(''));
 
   test.for(cases)('$title', { timeout: 400_000 }, async (one) => {
     await shown(isHealthy);

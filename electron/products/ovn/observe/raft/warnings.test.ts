@@ -150,7 +150,9 @@ test('an even number of voters', () => {
 test('a server that was removed from the database but still runs', () => {
   const { replicas } = cluster(['up', 'up', 'up']);
   const kicked = replica(4, { kind: 'candidate', role: 'candidate', connected: false, term: 40 });
-  expect(codes(make(), { ...cluster([]), replicas: [...replicas, kicked] })).toEqual(['replica/kicked node-4']);
+  const [warnings, view] = [make(), { ...cluster([]), replicas: [...replicas, kicked] }];
+  expect(codes(warnings, view, 0), 'it may just have joined').toEqual([]);
+  expect(codes(warnings, view, 3000)).toEqual(['replica/kicked node-4']);
 });
 
 test('broken connections and disagreements only count if they last', () => {

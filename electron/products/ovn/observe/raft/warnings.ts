@@ -13,8 +13,9 @@ import type { OvnDatabase } from '../ovsdb/database-server.ts';
 /**
  * Milliseconds that a problem must last. `broken`: after a restart the other servers need a moment to connect again. `leftover`: a node that is
  * removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter that was replaced while it was away join its own database again.
+ * `unlisted`: the leader's list is read a moment after a new server has joined.
  */
-const delays = { broken: 5000, leftover: 2000, kicked: 30_000 };
+const delays = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
 
 export interface DatabaseFacts {
   /** Name of the lab, for commands. */
@@ -32,7 +33,7 @@ export function databaseWarnings(facts: DatabaseFacts, lasts: Lasts): readonly W
   return [
     ...noQuorum(database, quorum),
     // Without the leftover the number may be odd.
-    ...(left.length > 0 ? left : evenVoters(database, quorum)),
+    ...(left.length > 0 ? left : evenVoters(database, quorum, lasts)),
     ...impairments(database),
     ...disagreement(database, lasts),
     ...kicked(facts, quorum, lasts),
@@ -63,7 +64,7 @@ function kicked({ lab, database }: DatabaseFacts, quorum: Quorum, lasts: Lasts):
     .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
     .filter(({ connected, serverId }) => connected === false && serverId !== null)
     .filter(({ serverId }) => !servers.some((server) => server.id === serverId))
-    .filter(({ node }) => id !== 'cluster' || lasts(`kicked ${node}`, delays.kicked))
+    .filter(({ node }) => lasts(`${id} kicked ${node}`, id === 'cluster' ? delays.kicked : delays.unlisted))
     .map(({ node }) => ({
       code: 'replica/kicked',
       message: `${node} was removed from ${short}, but its server still runs with the old database and keeps asking for votes.`,
@@ -124,14 +125,21 @@ function noQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {
   ];
 }
 
-function evenVoters({ id, short }: DatabaseView, { state, voters }: Quorum): readonly Warning[] {
+function evenVoters(
+  { id, short, replicas }: DatabaseView,
+  { state, voters, members }: Quorum,
+  lasts: Lasts,
+): readonly Warning[] {
   if (state === 'unknown' || voters === 0 || voters % 2 === 1) return [];
+  const isJoining = replicas.some(
+    ({ node, answers, serverId }) => answers && serverId !== null && !members.includes(node),
+  );
+  if (isJoining && !lasts(`${id} even`, delays.unlisted)) return [];
   return [
     {
       code: 'database/even-voters',
       message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
-      unfinished: true,
       database: id,
     },
   ];
