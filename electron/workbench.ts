@@ -19,6 +19,7 @@ import { History } from './runs/history/history.ts';
 import { keepRun } from './runs/history/run-entries.ts';
 import type { LiveRun } from './runs/live-run.ts';
 import { Runs } from './runs/runs.ts';
+import { openProofOf } from './runs/snapshots/of-proofs.ts';
 import { DamagedFiles } from './state/damaged-files.ts';
 import { stateFolder } from './lib/user-folders.ts';
 import { commandEvent } from './terminals/command-event.ts';
@@ -62,7 +63,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     engine: places.main,
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
   });
-  const labs = new Labs({ engine, recipes });
+  const labs = new Labs({ engine, recipes, openProof: async (lab) => openProofOf(await engine.of(lab), lab) });
   const terminals = new Terminals({
     engine,
     onEntered: (lab, node, text) => labs.record(lab, commandEvent(node, text)),

@@ -1,6 +1,7 @@
 import type { WireError } from '../../shared/errors.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabState, LabView, Millis, Warning } from '../../shared/model/lab.ts';
+import type { OpenProof } from '../../shared/model/proof.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { Endings } from './endings.ts';
 import type { Found, FoundNode, NodeAccess } from '../engines/engine.ts';
@@ -10,6 +11,7 @@ import { withLostContainers } from './lost-containers.ts';
 import type { Observations, Observer } from '../observe/observer.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { FormerMembers } from './former-members.ts';
+import { ProofWatch } from './proof-watch.ts';
 import type { Recorder } from './recorder.ts';
 import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../engines/subnets.ts';
@@ -29,6 +31,7 @@ export interface LabWatchParts {
   readonly endings: Endings;
   readonly recorder: Recorder;
   readonly now: () => Millis;
+  readonly openProof?: (() => Promise<OpenProof | null>) | undefined;
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummary: () => void;
 }
@@ -57,6 +60,8 @@ export class LabWatch {
   #runId: string | null = null;
   #observer: Observer | null = null;
   #usage: UsagePoll | null = null;
+  /** Null during a run, which knows about proofs itself. */
+  #proofs: ProofWatch | null = null;
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
@@ -87,7 +92,7 @@ export class LabWatch {
 
   /** True once every source has answered or was given up. Also true if there is nothing to observe. */
   get settled(): boolean {
-    return this.#observer?.settled() ?? true;
+    return (this.#observer?.settled() ?? true) && (this.#proofs?.settled ?? true);
   }
 
   /** True while a warning that the last view lacks may still come. */
@@ -99,6 +104,7 @@ export class LabWatch {
     this.#runId = runId;
     // Nodes removed by a run are not reported as lost.
     this.#lostNodes = [];
+    this.#followProofs(null);
     this.#changed();
   }
 
@@ -107,6 +113,7 @@ export class LabWatch {
     const lost = this.#runId === null && this.watched ? this.#all().filter((node) => !names.has(node.node)) : [];
     this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
     this.#found = found;
+    this.#proofs?.look();
     if (this.watched || this.#observer !== null) this.#observe();
     this.#changed();
   }
@@ -133,7 +140,7 @@ export class LabWatch {
     const recipe = recipes.get(request.recipe);
     const networks = recipe?.networks(request) ?? [];
     const observations = this.#observations();
-    const view = labView({
+    const seen = labView({
       lab,
       found: { ...this.#found, nodes: this.#all() },
       request,
@@ -148,6 +155,7 @@ export class LabWatch {
       endings,
       now: now(),
     });
+    const view = this.#proofs?.mark(seen) ?? seen;
     if (recipe?.upgrade === undefined) return view;
     const roles = networks.map(({ role }) => role);
     const subnets = subnetsOf(this.#found, roles);
@@ -191,11 +199,20 @@ export class LabWatch {
       if (recipe === undefined) return;
       recorder.observing(lab, true);
       this.#observer = recipe.observe({ request, engine, now, onChange });
+      this.#followProofs();
     }
     if (this.#usage === null && [...this.#watchers].some(({ usage }) => usage))
       this.#usage = new UsagePoll({ engine, now, onChange });
     this.#usage?.nodes(this.#found.nodes);
     this.#observer.nodes(this.#all());
+  }
+
+  #followProofs(assumed?: null): void {
+    const { openProof } = this.parts;
+    this.#proofs?.close();
+    const isWanted = openProof !== undefined && this.#observer !== null && this.#runId === null;
+    this.#proofs = isWanted ? new ProofWatch(openProof, () => this.#changed(), assumed) : null;
+    this.#proofs?.look();
   }
 
   #closeObservers(): void {
@@ -207,6 +224,7 @@ export class LabWatch {
     this.#usage?.close();
     this.#observer = null;
     this.#usage = null;
+    this.#followProofs();
     this.parts.recorder.observing(this.parts.lab, false);
   }
 

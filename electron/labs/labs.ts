@@ -2,6 +2,7 @@ import { compareNames } from '../../shared/text/name-order.ts';
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../../shared/model/lab.ts';
+import type { OpenProof } from '../../shared/model/proof.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { unknownLab } from '../lib/unknown.ts';
 import { Endings } from './endings.ts';
@@ -21,6 +22,7 @@ export class Labs {
   readonly #engine: LabListing & NodeAccess;
   readonly #recipes: ReadonlyMap<string, Recipe>;
   readonly #now: () => Millis;
+  readonly #openProof: ((lab: string) => Promise<OpenProof | null>) | undefined;
   readonly #endings = new Endings();
   readonly #recorder: Recorder;
   readonly #inventory: Inventory;
@@ -28,7 +30,14 @@ export class Labs {
   readonly #listeners = new Set<(labs: readonly LabSummary[]) => void>();
   #listTimer: NodeJS.Timeout | null = null;
 
-  constructor(deps: { engine: LabListing & NodeAccess; recipes: ReadonlyMap<string, Recipe>; now?: () => number }) {
+  constructor(deps: {
+    engine: LabListing & NodeAccess;
+    recipes: ReadonlyMap<string, Recipe>;
+    now?: () => number;
+    /** The proof of a lab that has not ended. */
+    openProof?: (lab: string) => Promise<OpenProof | null>;
+  }) {
+    this.#openProof = deps.openProof;
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
@@ -187,6 +196,7 @@ export class Labs {
       endings: this.#endings,
       recorder: this.#recorder,
       now: this.#now,
+      openProof: this.#openProof?.bind(null, lab),
       onSummary: () => this.#listChanged(),
     });
     this.#watches.set(lab, watch);

@@ -1,5 +1,6 @@
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isAlive } from './is-alive.ts';
 
 /**
  * Creates a folder named after this process, `<place>/<prefix><pid>-XXXXXX`. First calls `remove` for the folders of processes that no
@@ -15,13 +16,4 @@ export async function makeProcessFolder(
     if (owner !== undefined && !isAlive(Number(owner))) await remove(join(place, name));
   }
   return mkdtemp(join(place, `${prefix}${process.pid}-`));
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }

@@ -10,14 +10,8 @@ import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
 import { readRequest } from '../requests/request.ts';
 import { unknownNode } from '../lib/unknown.ts';
-import {
-  clearInterrupted,
-  findSnapshot,
-  forgetRestore,
-  listSnapshots,
-  nameOfNew,
-  refuseDuringProof,
-} from './snapshots/kept.ts';
+import { clearInterrupted, findSnapshot, forgetRestore, listSnapshots, nameOfNew } from './snapshots/kept.ts';
+import { refuseDuringProof } from './snapshots/of-proofs.ts';
 import { planRestore } from './snapshots/restore.ts';
 import { planTake } from './snapshots/take.ts';
 import type { RunsDeps } from './deps.ts';
@@ -239,7 +233,7 @@ export class Runs {
   /** Starts a run whose plan depends on the nodes. @param title for the time until it is planned */
   #change(kind: RunKind, lab: string, title: string, plan: Prepare): Promise<string> {
     return this.#begin(lab, async (plans, deps) => {
-      if (kind !== 'finish') await refuseDuringProof(deps.engine, lab);
+      await refuseDuringProof(deps.engine, lab, kind === 'finish' ? 'running' : undefined);
       const planned = await planWhenIdle(deps, { kind, lab, title }, () => plan(plans, deps));
       if (kind !== 'finish') await forgetRestore(deps.engine, lab);
       return planned;

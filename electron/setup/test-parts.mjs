@@ -69,7 +69,7 @@ export const parts = [
     images: 'pacemaker haproxy',
   },
   { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus', images: 'lxd incus' },
-  { name: 'prove', files: 'engine/prove*', images: 'ovn postgres' },
+  { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',

@@ -38,6 +38,10 @@ export interface TrialResult {
   readonly headline: string;
   /** Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with it. */
   readonly predicted: boolean;
+  /** Why not, without a full stop. Null if `predicted`. */
+  readonly reason: string | null;
+  /** The reason depends on which copy takes over, so writes that go on do not refute it. */
+  readonly maybe?: true;
   readonly happened: Happened;
   readonly judgement: Judgement;
   /** The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work again, how long that was watched. */
@@ -70,6 +74,8 @@ export interface ProofPreview {
 
 /** The state or result of a proof. */
 export interface ProofView extends Omit<ProofPreview, 'held'> {
+  /** The node that is being tried or brought back. */
+  readonly current: string | null;
   readonly trials: readonly TrialResult[];
   /** The worst judgement of the trials. Null until all have ended, and if there were none. */
   readonly judgement: Judgement | null;
@@ -79,6 +85,14 @@ export interface ProofView extends Omit<ProofPreview, 'held'> {
   readonly restores: readonly string[];
   /** What is seen to differ from the beginning, a sentence each. Null until the lab is back. */
   readonly changes: readonly string[] | null;
+}
+
+/** A proof that has not ended, and is not a run of this backend. */
+export interface OpenProof {
+  /** Name of its snapshot. */
+  readonly snapshot: string;
+  /** `elsewhere`: another computer began it, so it is not known whether it still runs. */
+  readonly state: 'running' | 'interrupted' | 'elsewhere';
 }
 
 export const proofTitle = (lab: string): string => `Prove ${lab}`;

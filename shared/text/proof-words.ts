@@ -1,4 +1,4 @@
-import type { Happened, Judgement, ProofPreview, ProofView, TrialResult } from '../model/proof.ts';
+import type { Happened, Judgement, OpenProof, ProofPreview, ProofView, TrialResult } from '../model/proof.ts';
 import { listed, plural } from './sentences.ts';
 
 /** What a proof does to a lab, a paragraph each. The app and the command line show it before they ask. */
@@ -26,15 +26,12 @@ const judgements: Readonly<Record<Judgement, string>> = {
 };
 
 /** The cells of a row in the table of a proof. */
-export function trialCells({ predicted, happened, judgement, secondsWithoutWrites }: TrialResult) {
+export function trialCells({ predicted, maybe, happened, judgement, secondsWithoutWrites }: TrialResult) {
   const isFirst = happened === 'no-first-write';
+  const now = predicted ? 'clients can write' : 'no writes now';
   const hasNoEnd = isFirst || happened === 'no-writes';
   return {
-    predicted: isFirst
-      ? predicted
-        ? 'clients can write'
-        : 'no promise'
-      : happenings[predicted ? 'writes' : 'no-writes'],
+    predicted: isFirst ? now : maybe === true ? 'writes may stop' : happenings[predicted ? 'writes' : 'no-writes'],
     happened: happenings[happened],
     seconds: `${hasNoEnd ? '> ' : ''}${secondsWithoutWrites.toFixed(1)} s`,
     judgement: judgements[judgement],
@@ -42,10 +39,12 @@ export function trialCells({ predicted, happened, judgement, secondsWithoutWrite
 }
 
 /** What the cells of a trial do not say, a sentence each. @param began the headline with which the proof began */
-export function trialNotes({ headline, happened, why, from }: TrialResult, began: string): readonly string[] {
+export function trialNotes(trial: TrialResult, began: string): readonly string[] {
+  const { headline, reason, happened, why, from } = trial;
   const isError = happened === 'no-writes' || happened === 'no-first-write';
   return [
     ...(headline === began ? [] : [`The lab had changed. Its headline was "${headline}".`]),
+    ...(reason === null ? [] : [`Predicted because: ${reason}.`]),
     ...(why === null ? [] : [isError ? `The client on ${from} got: ${why}` : why]),
   ];
 }
@@ -75,4 +74,20 @@ export function putBackWords({ restarted, restores }: Pick<ProofView, 'restarted
   return [
     `${listed(restarted)} ${was} started again, so what was only in ${their} memory is gone. No restore was needed.`,
   ];
+}
+
+/** The warning and the refusal for a lab whose proof has not ended. */
+export function openProofWords(
+  lab: string,
+  { snapshot, state }: OpenProof,
+): { readonly message: string; readonly fix: string } {
+  if (state === 'running')
+    return {
+      message: `Another Quorate process is proving ${lab}.`,
+      fix: 'Wait until it has ended, or cancel it there.',
+    };
+  return {
+    message: `A proof of ${lab} was interrupted${state === 'elsewhere' ? ', or is running on another computer' : ''}.`,
+    fix: `\`quorate finish ${lab}\` puts the lab back, and discards all changes since the proof began. To keep it as it is now, remove the snapshot ${snapshot}.`,
+  };
 }

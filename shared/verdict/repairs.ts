@@ -16,6 +16,8 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
   if (lab.state === 'forming') return [];
+  // Any other repair would be discarded by that.
+  if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
   const nodes = nodeRepairs(lab);
   const all: readonly Remedy[] = [
     // Starting a node that was never started does not let it join.

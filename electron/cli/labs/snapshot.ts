@@ -28,10 +28,15 @@ export async function listSnapshots(cli: Cli, lab: string | undefined): Promise<
       return [`There are no snapshots. \`quorate snapshot take ${lab ?? 'LAB'}\` saves a lab.`];
     const rows = snapshots.map((one) => [
       ...[one.lab, one.name, one.takenAt === 0 ? '' : `${new Date(one.takenAt).toISOString().slice(0, 19)}Z`],
-      ...[String(one.nodes.length), diskSize(one.bytes), one.complete ? '' : 'interrupted: cannot be restored'],
+      ...[String(one.nodes.length), diskSize(one.bytes), remarkOf(one)],
     ]);
     return table([['LAB', 'SNAPSHOT', 'TAKEN', 'NODES', 'SIZE', ''], ...rows]);
   });
+}
+
+function remarkOf({ complete, proof }: Snapshot): string {
+  if (!complete) return 'interrupted: cannot be restored';
+  return proof === true ? 'of a proof that has not ended' : '';
 }
 
 /** Says what will be lost, and asks first. */

@@ -5,7 +5,7 @@ import { followers } from '../../../shared/verdict/activity.ts';
 import { leaderOf } from '../../drills/roles.ts';
 import { missingAfterSnapshotRestore, settledIn } from '../snapshots/settled.ts';
 import { heldWords, type HeldDaemon } from './held-daemons.ts';
-import { headlineOf, promisesWrites } from './prediction.ts';
+import { headlineOf, predict } from './prediction.ts';
 
 /** A lab at one moment. */
 export interface Seen {
@@ -39,7 +39,8 @@ export function notWorkingYet(before: LabView, now: LabView): string | null {
   for (const [old, database] of pairs(before, now))
     if (followers(database).length < followers(old).length) return `not all copies of ${database.title} are in sync`;
   const [was, is] = [headlineOf(before), headlineOf(now)];
-  const isWorse = is.expendable.length < was.expendable.length || (promisesWrites(was) && !promisesWrites(is));
+  const isWorse =
+    is.expendable.length < was.expendable.length || (predict(before, null).predicted && !predict(now, null).predicted);
   return isWorse ? `the headline is "${is.text}"` : null;
 }
 

@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Happened, Judgement } from '../../../shared/model/proof.ts';
+import type { Happened, Judgement, TrialResult } from '../../../shared/model/proof.ts';
+import { canWrite } from '../../../shared/verdict/can-write.ts';
 import type { Verdict } from '../../../shared/verdict/judged.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { canaryPace } from '../../drills/canary-connections.ts';
@@ -12,18 +13,25 @@ import { inspectTimeout } from '../read-lab.ts';
 /** Milliseconds after which a headline that keeps changing, or stays undecided, is taken as it is. */
 const steadyLimit = 45_000;
 
-/** The headline as users see it while no run changes the lab. During a run, it would excuse what has not formed yet. */
-export const headlineOf = (view: LabView): Verdict =>
-  verdictOf(view.state === 'forming' ? { ...view, state: 'complete' } : view, view.at);
+/** A lab as users see it while no run changes it. During a run, the headline would excuse what has not formed yet. */
+const atRest = (view: LabView): LabView => (view.state === 'forming' ? { ...view, state: 'complete' } : view);
 
-/** Whether a headline says that clients can write now. A red one does not, nor does "Unknown" or "Electing a leader". */
-export const promisesWrites = ({ mark, ground, expendable }: Verdict): boolean =>
-  mark === 'ok' || ground === 'warn' || expendable.length > 0;
+export const headlineOf = (view: LabView): Verdict => verdictOf(atRest(view), view.at);
+
+export type Prediction = Pick<TrialResult, 'headline' | 'predicted' | 'reason' | 'maybe'>;
+
+/** What the headline says about writes without a node, or with null about writes now. */
+export function predict(view: LabView, node: string | null): Prediction {
+  const { text: headline, expendable } = headlineOf(view);
+  const result = canWrite(atRest(view), node === null ? [] : [node]);
+  if (result.can) return { headline, predicted: node === null || expendable.includes(node), reason: null };
+  return { headline, predicted: false, reason: result.why, ...(result.maybe === true ? { maybe: true } : {}) };
+}
 
 /** Compares a prediction with what happened. */
-export function judge(predicted: boolean, happened: Happened): Judgement {
-  if (predicted === (happened === 'writes')) return 'right';
-  return predicted ? 'too-much' : 'too-careful';
+export function judge({ predicted, maybe }: Prediction, happened: Happened): Judgement {
+  if (predicted) return happened === 'writes' ? 'right' : 'too-much';
+  return happened === 'writes' && maybe !== true ? 'too-careful' : 'right';
 }
 
 /**
@@ -47,8 +55,8 @@ export async function steadyView(
   const stop = followLab({ labs }, lab, see, () => changes.end(destroyed(lab)));
   const end = since + steadyLimit + steady;
   const isDecided = () => {
-    const headline = headlineOf(latest);
-    return promisesWrites(headline) || headline.ground === 'danger';
+    const now = canWrite(atRest(latest), []);
+    return now.can || (now.cause !== 'unknown' && now.cause !== 'electing');
   };
   try {
     const isOver = () => Date.now() >= end || (Date.now() - since >= steady && isDecided());

@@ -3,7 +3,7 @@ import type { ProofPreview } from '../../../shared/model/proof.ts';
 import { unknownNode } from '../../lib/unknown.ts';
 import type { RunsDeps } from '../deps.ts';
 import { inspectTimeout, readLab, type LabWithRecipe } from '../read-lab.ts';
-import { refuseDuringProof } from '../snapshots/kept.ts';
+import { refuseDuringProof } from '../snapshots/of-proofs.ts';
 import { refuseUnsaveable } from '../snapshots/take.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { heldDaemons, heldWords } from './held-daemons.ts';

@@ -9,7 +9,7 @@ import type { SnapshotId } from '../../engines/engine.ts';
 import type { Step, StepOf, Task } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { Conductor } from '../run-plan.ts';
-import { refuseDuringProof } from '../snapshots/kept.ts';
+import { refuseDuringProof, thisProcess } from '../snapshots/of-proofs.ts';
 import { removeStep, stepsToRestore } from '../snapshots/restore.ts';
 import { saveStep } from '../snapshots/take.ts';
 import { differences, notBackYet, notWorkingYet, type Seen } from './differences.ts';
@@ -49,7 +49,7 @@ export class Proof {
     { lab, headline, database, nodes, skipped }: ProofPreview,
     private readonly seconds: number,
   ) {
-    const sofar = { trials: [], judgement: null, restarted: [], restores: [], changes: null };
+    const sofar = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
     this.#view = { lab, headline, database, nodes, skipped, ...sofar };
   }
 
@@ -73,7 +73,7 @@ export class Proof {
     };
     await conductor.run([work('headline', 'Read the headline', look)]);
     try {
-      await conductor.run([saveStep(deps, await readWritable(deps, snapshot.lab), snapshot.name, 'proof')]);
+      await conductor.run([saveStep(deps, await readWritable(deps, snapshot.lab), snapshot.name, thisProcess())]);
       for (const node of this.#view.nodes) {
         const failsAlready = this.#view.trials.some(({ happened }) => happened === 'no-first-write');
         if (failsAlready) this.#skip({ node, why: 'clients cannot write' });
@@ -87,6 +87,7 @@ export class Proof {
 
   async #try(node: string, conductor: Conductor): Promise<void> {
     const { deps, snapshot } = this;
+    this.#view = { ...this.#view, current: node };
     const open: { trial?: Trial; id?: string; canKill?: boolean } = {};
     const prepare = async (task: Task) => {
       const view = await steadyView(deps, snapshot.lab, { signal: task.signal, steady: times.steady });
@@ -170,6 +171,7 @@ export class Proof {
       this.#view = { ...this.#view, changes };
     };
     this.#isBack = false;
+    this.#view = { ...this.#view, current: null };
     await conductor.finish([removeStep(this.deps.engine, this.snapshot)]);
     this.#isBack = true;
     await conductor.finish([work('compare', 'Compare the lab with how it began', compare)]);

@@ -9,7 +9,7 @@ import type { Task } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { writersWithout } from './choose-nodes.ts';
 import { lastingChange } from './differences.ts';
-import { headlineOf, judge, promisesWrites, steadyView } from './prediction.ts';
+import { headlineOf, judge, predict, steadyView } from './prediction.ts';
 import { Writer, type WritableLab } from './writer.ts';
 import { secondsWithoutWrites } from './writes.ts';
 
@@ -66,6 +66,11 @@ export class Trial {
     return this.#before;
   }
 
+  /** The client that writes while the node is killed. */
+  get writer(): Writer | undefined {
+    return this.#writers.at(-1);
+  }
+
   get isKilled(): boolean {
     return this.#killedAt !== null;
   }
@@ -78,8 +83,8 @@ export class Trial {
   /** Writes the rows that must outlive the node, and takes the prediction. @returns whether the node can be killed @throws LabError 'cancelled' */
   async prepare({ signal, note }: Progress): Promise<boolean> {
     const { view, canary, request } = this.lab;
-    const headline = headlineOf(view);
-    const isPromised = promisesWrites(headline);
+    const prediction = predict(view, null);
+    const isPromised = prediction.predicted;
     const limit = (isPromised ? times.promised : times.unpromised) * this.#factor;
     const startedAt = Date.now();
     for (const from of writersWithout(view, canary.database, [this.node]).slice(0, mostWriters)) {
@@ -101,10 +106,9 @@ export class Trial {
     if (writer === undefined) return false;
     this.#result = {
       node: this.node,
-      headline: headline.text,
-      predicted: isPromised,
+      ...prediction,
       happened: 'no-first-write',
-      judgement: judge(isPromised, 'no-first-write'),
+      judgement: judge(prediction, 'no-first-write'),
       secondsWithoutWrites: secondsWithoutWrites(writer.attempts, startedAt, Date.now()),
       from: writer.node,
       why: writer.why,
@@ -123,11 +127,11 @@ export class Trial {
    * @throws LabError 'cancelled'
    */
   async watch({ signal, note }: Progress, seconds: number): Promise<TrialResult> {
-    const writer = this.#writers.at(-1);
+    const { writer } = this;
     const killedAt = this.#killedAt;
     if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
-    const { text, expendable } = headlineOf(this.#before);
-    const predicted = expendable.includes(this.node);
+    const prediction = predict(this.#before, this.node);
+    const { predicted } = prediction;
     const { hold, failover } = pace(this.#before);
     const limit = Math.max(hold, predicted ? seconds * 1000 : Math.min(failover, seconds * 1000)) * this.#factor;
     let workedAt = 0;
@@ -145,14 +149,11 @@ export class Trial {
     const lost = works ? await writer.lost(this.#writtenAt, { signal, limit: times.rows * this.#factor }) : null;
     const [happened, why] = outcome(lost, outage, writer.why);
     if (happened === 'lost-writes') this.#lasting ??= 'acknowledged writes were lost';
-    const { node } = this;
-    const judgement = judge(predicted, happened);
     this.#result = {
-      node,
-      headline: text,
-      predicted,
+      node: this.node,
+      ...prediction,
       happened,
-      judgement,
+      judgement: judge(prediction, happened),
       secondsWithoutWrites: gap,
       from: writer.node,
       why,

@@ -60,6 +60,11 @@ export class Writer {
     return this.#canary.attempts;
   }
 
+  /** The servers that may have its rows. */
+  get servers(): readonly Remote[] {
+    return [...this.#touched];
+  }
+
   /** Why the last write failed. */
   get why(): string {
     return this.attempts.findLast(({ ok }) => ok === false)?.why ?? this.#refusal ?? 'No server responds.';

@@ -7,6 +7,7 @@ import { allEnded } from '../../lib/all-ended.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { freeName, suggestName, invalidNameReason } from '../../lib/names.ts';
+import { isOfProof } from './of-proofs.ts';
 import { parseRecord } from './record.ts';
 
 type SnapshotEngine = Pick<Engines, 'snapshots'>;
@@ -44,18 +45,6 @@ function describe(found: FoundSnapshot, recipes: ReadonlyMap<string, Recipe>): S
 export function isComplete({ record, saved }: FoundSnapshot): boolean {
   const nodes = parseRecord(record)?.nodes;
   return nodes !== undefined && nodes.every(({ spec }) => saved.some(({ node }) => node === spec.node));
-}
-
-/** Whether a proof took this snapshot. It is then running, maybe in another process, or was interrupted. */
-export const isOfProof = ({ record }: FoundSnapshot): boolean => parseRecord(record)?.purpose === 'proof';
-
-/** The end of a proof can restore its snapshot, which would discard any other change. @throws LabError 'lab/busy' */
-export async function refuseDuringProof(engine: SnapshotEngine, lab: string): Promise<void> {
-  const snapshot = (await engine.snapshots.list(lab)).find(isOfProof);
-  if (snapshot === undefined) return;
-  throw new LabError('lab/busy', `A proof of ${lab} is running, or was interrupted.`, {
-    fix: `If it was interrupted, \`quorate finish ${lab}\` puts the lab back. \`quorate snapshot remove ${lab} ${snapshot.name}\` keeps it as it is now.`,
-  });
 }
 
 /** @throws LabError 'input/unknown' with the names of the existing snapshots */

@@ -17,8 +17,8 @@ export interface SnapshotRecord {
   readonly networks: readonly NetworkSpec[];
   readonly nodes: readonly SavedNode[];
   readonly settled: Settled;
-  /** A proof took it, and removes it at its end. Until then, `finish` restores it. */
-  readonly purpose?: 'proof';
+  /** The process whose proof took it, and removes it at its end. If that is killed, `finish` restores it. */
+  readonly proof?: { readonly host: string; readonly pid: number };
 }
 
 export interface SavedNode {

@@ -52,7 +52,7 @@ export function saveStep(
   { engine }: RunsDeps,
   lab: LabWithRecipe,
   name: string,
-  purpose?: SnapshotRecord['purpose'],
+  proof?: SnapshotRecord['proof'],
 ): StepOf<'work'> {
   const { nodes } = lab.found;
   refuseUnsaveable(engine, lab.request.name, nodes);
@@ -65,7 +65,7 @@ export function saveStep(
     timeout,
     lines: linesOf(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
-      await engine.snapshots.begin(snapshot, JSON.stringify({ ...recordOf(lab, Date.now()), purpose }));
+      await engine.snapshots.begin(snapshot, JSON.stringify({ ...recordOf(lab, Date.now()), proof }));
       await engine.snapshots.note(snapshot, 'take');
       const begun = performance.now();
       try {

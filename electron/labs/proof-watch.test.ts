@@ -1,0 +1,36 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import type { OpenProof } from '../../shared/model/proof.ts';
+import { repairsOf } from '../../shared/verdict/repairs.ts';
+import { labView } from '../../test/e2e/lab/views.ts';
+import { ProofWatch } from './proof-watch.ts';
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+it('follows a proof of another process to its end, and then asks no more', async () => {
+  vi.useFakeTimers();
+  const states = ['running', 'interrupted'] as const;
+  const answers: OpenProof[] = states.map((state) => ({ snapshot: 'proof-1', state }));
+  const ask = vi.fn(async () => answers.shift() ?? null);
+  const watch = new ProofWatch(ask, () => undefined);
+  const view = labView({ nodes: 3, fate: { 2: 'killed' } });
+  const shown = () => {
+    const marked = watch.mark({ ...view, warnings: [] });
+    return [
+      marked.state,
+      marked.warnings.map(({ code }) => code).join(),
+      repairsOf(marked, [])
+        .map((one) => one.do)
+        .join(),
+    ];
+  };
+  watch.look();
+  expect([watch.settled, shown()[0]]).toEqual([false, 'unknown']);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(shown()).toEqual(['complete', 'proof/running', 'start']);
+  await vi.advanceTimersByTimeAsync(3000);
+  expect(shown()).toEqual(['incomplete', 'proof/interrupted', 'finish']);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect([shown(), ask.mock.calls.length]).toEqual([['complete', '', 'start'], 3]);
+});

@@ -1,0 +1,38 @@
+import { hostname, uptime } from 'node:os';
+import { LabError } from '../../../shared/errors.ts';
+import type { OpenProof } from '../../../shared/model/proof.ts';
+import { openProofWords } from '../../../shared/text/proof-words.ts';
+import type { Engines, FoundSnapshot } from '../../engines/engine.ts';
+import { isAlive } from '../../lib/is-alive.ts';
+import { parseRecord, type SnapshotRecord } from './record.ts';
+
+type SnapshotEngine = Pick<Engines, 'snapshots'>;
+
+/** For the record of a snapshot that a proof of this process takes. */
+export const thisProcess = (): NonNullable<SnapshotRecord['proof']> => ({ host: hostname(), pid: process.pid });
+
+/** Whether a proof took this snapshot. That proof has not ended, or it would have removed it. */
+export const isOfProof = ({ record }: FoundSnapshot): boolean => parseRecord(record)?.proof !== undefined;
+
+/** The proof of a lab that has not ended. Only for a lab without a run in this process: a proof of this process counts as interrupted. */
+export async function openProofOf(engine: SnapshotEngine, lab: string): Promise<OpenProof | null> {
+  const snapshot = (await engine.snapshots.list(lab)).find(isOfProof);
+  const { proof, takenAt = 0 } = parseRecord(snapshot?.record ?? null) ?? {};
+  if (snapshot === undefined || proof === undefined) return null;
+  if (proof.host !== hostname()) return { snapshot: snapshot.name, state: 'elsewhere' };
+  // After a restart of the machine, the number belongs to another process.
+  const runs = proof.pid !== process.pid && takenAt > Date.now() - uptime() * 1000 && isAlive(proof.pid);
+  return { snapshot: snapshot.name, state: runs ? 'running' : 'interrupted' };
+}
+
+/**
+ * The end of a proof can restore its snapshot, which would discard any other change.
+ * @param only `running`: for `finish`, which ends an interrupted proof
+ * @throws LabError 'lab/busy'
+ */
+export async function refuseDuringProof(engine: SnapshotEngine, lab: string, only?: 'running'): Promise<void> {
+  const proof = await openProofOf(engine, lab);
+  if (proof === null || (only !== undefined && proof.state !== only)) return;
+  const { message, fix } = openProofWords(lab, proof);
+  throw new LabError('lab/busy', message, { fix });
+}
