@@ -90,6 +90,8 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
       help: { do: 'finish-restore', title: words.run.finishRestore },
     };
 
+  if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incomplete(lab) };
+
   const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
   const verdict = verdictOf(judged, 0);
   const severity = severityOf(verdict);

@@ -16,6 +16,7 @@ import { NetworkState } from './network/network-state.svelte.ts';
 import { RecordingState } from '../walkthrough/recording.svelte.ts';
 import { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
 import { RepairTasks } from './actions/repair-tasks.svelte.ts';
+import { ProofTasks } from './proof/proof-tasks.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
 
 /** Everything that acts on the lab of a screen, connected with each other. */
@@ -27,6 +28,7 @@ export class LabParts {
   readonly flows: ActionTasks;
   readonly repairs: RepairTasks;
   readonly drills: DrillTasks;
+  readonly proofs: ProofTasks;
   readonly tasks: NodeTasks;
   readonly breaks: BreakList;
   readonly menus: PointMenus;
@@ -53,6 +55,7 @@ export class LabParts {
     this.repairs = new RepairTasks(shell, lab, this);
     this.flows = new ActionTasks(shell, lab, this.repairs);
     this.drills = new DrillTasks(shell, lab);
+    this.proofs = new ProofTasks(shell, lab);
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),

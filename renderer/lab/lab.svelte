@@ -107,6 +107,7 @@
         ...labActions(lab, dock, tasks, flows, parts),
         ...parts.network.actions(),
         ...drills.actions(),
+        ...parts.proofs.actions(),
         ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
       ],
       name,
@@ -159,7 +160,7 @@
   <!-- A walkthrough can replace its lab by a new one. Its pane says so. -->
   {#if lab.end !== null && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
   {#if lab.end === null || lab.live !== null}
-    <Strip repairs={parts.repairs} />
+    <Strip repairs={parts.repairs} proofs={parts.proofs} />
     <LabLayout
       {left}
       above={first.isShown && walkthrough.view === null ? firstSteps : null}

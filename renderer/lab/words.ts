@@ -6,6 +6,7 @@ import { firstWords } from './words/first.ts';
 import { actionWords } from './words/actions.ts';
 import { madeWords } from './words/made.ts';
 import { measuredWords } from './words/measured.ts';
+import { proofWords } from './words/proof.ts';
 import { replicationWords } from './words/replication.ts';
 import { screenWords } from './words/screen.ts';
 import { sideWords } from './words/side.ts';
@@ -27,4 +28,5 @@ export const labWords = {
   ...replicationWords,
   ...madeWords,
   ...measuredWords,
+  ...proofWords,
 } as const;

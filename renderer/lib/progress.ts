@@ -1,7 +1,11 @@
 import type { RunView } from '../../shared/model/run.ts';
 
-/** The current step of a run, counted from 1, and the number of steps. */
+/** The current step of a run, counted from 1, and the number of steps. A proof counts its nodes, since it does not know its steps in advance. */
 export function progressOf(run: RunView): { readonly at: number; readonly all: number } {
+  if (run.proof !== undefined) {
+    const { nodes, current, trials } = run.proof;
+    return { at: Math.max(1, trials.length, nodes.indexOf(current ?? '') + 1), all: nodes.length };
+  }
   const all = run.steps.length;
   const now = run.steps.findIndex((step) => step.state === 'running' || step.state === 'failed');
   if (now >= 0) return { at: now + 1, all };

@@ -4,6 +4,7 @@
   import type { RunView } from '../../shared/model/run.ts';
   import { resultOf } from '../lab/actions/result.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
+  import ProofPanel from '../lab/proof/proof-panel.svelte';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
@@ -31,6 +32,8 @@
       { runId },
       (value) => {
         run = value;
+        // A proof stays until it is closed, however it has ended.
+        if (value.proof !== undefined) return;
         // After the user chose to keep the lab as is, there is nothing left to decide.
         if (value.state === 'kept') close();
         // The lab itself shows the result of a restore. The output of an action stays, so that the user can read it.
@@ -49,7 +52,9 @@
 </script>
 
 <div class="action">
-  {#if run !== null && run.id === runId}
+  {#if run?.proof !== undefined && run.id === runId}
+    <ProofPanel {run} proof={run.proof} {lab} onClose={close} />
+  {:else if run !== null && run.id === runId}
     <Steps {run} {lab} {onShell} onClose={close} />
   {:else}
     <p class="wait dim"><Mark kind="run" />{words.run.starting}</p>

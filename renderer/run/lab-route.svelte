@@ -26,9 +26,11 @@
   const runId = $derived(shell.runOf(lab)?.id ?? null);
   const kind = $derived(shell.runOf(lab)?.kind ?? null);
   /** Runs that keep the lab on the screen. The steps of an action and of a restore are shown beside it. */
-  const staysOnLab = $derived(kind === 'flow' || kind === 'drill' || isAboutSnapshot(kind));
+  const staysOnLab = $derived(kind === 'flow' || kind === 'prove' || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
-  const hasSteps = $derived(kind === 'flow' || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
+  const hasSteps = $derived(
+    kind === 'flow' || kind === 'prove' || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed),
+  );
   const flow = $derived(hasSteps ? runId : null);
   const isSetAside = $derived(runId !== null && setAside === runId);
   const drill = $derived(kind === 'drill' ? runId : null);

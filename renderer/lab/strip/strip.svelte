@@ -1,11 +1,14 @@
 <script lang="ts">
+  import { innerWidth } from 'svelte/reactivity/window';
   import { isBroken, starting } from '../../../shared/verdict/half-formed.ts';
   import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
   import { severityOf, verdictOf } from '../../../shared/verdict/verdict.ts';
   import type { Verdict as LabVerdict } from '../../../shared/verdict/judged.ts';
   import { words } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
   import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
+  import type { ProofTasks } from '../proof/proof-tasks.svelte.ts';
   import { labWords } from '../words.ts';
   import Cell from './cell.svelte';
   import Repairs from './repairs.svelte';
@@ -16,8 +19,9 @@
     step?: string;
     /** Missing beside the steps of a run. */
     repairs?: RepairTasks;
+    proofs?: ProofTasks;
   }
-  let { step, repairs }: Props = $props();
+  let { step, repairs, proofs }: Props = $props();
 
   const lab = getLab();
   const view = $derived(lab.view);
@@ -32,6 +36,18 @@
   const isPast = $derived(lab.past.shown !== null);
 
   const buttons = $derived(repairs === undefined || verdict === null || isPast ? [] : repairs.forStrip(verdict));
+
+  const isWide = $derived((innerWidth.current ?? 1440) > 1200);
+  const hasRoom = $derived(
+    proofs?.isOffered === true && (buttons.length === 0 || (isWide && verdict?.cells.length === 1)),
+  );
+  // A headline that promises nothing needs no proof. The palette always has it.
+  const canProve = $derived(
+    hasRoom &&
+      !isPast &&
+      view?.state !== 'incomplete' &&
+      (verdict?.mark === 'ok' ? (view?.nodes.length ?? 0) > 1 : verdict?.ground === 'warn'),
+  );
 
   const rank = { danger: 0, warn: 1, none: 2 } as const;
   const shown = $derived.by((): readonly StripCell[] => {
@@ -49,13 +65,25 @@
 <section
   class="strip"
   class:past={isPast}
+  class:proves={hasRoom}
   class:single={shown.length === 1}
   class:troubled={verdict !== null && severityOf(verdict) !== 'none'}
   data-region="strip"
   aria-label={lab.past.shown === null ? labWords.strip.name : labWords.strip.nameAt(lab.past.shown)}
   style="--cells:{shown.length + (hidden.length > 0 ? 1 : 0)}"
 >
-  <Verdict {verdict} />
+  <Verdict {verdict}>
+    {#if canProve && proofs !== undefined}
+      <Button
+        small
+        class="prove"
+        title={labWords.proof.tip}
+        disabled={!proofs.isPossible}
+        aria-busy={proofs.isAsking}
+        onclick={() => void proofs.start()}>{labWords.proof.button}</Button
+      >
+    {/if}
+  </Verdict>
   {#each shown as cell (cell.id)}<Cell {cell} />{/each}
   {#if hidden.length > 0}<p class="more">{labWords.strip.more(hidden.length, hiddenBad)}</p>{/if}
   {#if verdict !== null && buttons.length > 0}
@@ -76,6 +104,12 @@
     min-height: 72px;
     background: var(--surface);
     border-bottom: 1px solid var(--line);
+  }
+  .proves {
+    grid-template-columns: minmax(400px, 32%) repeat(var(--cells), minmax(0, 1fr));
+  }
+  .strip :global(.prove) {
+    flex: none;
   }
   .past::after {
     content: '';
@@ -98,8 +132,14 @@
     .troubled {
       grid-template-columns: 280px repeat(var(--cells), minmax(0, 1fr));
     }
+    .proves {
+      grid-template-columns: 320px repeat(var(--cells), minmax(0, 1fr));
+    }
     .single {
       grid-template-columns: 344px minmax(0, 1fr);
+    }
+    .single.proves {
+      grid-template-columns: 420px minmax(0, 1fr);
     }
   }
 </style>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { severityOf } from '../../../shared/verdict/verdict.ts';
   import type { Verdict } from '../../../shared/verdict/judged.ts';
   import Mark from '../../parts/mark.svelte';
@@ -8,8 +9,10 @@
   interface Props {
     /** Null before the first view, and for a time that was not recorded. */
     verdict: Verdict | null;
+    /** A button beside the text. */
+    children?: Snippet;
   }
-  let { verdict }: Props = $props();
+  let { verdict, children }: Props = $props();
 
   const lab = getLab();
   const words = labWords.strip;
@@ -44,6 +47,7 @@
       {:else}{detail}<span class="far">{where}</span>{/if}
     </p>
   </div>
+  {@render children?.()}
 </div>
 
 <style>

@@ -1,0 +1,127 @@
+<script lang="ts">
+  import type { Judgement, ProofView } from '../../../shared/model/proof.ts';
+  import { trialCells, trialNotes } from '../../../shared/text/proof-words.ts';
+  import type { MarkKind } from '../../parts/kinds.ts';
+  import Mark from '../../parts/mark.svelte';
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    proof: ProofView;
+    /** Whether more trials will follow. */
+    isRunning: boolean;
+  }
+  let { proof, isRunning }: Props = $props();
+
+  const text = labWords.proof;
+  const marks: Readonly<Record<Judgement, MarkKind>> = { right: 'ok', 'too-careful': 'warn', 'too-much': 'danger' };
+  const nodes = $derived([...new Set([...proof.nodes, ...proof.skipped.map(({ node }) => node)])]);
+</script>
+
+<table aria-label={text.table}>
+  <thead>
+    <tr>
+      <th scope="col">{text.columns.node}</th>
+      <th scope="col">{text.columns.predicted}</th>
+      <th scope="col">{text.columns.happened}</th>
+      <th scope="col" class="number">{text.columns.seconds}</th>
+    </tr>
+  </thead>
+  {#each nodes as node (node)}
+    {@const trial = proof.trials.find((one) => one.node === node)}
+    {#if trial === undefined}
+      {@const why = proof.skipped.find((one) => one.node === node)?.why}
+      {@const waits = isRunning && why === undefined}
+      {@const isNow = waits && proof.current === node}
+      <tbody class:now={isNow}>
+        <tr>
+          <th scope="row"><span><Mark kind={isNow ? 'run' : waits ? 'todo' : 'stopped'} />{node}</span></th>
+          <td colspan="3" class="sub">{isNow ? text.runs : waits ? text.waits : text.notTried(why)}</td>
+        </tr>
+      </tbody>
+    {:else}
+      {@const cells = trialCells(trial)}
+      {@const notes = trialNotes(trial, proof.headline)}
+      {@const isRight = trial.judgement === 'right'}
+      <tbody class={trial.judgement}>
+        <tr>
+          <th scope="row"><span><Mark kind={marks[trial.judgement]} />{node}</span></th>
+          <td>{cells.predicted}</td>
+          <td
+            >{cells.happened}{#if isRight}<span class="unseen">, {cells.judgement}</span>{/if}</td
+          >
+          <td class="number">{cells.seconds}</td>
+        </tr>
+        {#if notes.length > 0 || !isRight}
+          <tr>
+            <td colspan="4" class="notes sub">
+              {#if !isRight}<b>{cells.judgement}</b>{/if}
+              {#each notes as note (note)}<p>{note}</p>{/each}
+            </td>
+          </tr>
+        {/if}
+      </tbody>
+    {/if}
+  {/each}
+</table>
+
+<style>
+  table {
+    position: relative;
+    width: 100%;
+    border-collapse: collapse;
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  th,
+  td {
+    padding: 8px 0 8px 8px;
+    font-weight: var(--regular);
+    text-align: left;
+    vertical-align: top;
+  }
+  tr > :first-child {
+    padding-left: 20px;
+  }
+  tr > :last-child {
+    padding-right: 20px;
+  }
+  thead th {
+    color: var(--ink-3);
+    font-size: 11px;
+    vertical-align: bottom;
+  }
+  tbody {
+    border-top: 1px solid var(--line);
+  }
+  tbody th span {
+    display: flex;
+    gap: 4px;
+    font-weight: var(--strong);
+    white-space: nowrap;
+  }
+  .number {
+    text-align: right;
+  }
+  td.number {
+    white-space: nowrap;
+  }
+  tr > .notes {
+    padding: 0 20px 8px 40px;
+    overflow-wrap: anywhere;
+  }
+  b {
+    display: block;
+    color: var(--ink);
+  }
+  b::first-letter {
+    text-transform: uppercase;
+  }
+  .now {
+    background: var(--accent-soft);
+  }
+  .too-much {
+    background: var(--danger-soft);
+  }
+  .too-careful {
+    background: var(--warn-soft);
+  }
+</style>

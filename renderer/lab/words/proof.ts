@@ -1,0 +1,31 @@
+/** Proving the headline. The sentences that the command line also prints are in `shared/text/proof-words.ts`. */
+export const proofWords = {
+  proof: {
+    button: 'Prove it…',
+    tip: 'Kills each node while a client writes, and compares the result with this headline',
+    palette: 'Prove the headline…',
+    ask: (headline: string) => `Prove "${headline}"?`,
+    go: (lab: string) => `Prove ${lab}`,
+    skipped: 'Not tried',
+    claim: (headline: string) => `Headline: ${headline}`,
+    table: 'Result for each node',
+    columns: { node: 'Node', predicted: 'Predicted', happened: 'Happened', seconds: 'Without writes' },
+    waits: 'not tried yet',
+    runs: 'being tried',
+    notTried: (why?: string) => (why === undefined ? 'not tried' : `not tried: ${why}`),
+    puttingBack: 'Putting the lab back…',
+    cancelled: 'The proof was cancelled.',
+    failed: 'The proof has failed.',
+    nothingTried: 'No node could be tried.',
+    notBack: 'The lab is not as it began. Its snapshot was kept.',
+    finish: 'Put the lab back',
+    afterwards: 'The lab afterwards',
+    steps: (count: number) => `Steps (${count})`,
+    close: 'Close the proof',
+    cancel: {
+      title: 'Cancel the proof?',
+      lead: 'The lab is put back first, which can take a few minutes. The results so far are kept.',
+      go: 'Cancel and put back',
+    },
+  },
+} as const;

@@ -1,0 +1,83 @@
+import { expect } from '@playwright/test';
+import { LabError } from '../../shared/errors.ts';
+import type { RunView } from '../../shared/model/run.ts';
+import { test as base } from './layout/test.ts';
+import { proofRun, proofScene, refuted, trial } from './shell/proofs.ts';
+import { setScene, type Scene } from './shell/stage.ts';
+
+/** Tests "Prove it" with the real web server, but without an engine. */
+const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
+  show: async ({ page }, use) => {
+    const doors: { close(): Promise<void> }[] = [];
+    await use(async (scene) => {
+      const door = await setScene(scene);
+      doors.push(door);
+      await page.goto(door.url);
+      await page.evaluate(() => (location.hash = '#/lab/a'));
+    });
+    for (const door of doors) await door.close();
+  },
+});
+
+test('a proof says what it changes, begins only after it is confirmed, and ends with its table', async ({
+  page,
+  show,
+}) => {
+  const asked: unknown[] = [];
+  const prove = (input: unknown) => {
+    asked.push(input);
+    return Promise.resolve({ runId: 'run-1' });
+  };
+  await show(proofScene(proofRun('done', refuted), { 'lab.prove': prove }));
+  const opener = page.getByRole('button', { name: 'Prove it…' });
+  await opener.press('Enter');
+  const question = page.getByRole('dialog', { name: 'Prove "Can lose any 1 node"?' });
+  await expect(question).toContainText('In this lab, ovn-northd is stopped on node-3.');
+  await expect(question.getByRole('button', { name: 'Cancel' })).toBeFocused();
+  await page.keyboard.press('Escape');
+  await expect(opener).toBeFocused();
+  expect(asked).toEqual([]);
+  await page.keyboard.press('Enter');
+  await question.getByRole('button', { name: 'Prove a' }).press('Enter');
+  const panel = page.getByRole('region', { name: 'Prove a' });
+  await expect(panel.getByRole('heading').first()).toHaveText(
+    'The headline promised too much: the lab cannot lose node-1.',
+  );
+  await expect(panel.getByRole('row', { name: /^node-1/ }).getByRole('cell')).toHaveText([
+    'writes go on',
+    'writes stop',
+    '> 90.2 s',
+  ]);
+  await expect(panel.getByRole('row', { name: /^node-4/ })).toContainText('not tried: it is paused');
+  await expect(panel.getByRole('listitem').first()).toHaveText('ovn-northd on node-3 is no longer stopped.');
+  expect(asked).toEqual([{ lab: 'a', nodes: [], limit: 90 }]);
+  await panel.getByRole('button', { name: 'Close the proof' }).click();
+  await expect(panel).toHaveCount(0);
+});
+
+test('a cancelled proof puts the lab back, and keeps its results so far', async ({ page, show }) => {
+  const sofar = { current: 'node-3', trials: [trial('node-2')] };
+  let push: (run: RunView) => void = () => undefined;
+  const cancel = () => Promise.resolve(push(proofRun('undoing', sofar)));
+  await show({
+    ...proofScene(proofRun('running', sofar), { 'run.cancel': cancel }),
+    onRunWatched: (to) => (push = to),
+  });
+  const panel = page.getByRole('region', { name: 'Prove a' });
+  await expect(panel.getByRole('row', { name: /^node-3/ })).toContainText('being tried');
+  await panel.getByRole('button', { name: 'Cancel' }).click();
+  await page.getByRole('button', { name: 'Cancel and put back' }).click();
+  await expect(panel.getByRole('heading')).toHaveText('Putting the lab back…');
+  push(proofRun('undone', { trials: sofar.trials, restarted: ['node-2', 'node-3'], changes: [] }));
+  await expect(panel.getByRole('heading').first()).toHaveText('The proof was cancelled.');
+  await expect(panel.getByRole('row', { name: /^node-2/ })).toContainText('as predicted');
+  await expect(panel).toContainText('node-2 and node-3 were started again');
+});
+
+test('a lab that cannot be proved says why instead of asking', async ({ page, show }) => {
+  const refuse = () => Promise.reject(new LabError('engine/refused', 'This engine cannot pause nodes.'));
+  await show(proofScene(proofRun('done', {}), { 'proof.preview': refuse }));
+  await page.getByRole('button', { name: 'Prove it…' }).click();
+  await expect(page.getByText('This engine cannot pause nodes.')).toBeVisible();
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+});
