@@ -1,26 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { followers } from '../../shared/verdict/activity.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Setting } from '../../shared/model/request.ts';
-import type { NodeAction } from '../../shared/model/node-action.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { missingByRecipe } from '../engine/recipe-health.ts';
 import { openLab, type OpenLab } from '../engine/recipe-suite-lab.ts';
-import { until } from '../engine/until.ts';
+import { whenHealthy } from './changed-lab.ts';
+import { FaultChecks } from './fault-checks.ts';
+import type { ChangedLab } from './hunt/change.ts';
 
 /** A healthy lab with three nodes, to be broken by a fault. */
-export interface FaultLab {
-  /** The node that leads the tested database, and the two others. */
-  readonly leader: string;
-  readonly followers: readonly [string, string];
-  /** Runs a shell command on a node. @throws if it fails */
-  sh(node: string, line: string): Promise<string>;
-  act(node: string, action: NodeAction): Promise<void>;
-}
+export type FaultLab = ChangedLab;
 
 /**
  * Which nodes the headline says that the lab can lose. `1`: any one. `backups`: any one but the active one. `0`: none. `split`: two copies take
@@ -46,14 +38,9 @@ export interface FaultSuite {
   readonly recipe: string;
   readonly settings: Readonly<Record<string, Setting>>;
   readonly database: string;
-  /**
-   * Writes a row the way clients do, from a node. Resolves to whether the write was acknowledged. If `kept` is set, the write must also fail
-   * if that row, which was acknowledged earlier, is gone.
-   */
-  readonly write: (lab: Pick<OpenLab, 'exec'>, node: string, row: string, kept?: string) => Promise<boolean>;
   /** Where a person promotes: makes the copy on a node active. */
   readonly promote?: (lab: FaultLab, node: string) => Promise<void>;
-  /** Milliseconds in which no write may succeed if the lab cannot lose the node that was killed. A failover must fit in. */
+  /** Milliseconds in which no write may succeed if clients are said to be unable to write. A failover must fit in. */
   readonly refusal?: number;
   readonly faults: readonly Fault[];
 }
@@ -65,11 +52,11 @@ const causes = [
 ];
 
 /**
- * Breaks a lab in each of these ways and checks Quorate's headline: it kills one more node, and a write must succeed or fail as the headline
- * said. All faults use the same lab, which is restored from a snapshot after each.
+ * Breaks a lab in each of these ways and checks Quorate's headline: it kills one more node as `quorate prove` does, and writes must go on or
+ * stop as the headline said. All faults use the same lab, which is restored from a snapshot after each.
  */
 export function faultSuite(suite: FaultSuite): void {
-  const { recipe: kind, settings, database, write, promote, refusal = 8000, faults } = suite;
+  const { recipe: kind, settings, database, promote, refusal = 8000, faults } = suite;
   const name = `fault-${kind}-${process.pid}`;
   const recipe = recipes.get(kind) ?? expect.fail(`no recipe ${kind}`);
   let open: OpenLab;
@@ -85,20 +72,13 @@ export function faultSuite(suite: FaultSuite): void {
   }, 120_000);
 
   const signal = new AbortController().signal;
-  const act = (node: string, action: NodeAction) =>
-    actOnNode({ engine: open.engine, labs: open.labs }, name, node, action);
-  const sh = async (node: string, line: string) => {
-    const { exitCode, stdout, stderr } = await open.exec(node, 'sh', '-c', line);
-    if (exitCode !== 0) throw new Error(`${node}: ${line}: ${stderr || stdout}`);
-    return stdout;
-  };
 
   describe(`Quorate knows which nodes a lab of ${kind} can lose`, () => {
     test.each(faults.map((fault) => [fault.title, fault] as const))(
       '%s',
       { timeout: 1_200_000 },
       async (_title, fault) => {
-        const found = await open.labs.find(name);
+        const checks = new FaultChecks(open);
         let latest: LabView | null = null;
         let onView: (view: LabView) => void = () => {};
         const unwatch = open.labs.watch(
@@ -112,40 +92,9 @@ export function faultSuite(suite: FaultSuite): void {
         const seen = () => databaseIn(latest ?? expect.fail('nothing was seen'), database);
         const shown = (left: readonly string[]) =>
           open.labs.waitFor(name, (view) => unmet(view, database, fault, left), { timeout: 120_000, signal });
-        let row = 0;
-        // A client must use another member if Quorate says that the API of this one hangs.
-        const serving = (node: string) =>
-          latest?.warnings.some((one) => one.code === 'node/api-silent' && one.node === node) === true
-            ? (quorumOf(seen()).voting.find((other) => other !== node) ?? node)
-            : node;
-        const accepted = (witness: string, kept?: string, timeout = 90_000) =>
-          until(
-            async () =>
-              (await write(open, timeout === refusal ? witness : serving(witness), `truth-${row++}`, kept))
-                ? true
-                : null,
-            () =>
-              `no write from ${witness}; Quorate shows: ${latest && summaryOf(latest, database)}, ${latest?.warnings.map(({ code }) => code).join()}`,
-            timeout,
-          );
-        const refused = (witness: string, kept?: string) =>
-          expect(accepted(witness, kept, refusal)).rejects.toThrow('Timed out');
         try {
-          // After a restore, all members can be online before each has its vote again.
-          const missing = (view: LabView) => {
-            latest = view;
-            const { leader, voting } = quorumOf(seen());
-            return (
-              missingByRecipe(recipe, found, view) ??
-              (leader !== null && voting.length === 3 ? null : `${voting.length} of 3 servers take part`)
-            );
-          };
-          await open.labs.waitFor(name, missing, { timeout: 300_000, signal });
-          const { leader, members } = quorumOf(seen());
-          const [first, second] = members.filter((node) => node !== leader);
-          if (leader === null || first === undefined || second === undefined)
-            throw new Error('The lab is not healthy.');
-          const lab: FaultLab = { leader, followers: [first, second], sh, act };
+          const lab = await whenHealthy(open, database);
+          const { leader } = lab;
           const healthy = summaryOf(latest ?? expect.fail('nothing was seen'), database);
           let changedAt: number | null = null;
           const warned = new Set<string>();
@@ -154,7 +103,7 @@ export function faultSuite(suite: FaultSuite): void {
             for (const { code } of view.warnings) warned.add(code);
           };
           const lost = await fault.strike(lab);
-          const left = [leader, first, second].filter((node) => !lost.includes(node));
+          const left = [leader, ...lab.followers].filter((node) => !lost.includes(node));
           const struck = Date.now();
           await shown(left);
           const noticed = Math.max(0, (changedAt ?? struck) - struck);
@@ -164,12 +113,15 @@ export function faultSuite(suite: FaultSuite): void {
           const { warning, also = [] } = fault;
           expect(causes.filter((code) => warned.has(code) && code !== warning && !also.includes(code))).toEqual([]);
           if (fault.canLose === 'broken') {
-            await refused(left[0] ?? leader);
+            expect(await checks.canAllWrite(left[0] ?? leader, refusal), 'clients can write').toBe(false);
+            return;
+          }
+          if (fault.canLose === 'split') {
+            expect(await checks.lostInSplit((node) => lab.act(node, 'kill'))).toBeGreaterThan(0);
             return;
           }
 
-          const kept = `truth-${row}`;
-          await accepted(left[0] ?? leader);
+          expect(await checks.canWrite(left, 45_000), 'clients can write').toBe(true);
           // A copy that does not get this row is known only now.
           await shown(left);
           const active = quorumOf(seen()).leader ?? leader;
@@ -178,20 +130,14 @@ export function faultSuite(suite: FaultSuite): void {
             .filter((node) => node !== active)
             .toSorted((a, b) => Number(ready.includes(a)) - Number(ready.includes(b)));
           // A cluster that votes would then lose its quorum with the active node, whatever the fault is.
-          if (promote !== undefined && fault.canLose === 'backups' && others.length > 1) {
-            await act(others.shift() ?? '', 'kill');
-            await accepted(active, kept);
-          }
-          const [witness] = others;
+          if (promote !== undefined && fault.canLose === 'backups' && others.length > 1)
+            expect(await checks.kill(others.shift() ?? '')).toMatchObject({ happened: 'writes' });
           // If only one node is left, it is certain that the lab cannot lose it.
-          if (witness === undefined) return;
-          await act(active, 'kill');
-          if (fault.canLose === 1) await accepted(witness, kept);
-          else await refused(witness, kept);
-          const [successor] = others.filter((node) => ready.includes(node));
-          if (promote === undefined || successor === undefined) return;
-          await promote(lab, successor);
-          await accepted(successor, kept);
+          if (others.length === 0) return;
+          const successor = others.find((node) => ready.includes(node));
+          const repair = promote === undefined || successor === undefined ? undefined : () => promote(lab, successor);
+          const result = await checks.kill(active, repair);
+          expect(result.happened === 'writes', JSON.stringify(result)).toBe(fault.canLose === 1);
         } finally {
           unwatch();
           await open.done(open.runs.restoreSnapshot(name, 'healthy'));

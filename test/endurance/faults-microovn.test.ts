@@ -1,5 +1,5 @@
 import { faultSuite } from './fault-suite.ts';
-import { raftFaults, writes } from './ovn-faults.ts';
+import { raftFaults } from './ovn-faults.ts';
 import { microovn } from './ovn-layouts.ts';
 
 const common = '/var/snap/microovn/common';
@@ -8,7 +8,6 @@ faultSuite({
   recipe: 'microovn',
   settings: { electionTimer: 1000 },
   database: 'nb',
-  write: writes('microovn.ovn-nbctl'),
   faults: raftFaults({
     nbctl: 'microovn.ovn-nbctl',
     layout: microovn,

@@ -127,15 +127,6 @@ faultSuite({
   recipe: 'ovn-active-backup',
   settings: { demo: false },
   database: 'nb',
-  // A client knows every server, and only the active one takes its write.
-  write: async ({ exec }, node, row, kept) => {
-    const check = kept === undefined ? '' : `get Logical_Switch ${kept} name --`;
-    const line = `for one in node-1 node-2 node-3; do
-      address=$(getent ahostsv4 $one | awk '{ print $1; exit }')
-      [ -n "$address" ] && ovn-nbctl --db=tcp:$address:6641 --timeout=3 ${check} ls-add ${row} && exit 0
-    done; exit 1`;
-    return (await exec(node, 'sh', '-c', line)).exitCode === 0;
-  },
   promote: async ({ sh }, node) => {
     await sh(node, `${control} ovsdb-server/disconnect-active-ovsdb-server`);
   },

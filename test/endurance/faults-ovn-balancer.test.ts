@@ -1,5 +1,5 @@
 import { faultSuite, type Fault } from './fault-suite.ts';
-import { refusal, write } from './pacemaker-faults.ts';
+import { refusal } from './pacemaker-faults.ts';
 
 /** A fault that is one command on the balancer. */
 const onBalancer = (title: string, line: string, warning: string): Fault => ({
@@ -59,12 +59,6 @@ faultSuite({
   recipe: 'ovn-pacemaker',
   settings: { token: 3000, address: 'haproxy' },
   database: 'nb',
-  // HAProxy sends each connection to the next server, so only several writes in a row show that all clients can write.
-  write: async (lab, node, row, kept) => {
-    for (const part of ['a', 'b', 'c'])
-      if (!(await write(lab, node, `${row}-${part}`, kept && `${kept}-a`))) return false;
-    return true;
-  },
   refusal,
   faults,
 });

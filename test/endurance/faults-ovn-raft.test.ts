@@ -1,12 +1,11 @@
 import { faultSuite } from './fault-suite.ts';
-import { raftFaults, writes } from './ovn-faults.ts';
+import { raftFaults } from './ovn-faults.ts';
 import { ovnRaft } from './ovn-layouts.ts';
 
 faultSuite({
   recipe: 'ovn-raft',
   settings: { electionTimer: 1000 },
   database: 'nb',
-  write: writes('ovn-nbctl'),
   faults: raftFaults({
     service: 'ovn-nb',
     pidFile: '/var/run/ovn/ovnnb_db.pid',

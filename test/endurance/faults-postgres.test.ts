@@ -129,13 +129,6 @@ faultSuite({
   recipe: 'postgres',
   settings: {},
   database: 'postgres',
-  // A client knows every server, and libpq finds the one that accepts writes.
-  write: async ({ exec }, node, row, kept) => {
-    const sql = `${kept === undefined ? '' : `TABLE "${kept}";`} CREATE TABLE "${row}" ()`;
-    const line = `net=$(hostname -i); net=\${net%.*}
-      timeout 8 psql "host=$net.11,$net.12,$net.13 user=app connect_timeout=2 target_session_attrs=primary" -c '${sql}'`;
-    return (await exec(node, 'sh', '-c', line)).exitCode === 0;
-  },
   promote: async ({ sh }, node) => void (await sh(node, "psql -c 'SELECT pg_promote()'")),
   faults,
 });

@@ -101,9 +101,6 @@ export function lxdFaults({ kind, client, admin, daemon, service }: Dialect): vo
     recipe: kind,
     settings: { offlineThreshold: 11 },
     database: 'dqlite',
-    // Only needs the database. `config set` also waits for an answer of the other members.
-    write: async ({ exec }, node, row) =>
-      (await exec(node, 'timeout', '8', client, 'profile', 'create', row)).exitCode === 0,
     faults,
   });
 }

@@ -1,5 +1,5 @@
 import { until } from '../engine/until.ts';
-import type { Fault, FaultLab, FaultSuite } from './fault-suite.ts';
+import type { Fault, FaultLab } from './fault-suite.ts';
 import { blockPort, removeRemote, type OvnLayout } from './ovn-layouts.ts';
 
 /** Where a node has the server of its Northbound. */
@@ -12,12 +12,6 @@ export interface NorthboundServer {
   readonly nbctl: string;
   readonly layout: OvnLayout;
 }
-
-/** Writes with the product's own `ovn-nbctl`, which finds the leader. */
-export const writes =
-  (nbctl: string): FaultSuite['write'] =>
-  async ({ exec }, node, row) =>
-    (await exec(node, nbctl, '--timeout=5', 'ls-add', row)).exitCode === 0;
 
 /** Faults of a server, its node or its network that are possible in every recipe with OVN on Raft. */
 export function raftFaults(server: NorthboundServer): readonly Fault[] {

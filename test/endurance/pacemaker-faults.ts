@@ -11,12 +11,6 @@ const clone = 'ovndb_servers-master';
 /** Shell words: the virtual IP address with its prefix, and its interface. */
 const virtualIp = "$(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, $2 }')";
 
-/** A write through the address that clients know, e.g. the virtual one. It is refused if the row `kept` is not there. */
-export const write: FaultSuite['write'] = async ({ exec }, node, row, kept) => {
-  const check = kept === undefined ? [] : ['get', 'Logical_Switch', kept, 'name', '--'];
-  return (await exec(node, 'ovn-nbctl', '--timeout=5', ...check, 'ls-add', row)).exitCode === 0;
-};
-
 /** A failover of a cluster on a busy machine takes this long, in milliseconds. */
 export const refusal = 30_000;
 
@@ -26,7 +20,6 @@ export const withAddress: Omit<FaultSuite, 'faults'> = {
   // Monitors so rare that Pacemaker does not repair what is to be looked at.
   settings: { token: 3000, monitorAddress: 600 },
   database: 'nb',
-  write,
   refusal,
 };
 
