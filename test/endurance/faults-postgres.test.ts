@@ -59,7 +59,7 @@ const faults: readonly Fault[] = [
     },
   ]),
   onPrimary('the server of the primary was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'database/no-active' }),
-  onPrimary('the server of the primary hangs', `${pkill} -STOP -x postgres`),
+  onPrimary('the server of the primary hangs', `${pkill} -STOP -x postgres`, { warning: 'database/no-active' }),
   onStandby('the server of a standby was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'replica/stopped' }),
   onPrimary('the role of clients is read-only', "psql -c 'ALTER ROLE app SET default_transaction_read_only = on'", {
     warning: 'client/refused',

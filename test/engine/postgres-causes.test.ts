@@ -67,8 +67,8 @@ describe('a stopped standby', () => {
   it('whose write-ahead log was deleted is replaced by a copy', async () => {
     // As a standby, it would fetch the log from its primary.
     await lab.sh('node-2', `${stop}; ${asPostgres(`rm ${walFolder}/0* ${dataFolder}/standby.signal`)}; ${failToStart}`);
-    const { remedies } = await lab.warning('replica/stopped', /could not locate a valid checkpoint record/);
-    expect(remedies).toEqual([{ do: 'flow', flow: 'rejoin', node: 'node-2', settings: { how: 'copy' } }]);
+    const { remedies, fix } = await lab.warning('replica/stopped', /could not locate a valid checkpoint record/);
+    expect(remedies, fix).toEqual([{ do: 'flow', flow: 'rejoin', node: 'node-2', settings: { how: 'copy' } }]);
     expect((await lab.refused('rejoin', 'node-2', { how: 'copy' })).fix).toContain('--set how=copy --set force=true');
     await lab.flow('rejoin', 'node-2', { how: 'copy', force: true });
     await replicates();
@@ -150,6 +150,13 @@ it('a primary that waits for a session in a smart shutdown comes back', async ()
   await lab.sh('node-1', asPostgres(`pkill -TERM -F ${pidFile}`));
   await lab.follow(await lab.warning('replica/stopped', /is shutting down/));
   await session;
+  await replicates();
+});
+
+it('a primary that hangs comes back with a restart of its node', async () => {
+  await lab.sh('node-1', asPostgres('pkill -STOP -x postgres'));
+  const { fix = '' } = await lab.warning('database/no-active', /does not respond/);
+  await lab.follow({ fix: fix.split('Or replace it')[0] ?? '' });
   await replicates();
 });
 

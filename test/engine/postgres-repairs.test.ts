@@ -96,6 +96,8 @@ it.each(['hangs', 'is paused'])(
     if (how === 'hangs') await lab.sh(old, 'runuser -u postgres -- pkill -STOP -x postgres');
     else await lab.act(old, 'pause');
     await lab.waitFor((view) => (responds(databaseOf({ view }), old) ? `${old} still responds` : null));
+    if (how === 'hangs')
+      expect((await lab.warning('database/no-active', /does not respond/)).fix).toContain(`promote ${heir}`);
     await lab.flow('promote', heir);
     await lab.write(heir, `after it ${how}`);
     if (how === 'hangs') {

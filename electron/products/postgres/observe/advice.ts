@@ -28,10 +28,11 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
   const stopped = replicas.filter(({ kind, node }) => kind === 'stopped' && canStart(stopOf(node)));
   // An old primary that another has replaced would split the cluster.
   const newest = Math.max(...replicas.map(({ term }) => term ?? 0));
-  const primary = stopped.find(({ leads, term }) => leads === true && (term ?? newest) === newest);
+  const [only, rival] = replicas.filter(({ leads, term }) => leads === true && (term ?? newest) === newest);
+  const primary = rival === undefined ? stopped.find((one) => one === only) : undefined;
   const [best] = standbys;
   if (best === undefined) {
-    const server = primary ?? stopped.find(({ leads }) => leads !== true) ?? stopped[0];
+    const server = primary ?? stopped.find(({ leads }) => leads !== true);
     return server === undefined ? {} : advise(lab, 'Start a server', actionRemedy('start-server', server.node));
   }
   const behind = standbys.filter(({ timeline, position }) => timeline < best.timeline || position < best.position);

@@ -33,6 +33,14 @@ it('finds the settings because of which replay has paused', () => {
   expect(readLog(log(lower, 'LOG:  recovery has paused')).neededLimits).toEqual({ max_connections: 200 });
 });
 
+it('forgets these settings with a restart', () => {
+  expect(readLog(log(lower, 'LOG:  entering standby mode'))).toEqual({
+    error: null,
+    neededLimits: {},
+    limitsQuote: null,
+  });
+});
+
 describe('the reason of a stopped server', () => {
   const ready = 'LOG:  database system is ready to accept connections';
   const asked = 'LOG:  received fast shutdown request';

@@ -49,9 +49,10 @@ export const lowerLimit = /(\w+) = \d+ is a lower setting than on the primary se
 export function readLog(lines: readonly LogLine[]): Logged {
   let error: Quote | null = null;
   let limitsQuote: Quote | null = null;
-  const neededLimits: Record<string, number> = {};
+  let neededLimits: Record<string, number> = {};
   for (const { line, isSession, level, message } of entriesOf(lines)) {
     if (isSession) continue;
+    if (message === 'entering standby mode') [neededLimits, limitsQuote] = [{}, null];
     if (freshStart.test(message)) error = null;
     // The receiver is terminated with every change of its source.
     else if ((level === 'FATAL' && !message.startsWith('terminating walreceiver')) || forked.test(message))

@@ -40,14 +40,18 @@ export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warn
 function stopped({ node: { name }, stop }: ServerFacts, { lab, database }: WarningFacts, lasts: Lasts): Warning | null {
   const replica = replicaOn(database, name);
   if (replica?.kind !== 'stopped' || !lasts(`${name} stopped`, delays.stopped) || stop == null) return null;
-  const { leaders } = quorumOf(database);
+  const { leaders, asking } = quorumOf(database);
+  // The advice depends on whether there is a primary.
+  if (asking) return null;
+  const rivals = database.replicas.filter(({ node, leads }) => node !== name && leads === true).map(({ node }) => node);
   const how = canStart(stop) ? 'is stopped' : 'has failed';
   const trace = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
   return {
     code: 'replica/stopped',
     message: `The server on ${name} ${how}.${trace}`,
-    ...stoppedAdvice({ lab, replica, stop, primary: leaders[0] ?? null }),
-    ...(stop.neverRan ? { unfinished: true } : {}),
+    ...stoppedAdvice({ lab, replica, stop, primary: leaders[0] ?? null, rivals }),
+    // Deploys and actions stop servers on purpose.
+    ...(stop.neverRan || stop.quote?.text.includes('shutdown request') === true ? { unfinished: true } : {}),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Replica } from '../../../../shared/model/database.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { explain, type KnownCause } from '../../../recipes/causes.ts';
 import { dataFolder, settingsFolder, walFolder } from '../commands.ts';
@@ -19,15 +20,23 @@ export interface Stopped {
   readonly stop: Stop;
   /** The node of the primary that runs, if there is one. */
   readonly primary: string | null;
+  /** Other nodes whose server is a primary, too, even if it is away. */
+  readonly rivals: readonly string[];
 }
 
 /** The repair for a stopped server. The patterns are messages of PostgreSQL 17. */
-export function stoppedAdvice({ lab, replica, stop, primary }: Stopped): Advice {
+export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped): Advice {
   const { node } = replica;
   const isReplaced = replica.leads === true && primary !== null;
   const start = actionRemedy(isReplaced ? 'rejoin' : 'start-server', node);
   const lead = isReplaced ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
-  if (canStart(stop)) return { ...advise(lab, lead, start), ...(stop.quote === null ? {} : { quote: stop.quote }) };
+  const quote = stop.quote === null ? {} : { quote: stop.quote };
+  if (replica.leads === true && primary === null && rivals.length > 0)
+    return {
+      fix: `${listed([node, ...rivals].toSorted())} are primaries. Start only the one that was promoted last.`,
+      ...quote,
+    };
+  if (canStart(stop)) return { ...advise(lab, lead, start), ...quote };
   const then = `Then: ${quoted(lab, start)}`;
   const first = (repair: string): Advice => ({ fix: `${repair} ${then}` });
   const firstType = (what: string, command: string): Advice => {

@@ -3,10 +3,12 @@ import type { Replica } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
-import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { actionRemedy, advise, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
 import { impairments } from '../../../observe/quorum-remedies.ts';
+import { unknownCause } from '../../../recipes/causes.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import { failoverAdvice } from './advice.ts';
 import { serverWarnings, type WarningFacts } from './server-warnings.ts';
 import { standbyAdvice } from './standby-causes.ts';
@@ -23,6 +25,11 @@ function roleWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { database } = facts;
   const quorum = quorumOf(database);
   if (quorum.state === 'split') return split(facts, quorum, lasts);
+  const hung = facts.servers.find(
+    ({ isStalled, answers, refusal }) => isStalled === true && !answers && refusal === null,
+  );
+  if (quorum.state === 'unknown' && hung !== undefined && replicaOn(database, hung.node.name)?.leads === true)
+    return [hanging(hung.node.name, facts)];
   if (quorum.state !== 'no-leader') return database.replicas.flatMap((one) => notReplicating(one, facts, lasts));
   const blocked = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
   return [...noPrimary(facts, quorum, lasts), ...impairments({ ...database, replicas: blocked })];
@@ -45,6 +52,23 @@ function split({ lab, database }: WarningFacts, { leaders }: Quorum, lasts: Last
       database: id,
     },
   ];
+}
+
+function hanging(node: string, { lab, database, servers }: WarningFacts): Warning {
+  const promote = failoverAdvice(lab, database, servers).remedies?.find(
+    (one) => one.do === 'flow' && one.flow === 'promote',
+  );
+  const restart = advise(lab, `${unknownCause} A restart of ${node} keeps all its writes`, {
+    do: 'restart',
+    nodes: [node],
+  });
+  return {
+    code: 'database/no-active',
+    message: `The server on ${node} is the primary of ${database.short}, but does not respond.`,
+    fix: promote === undefined ? restart.fix : `${restart.fix}. Or replace it: ${quoted(lab, promote)}`,
+    remedies: [...restart.remedies, ...(promote === undefined ? [] : [promote])],
+    database: database.id,
+  };
 }
 
 function noPrimary(

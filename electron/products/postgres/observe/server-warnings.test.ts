@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { place, primary, server } from '../../../../test/fakes/products/postgres-servers.ts';
+import { streaming } from '../traits.ts';
+import { readReplicas, type ServerFacts } from './database-view.ts';
+import { postgresWarnings } from './warnings.ts';
+
+function fixes(...servers: readonly ServerFacts[]) {
+  const database = {
+    id: 'postgres',
+    title: '',
+    short: 'PostgreSQL',
+    ...streaming,
+    electionTimer: null,
+    replicas: readReplicas(servers, place),
+  };
+  return postgresWarnings({ lab: 'a', database, servers }, () => true).map(({ fix }) => fix);
+}
+
+const stoppedPrimary = (name: string, text = 'LOG:  received fast shutdown request') =>
+  server(
+    name,
+    {},
+    {
+      answers: false,
+      absence: 'stopped',
+      startsAsPrimary: true,
+      stop: { quote: { node: name, text }, neverRan: false },
+    },
+  );
+
+it('does not advise starting a primary that was replaced', () => {
+  expect(fixes(stoppedPrimary('node-1'), primary('node-2', []))).toEqual([
+    'It would start as a second primary. Let it follow node-2: `quorate do a rejoin node-1`',
+  ]);
+});
+
+it('does not choose between two stopped primaries whose timelines are not known', () => {
+  const both = ['node-1', 'node-2'].map((name) => ({ ...stoppedPrimary(name), report: null }));
+  expect(fixes(...both).join()).not.toContain('start-server');
+});
+
+it('does not advise starting a primary that has failed for an unknown reason', () => {
+  expect(fixes(stoppedPrimary('node-1', 'PANIC:  something new'))).toEqual([undefined, 'The cause is not known.']);
+});
