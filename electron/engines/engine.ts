@@ -366,6 +366,11 @@ export interface NodeAccess {
   ): Promise<void>;
   /** Contents of one file; null if there is no such file. */
   copyFrom(id: string, path: string): Promise<Uint8Array | null>;
+  /**
+   * The regular files directly in a folder, by name; null if nothing is at that path. Like `copyFrom`, it also works while the node is stopped.
+   * @throws LabError 'input/invalid' if it is a file or a link
+   */
+  copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
   stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;
 }
 

@@ -32,3 +32,20 @@ export async function firstTarFile(archive: Buffer): Promise<Uint8Array | null> 
   }
   return null;
 }
+
+/** The regular files directly in the folder with which a tar begins, by name. Null if it begins with something else. */
+export async function tarFolder(archive: Buffer): Promise<ReadonlyMap<string, Uint8Array> | null> {
+  const entries = extract();
+  entries.end(archive);
+  const files = new Map<string, Uint8Array>();
+  let folder: string | null = null;
+  for await (const entry of entries) {
+    const { name, type } = entry.header;
+    if (folder === null && type !== 'directory') return null;
+    folder ??= name.replace(/\/?$/, '/');
+    const own = name.slice(folder.length);
+    if (type === 'file' && !own.includes('/')) files.set(own, await buffer(entry));
+    else entry.resume();
+  }
+  return files;
+}

@@ -51,5 +51,6 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
       const content = await execution.engine.copyFrom(idOf(execution, node), path);
       return content === null ? null : new TextDecoder().decode(content);
     },
+    folder: (node, path) => execution.engine.copyFolderFrom(idOf(execution, node), path),
   });
 }

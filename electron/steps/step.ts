@@ -60,6 +60,8 @@ export interface Operator {
   attempt(command: NodeCommand): Promise<Printed>;
   /** The text of a file, also of a node that is not running. Null if there is no such file. @throws LabError 'engine/*' */
   file(node: string, path: string): Promise<string | null>;
+  /** The same for the files in a folder, by name. @throws LabError, also if the path is a link */
+  folder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
 }
 
 interface StepBase {

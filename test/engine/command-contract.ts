@@ -87,6 +87,10 @@ export function testCommands(at: ContractLab): void {
       expect(Buffer.from((await at.engine.copyFrom(id, '/etc/quorate/deep/file')) ?? [])).toEqual(content);
       expect(Buffer.from((await at.engine.copyFrom(id, '/etc/quorate/text')) ?? []).toString()).toBe('ä');
       expect(await at.engine.copyFrom(id, '/etc/quorate/none')).toBeNull();
+      expect(await at.engine.copyFolderFrom(id, '/etc/quorate/deep')).toEqual(new Map([['file', content]]));
+      expect((await at.engine.copyFolderFrom(id, '/etc/quorate'))?.has('file')).toBe(false);
+      expect(await at.engine.copyFolderFrom(id, '/etc/quorate/none')).toBeNull();
+      await expect(at.engine.copyFolderFrom(id, '/etc/quorate/text')).rejects.toThrow('is not a folder');
     });
 
     it('measures the usage of a running node', async () => {

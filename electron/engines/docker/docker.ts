@@ -4,7 +4,7 @@ import type { DockerAddress } from './address.ts';
 import { DockerApi, type EngineService } from './api.ts';
 import { DockerEvents } from './events.ts';
 import { imageFiles } from './export.ts';
-import { copyFrom, copyInto } from './files.ts';
+import { copyFolderFrom, copyFrom, copyInto } from './files.ts';
 import { readEngine, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
 import { dockerLines } from './lines.ts';
@@ -110,6 +110,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     attach: (id, command, attachOptions) => attach({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
     copyFrom: (id, path) => copyFrom(api, id, path),
+    copyFolderFrom: (id, path) => copyFolderFrom(api, id, path),
 
     list: (lab) => list(api, kind, lab),
     look: (id) => inspectNode(api, id),

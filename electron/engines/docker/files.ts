@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
-import { firstTarFile, packTar } from '../../lib/tar.ts';
+import { firstTarFile, packTar, tarFolder } from '../../lib/tar.ts';
 
 /**
  * Writes files owned by root, and creates missing folders. Also works while the node is stopped.
@@ -32,11 +32,30 @@ export async function copyInto(
 
 /** Contents of one file; null if there is no regular file at that path. */
 export async function copyFrom(api: DockerApi, id: string, path: string): Promise<Uint8Array | null> {
+  const archive = await archiveOf(api, id, path);
+  return archive === null ? null : firstTarFile(archive);
+}
+
+/** See `NodeAccess.copyFolderFrom`. */
+export async function copyFolderFrom(
+  api: DockerApi,
+  id: string,
+  path: string,
+): Promise<ReadonlyMap<string, Uint8Array> | null> {
+  const archive = await archiveOf(api, id, path);
+  if (archive === null) return null;
+  const files = await tarFolder(archive);
+  if (files === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+  return files;
+}
+
+/** A tar of a file or folder; null if there is none. */
+async function archiveOf(api: DockerApi, id: string, path: string): Promise<Buffer | null> {
   try {
     const stream = await api.ask({ what: 'read a file of the node' }, (docker) =>
       docker.getContainer(id).getArchive({ path }),
     );
-    return await firstTarFile(await buffer(stream));
+    return await buffer(stream);
   } catch (error) {
     if (
       error instanceof LabError &&

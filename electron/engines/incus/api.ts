@@ -121,6 +121,16 @@ export class IncusApi {
     });
   }
 
+  /** The names in a folder of an instance; null if the path is something else. */
+  folder(call: IncusCall): Promise<readonly string[] | null> {
+    return this.#ask(call, async (response) => {
+      if (response.statusCode !== 200) await readAnswer(response, call, this.project);
+      const content = await buffer(response);
+      if (response.headers['x-incus-type'] !== 'directory') return null;
+      return (JSON.parse(content.toString()) as { readonly metadata: readonly string[] | null }).metadata ?? [];
+    });
+  }
+
   /** Opens a websocket. @throws LabError 'engine/*' */
   socket(path: string, query: Readonly<Record<string, string>>, what: string): Promise<WebSocket> {
     return this.#anywhere('GET', undefined, async (address) => {

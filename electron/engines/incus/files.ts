@@ -3,7 +3,7 @@ import { dirname } from 'node:path/posix';
 import { LabError } from '../../../shared/errors.ts';
 import type { ClusterImages } from './images.ts';
 import { aliasOf } from './images.ts';
-import type { IncusApi } from './api.ts';
+import type { IncusApi, IncusCall } from './api.ts';
 import { instanceType } from './instance-body.ts';
 import { findInstance, instancePath, isMachine, type InstanceAnswer } from './instance.ts';
 import { machineConfig, volumePaths, whenBooted } from './machines.ts';
@@ -38,14 +38,34 @@ export class NodeFiles {
   }
 
   /** Contents of one file; null if there is no regular file at that path. */
-  async read(id: string, path: string): Promise<Uint8Array | null> {
+  read(id: string, path: string): Promise<Uint8Array | null> {
+    return this.#reach(id, path, (instance) => this.#read(instance, path));
+  }
+
+  /** See `NodeAccess.copyFolderFrom`. */
+  readFolder(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
+    return this.#reach(id, path, async (instance) => {
+      const names = await this.#get(instance, path, (call) => this.api.folder(call));
+      if (names === undefined) return null;
+      if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+      const files = new Map<string, Uint8Array>();
+      for (const name of names) {
+        const content = await this.#read(instance, `${path}/${name}`);
+        if (content !== null) files.set(name, content);
+      }
+      return files;
+    });
+  }
+
+  /** @param read gets the API path of an instance that has the path now */
+  async #reach<T>(id: string, path: string, read: (instance: string) => Promise<T>): Promise<T> {
     const instance = await findInstance(this.api, id);
     if (instance === null) throw new LabError('engine/not-found', 'There is no such node.');
     const mounts = Object.values(instance.expanded_devices ?? {}).flatMap((device) => device['path'] ?? []);
     const isInVolume = [...mounts, ...volumePaths(instance)].some((at) => path.startsWith(`${at}/`));
-    if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, path, isMachine(id));
+    if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, isMachine(id), read);
     if (isMachine(id) && instance.status !== 'Running') throw noAgent();
-    return this.#read(instancePath(id), path);
+    return read(instancePath(id));
   }
 
   async #write(id: string, { path, content, mode }: NewFile): Promise<void> {
@@ -103,6 +123,11 @@ export class NodeFiles {
   }
 
   async #read(instance: string, path: string): Promise<Uint8Array | null> {
+    return (await this.#get(instance, path, (call) => this.api.file(call))) ?? null;
+  }
+
+  /** Undefined if nothing is at that path. */
+  async #get<T>(instance: string, path: string, send: (call: IncusCall) => Promise<T>): Promise<T | undefined> {
     const call = {
       method: 'GET',
       path: `${instance}/files`,
@@ -110,15 +135,19 @@ export class NodeFiles {
       what: 'read a file of the node',
     } as const;
     try {
-      return await whenBooted(this.api, () => this.api.file(call));
+      return await whenBooted(this.api, () => send(call));
     } catch (error) {
-      if (isCode(error, 'engine/not-found') || /no such file|not exist/i.test(String(error))) return null;
+      if (isCode(error, 'engine/not-found') || /no such file|not exist/i.test(String(error))) return undefined;
       throw error;
     }
   }
 
   /** Incus only reads the root disk of a stopped instance. So this starts another one with the same volumes, which does nothing, and removes it. */
-  async #readInVolume(instance: InstanceAnswer, path: string, isVirtual: boolean): Promise<Uint8Array | null> {
+  async #readInVolume<T>(
+    instance: InstanceAnswer,
+    isVirtual: boolean,
+    read: (instance: string) => Promise<T>,
+  ): Promise<T> {
     const { api } = this;
     const tag = recordOf(instance)?.facts['image'] ?? '';
     await this.images.find(tag, isVirtual);
@@ -146,7 +175,7 @@ export class NodeFiles {
     });
     try {
       await api.operation({ method: 'PUT', path: `${own}/state`, body: { action: 'start' }, what });
-      return await this.#read(own, path);
+      return await read(own);
     } finally {
       // It is deleted when it stops.
       const stop = { method: 'PUT', path: `${own}/state`, body: { action: 'stop', force: true }, what } as const;

@@ -101,6 +101,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     attach: (id, command, options) => attach({ sessions, agents }, id, command, options),
     copyInto: (id, written) => files.write(id, written),
     copyFrom: (id, path) => files.read(id, path),
+    copyFolderFrom: (id, path) => files.readFolder(id, path),
 
     list: listLab,
     look,

@@ -237,6 +237,15 @@ export class FakeEngine implements Engine, Engines {
     return this.onNode('copyFrom', id, [path], (node) => node.files.get(path) ?? null);
   }
 
+  copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
+    return this.onNode('copyFolderFrom', id, [path], (node) => {
+      const files = [...node.files].filter(([file]) => file.slice(0, file.lastIndexOf('/')) === path);
+      return files.length === 0
+        ? null
+        : new Map(files.map(([file, content]) => [file.slice(path.length + 1), content]));
+    });
+  }
+
   list(lab?: string): Promise<Found> {
     if (this.recorded.away) return Promise.resolve({ nodes: [], networks: [], missing: ['fake: The engine is away.'] });
     return this.recorded.run('list', lab === undefined ? [] : [lab], () => {
