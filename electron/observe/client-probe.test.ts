@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import { raftWords, replicaWith } from '../../shared/model/database.ts';
+import { canWriteTo } from '../../shared/verdict/can-write.ts';
 import { probeClients, type Attempt } from './client-probe.ts';
 import type { Part } from './observed-lab.ts';
 
@@ -11,19 +12,19 @@ const names = ['node-1', 'node-2', 'node-3'];
 const refused = new LabError('source/unreadable', 'the database is read-only');
 const silent = new LabError('source/silent', 'Connection refused');
 
-const ledBy = (leader: string) => ({
+const ledBy = (leader: string, traits = {}) => ({
   id: 'db',
   title: 'the store',
   short: 'DB',
   protocol: 'test',
-  traits: { decides: 'majority', label: 'test', words: raftWords },
+  traits: { decides: 'majority', label: 'test', words: raftWords, ...traits },
   electionTimer: null,
   replicas: names.map((node) =>
     replicaWith({ node, kind: 'voter', source: '', observedAt: 1, answers: true, votes: true, leads: node === leader }),
   ),
 });
 
-function probing(attempt: (one: Attempt) => unknown) {
+function probing(attempt: (one: Attempt) => unknown, traits = {}) {
   let part!: Required<Part>;
   const tried: string[] = [];
   const lab = {
@@ -43,9 +44,9 @@ function probing(attempt: (one: Attempt) => unknown) {
   });
   part.follow(names.map((name) => ({ name, id: name, state: 'running', since: 0, detached: [] })));
   const after = async (ms: number, leader = 'node-1') => {
-    judge(ledBy(leader) as never);
+    judge(ledBy(leader, traits) as never);
     await vi.advanceTimersByTimeAsync(ms);
-    return judge(ledBy(leader) as never);
+    return judge(ledBy(leader, traits) as never);
   };
   return { after, tried, part };
 }
@@ -94,4 +95,14 @@ test('a failure is not kept for the next leader, and nothing is asked after the 
   const count = tried.length;
   await after(60_000);
   expect(tried).toHaveLength(count);
+});
+
+test('where every server passes writes on, clients can write as long as they reach one', async () => {
+  const reaching = async (...nodes: readonly string[]) =>
+    (await probing(({ node }) => nodes.includes(node) || Promise.reject(silent), { forwardsWrites: true }).after(4000))
+      .database;
+  const one = await reaching('node-3');
+  expect([one.outage, one.clientCheck]).toEqual([undefined, { from: 'node-1', address: 'tcp:node-3', works: true }]);
+  expect(names.map((node) => canWriteTo(one, [node]).can)).toEqual([true, true, false]);
+  expect((await reaching()).outage?.why).toBe('clients cannot reach node-1');
 });

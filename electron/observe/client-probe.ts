@@ -100,10 +100,14 @@ class ClientPaths implements Part {
         ? []
         : [{ ...target, error: result.error, quote: { node: result.from, text: result.error.message } }],
     );
-    const writer = seen.find(({ target }) => target.writes);
+    const forwards = database.traits.forwardsWrites === true;
+    const writers = seen
+      .filter(({ target }) => target.writes || forwards)
+      .toSorted((a, b) => Number(b.target.writes) - Number(a.target.writes));
+    const writer = writers.find(({ path }) => path.result === null || path.result.error === null) ?? writers[0];
     const result = writer?.path.result ?? null;
     this.#hasWorked ||= result?.error === null;
-    const stopped = failures.find(({ writes }) => writes);
+    const stopped = failures.find(({ node }) => node === writer?.target.node);
     const replicas = database.replicas.map((replica) => {
       const failure = failures.find(({ node }) => node === replica.node);
       return failure === undefined ? replica : { ...replica, refusesClients: sentenceOf(failure) };
@@ -173,10 +177,10 @@ class ClientPaths implements Part {
     return others.length > 0 ? others : able;
   }
 
-  #warningOf({ id, title }: DatabaseView, failure: Failure): Warning {
+  #warningOf({ id, title, traits }: DatabaseView, failure: Failure): Warning {
     const { node, address, writes, error, quote } = failure;
     const isRefusal = error.code === 'source/unreadable';
-    const what = isRefusal && writes ? 'write to' : isRefusal ? 'use' : 'reach';
+    const what = isRefusal && (writes || traits.forwardsWrites === true) ? 'write to' : isRefusal ? 'use' : 'reach';
     return {
       code: isRefusal ? 'client/refused' : 'client/unreachable',
       message: `A client on ${quote.node} cannot ${what} ${title} on ${node} (${address}).`,

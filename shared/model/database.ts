@@ -18,6 +18,8 @@ export interface Traits {
   readonly leaderless?: true;
   /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
   readonly startsWithAllVoters?: true;
+  /** Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can use any one. */
+  readonly forwardsWrites?: true;
   /** The product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */

@@ -8,7 +8,7 @@ import { plural } from '../text/sentences.ts';
 /** What a database needs of its own copies, as long as it has a leader or can elect one. `can-write.ts` adds the rest of the lab. */
 export function databaseNeeds(database: DatabaseView, tally: Tally): readonly Need[] {
   const refusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
-  const outage = database.outage?.why ?? refusal;
+  const outage = database.outage?.why ?? (database.traits.forwardsWrites === true ? undefined : refusal);
   const needs: readonly Need[] = [
     ...(tally.votes ? [voteNeed(database.short, tally)] : []),
     ...(outage === undefined ? [] : [{ cause: 'outage', why: outage, ...impossible } as const]),
@@ -26,10 +26,11 @@ export function voteNeed(short: string, { voting, needed, voters }: Pick<Tally, 
 
 /** Any voter can be elected, also one that clients cannot use. */
 function electionNeeds({ replicas, traits, short }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
+  const anyServes = traits.leaderless === true || traits.forwardsWrites === true;
   const refusing = replicas.flatMap(({ node, refusesClients: why }) =>
-    why === undefined || node === leader || !voting.includes(node) ? [] : [{ node, why }],
+    why === undefined || (node === leader && !anyServes) || !voting.includes(node) ? [] : [{ node, why }],
   );
-  if (traits.leaderless === true && refusing.length > 0) {
+  if (anyServes && refusing.length > 0) {
     const among = voting.filter((node) => !refusing.some((one) => one.node === node));
     return [{ cause: 'outage', why: refusing.map(({ why }) => why).join('; '), among, count: 1 }];
   }
