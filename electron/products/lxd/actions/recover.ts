@@ -3,6 +3,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { placeOf } from '../../../recipes/lab-objects.ts';
 import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
+import { forceParameter } from '../../../recipes/losses.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { admin, apiPort, client, removeMember, waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -10,6 +11,7 @@ import { missingOnlineStatus } from '../health.ts';
 import { byNode, memberOn } from '../members.ts';
 import { answered, databaseOf, quorumIn, undoneBy } from './facts.ts';
 import { startAgain } from './daemon.ts';
+import { compareStep } from './recovery-losses.ts';
 
 /** The documented way to recover if a majority of the voters is lost for good. */
 export function recoverAction(dialect: Dialect): RecipeAction {
@@ -28,8 +30,10 @@ export function recoverAction(dialect: Dialect): RecipeAction {
           type: 'boolean',
           default: true,
         },
+        forceParameter,
       ],
-      loses: 'The lost members, with their instances and any writes that had not reached this node.',
+      loses:
+        'The lost members. Their instances and volumes, and writes that had not reached this node, are only given up with Force.',
     },
     plan: (lab) => recover(dialect, lab),
   });
@@ -41,6 +45,7 @@ function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   const lost = lostNodes(lab, node);
   const containers = lab.settings.containers === true && lost.length > 0;
   return [
+    compareStep(dialect, lab, lost),
     commandsStep('list-database', 'List the database members from local data', [
       [admin(dialect, node, 'cluster', 'list-database')],
     ]),
