@@ -68,6 +68,7 @@ export const parts = [
     files: 'endurance/faults-ovn-pacemaker* endurance/faults-ovn-balancer',
     images: 'pacemaker haproxy',
   },
+  { name: 'advice-lxd', files: 'endurance/advice-lxd endurance/advice-incus', images: 'lxd incus' },
   { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus', images: 'lxd incus' },
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'hunt', files: 'endurance/hunt*' },

@@ -13,6 +13,8 @@
 #   space:PATH              the number of bytes that are free for files on its file system.
 #   file-as:USER:PATH, tail-as:USER:PATH, space-as:USER:PATH
 #                           the same as that user. Root in a node may not read the files of others.
+#   folder:PATH             a line each for its free bytes, its free inodes (empty if they are not counted), and why it cannot be
+#                           written (empty if it can); then the names in it.
 #   ping:DEVICE:ADDRESS     the output of "ping".
 #   sockets:PIDFILE         a line "LOCAL REMOTE STATE", as in /proc/net/tcp, for each TCP socket of the process in that pid file.
 #   addresses:              the IPv4 addresses of the node, and then every change, as messages of rtnetlink(7).
@@ -216,6 +218,7 @@ sub try_to_open {
   return connect_to_unix_socket($id, $path) if $path =~ m{^/};
   return start_connecting($id, $1, $2, $3 // 1) if $path =~ /^peer:tcp:([0-9.]+):([0-9]+)(?: ([0-9]+))?$/;
   return send_free_space($id, $1, $2) if $path =~ /^space(?:-as:(\w+))?:(.*)$/s;
+  return send_folder($id, $1) if $path =~ /^folder:(.*)$/s;
   return send_list_of_sockets($id, $1) if $path =~ /^sockets:(.*)$/s;
   my $handle =
       $path =~ /^tcp:([0-9.]+):([0-9]+)$/ ? connect_to_self($1, $2)
@@ -258,18 +261,36 @@ sub send_list_of_sockets {
 # Perl has no function for statfs(2). Its number is 43 on ARM, which the ELF header of Perl itself calls machine 183, and 137 on x86-64.
 my $statfs;
 
-sub send_free_space {
-  my ($id, $user, $path) = @_;
+# Free bytes, all inodes and free inodes.
+sub file_system_of {
+  my ($path) = @_;
   if (!$statfs) {
-    open(my $program, '<', '/proc/self/exe') or return fail($id, "$!");
+    open(my $program, '<', '/proc/self/exe') or return;
     sysread $program, my $header, 20;
     $statfs = unpack('x18 S', $header) == 183 ? 43 : 137;
   }
   my $facts = "\0" x 120;
-  my $ask = sub { syscall($statfs, "$path", $facts) < 0 ? undef : 1 };
-  return fail($id, "$!") unless defined $user ? as_user($user, $ask) : $ask->();
-  my ($block_size, $available) = unpack 'x8 Q x16 Q', $facts;
-  send_or_exit('D', $id, $block_size * $available);
+  return if syscall($statfs, "$path", $facts) < 0;
+  my ($block_size, $available, @inodes) = unpack 'x8 Q x16 Q3', $facts;
+  return [ $block_size * $available, @inodes ];
+}
+
+sub send_free_space {
+  my ($id, $user, $path) = @_;
+  my $facts = defined $user ? as_user($user, sub { file_system_of($path) }) : file_system_of($path);
+  return fail($id, "$!") unless $facts;
+  send_or_exit('D', $id, $facts->[0]);
+  fail($id, 'end of file');
+}
+
+sub send_folder {
+  my ($id, $path) = @_;
+  my ($bytes, $inodes, $free_inodes) = @{ file_system_of($path) or return fail($id, "$!") };
+  opendir(my $folder, $path) or return fail($id, "$!");
+  # As "use filetest 'access'", a module that nodes do not have: -w asks the kernel instead of looking at the mode.
+  BEGIN { $^H |= 0x400000 }
+  my $refusal = -w $path ? '' : "$!";
+  send_or_exit('D', $id, join "\n", $bytes, $inodes ? $free_inodes : '', $refusal, grep { !/^\.\.?$/ } readdir $folder);
   fail($id, 'end of file');
 }
 

@@ -1,8 +1,21 @@
 import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
+import { breaksOf } from './lxd-breaks.ts';
 
 /** Breaks the daemon, the node or the network of the leader or a follower, with LXD or Incus. */
-export function lxdFaults({ kind, client, admin, daemon, service }: Dialect): void {
+export function lxdFaults(dialect: Dialect): void {
+  const { kind, client, admin, daemon, service } = dialect;
+  const breaks = breaksOf(dialect);
+  /** A follower loses its vote. */
+  const onFollower = (title: string, line: string, warning: string): Fault => ({
+    title,
+    strike: async ({ sh, followers: [node] }) => {
+      await sh(node, line);
+      return [node];
+    },
+    canLose: 0,
+    warning,
+  });
   /** Lets members look like ones with an older version. A daemon reads this when it starts, and then waits for their upgrade. */
   const outdate = ({ sh }: FaultLab, on: string, members: string) =>
     sh(on, `${admin.join(' ')} sql global "UPDATE nodes SET api_extensions = api_extensions - 1 WHERE ${members}"`);
@@ -87,6 +100,30 @@ export function lxdFaults({ kind, client, admin, daemon, service }: Dialect): vo
         return [node];
       },
       canLose: 0,
+    },
+    onFollower('a follower whose disk is full', breaks.fullDisk, 'replica/cannot-write'),
+    {
+      title: 'full disks on all members',
+      strike: async ({ sh, leader, followers }) => {
+        for (const node of [...followers, leader]) await sh(node, breaks.fullDisk);
+        return [];
+      },
+      canLose: 'broken',
+      warning: 'replica/cannot-write',
+      also: ['replica/damaged'],
+    },
+    onFollower('a follower that is no longer trusted', `${breaks.untrusted} && ${breaks.crash}`, 'replica/blocked'),
+    onFollower('a follower with another cluster certificate', breaks.otherClusterCertificate, 'replica/blocked'),
+    onFollower('a follower with another address', breaks.otherAddress, 'replica/unreachable'),
+    onFollower('a follower whose log is damaged', breaks.damaged, 'replica/damaged'),
+    {
+      title: 'a leader whose port for clients is blocked',
+      strike: async ({ sh, leader }) => {
+        await sh(leader, breaks.clientPortBlocked);
+        return [];
+      },
+      canLose: 1,
+      warning: 'client/unreachable',
     },
     ...(['kill', 'pause', 'cut'] as const).map((action): Fault => ({
       title: `the leader after ${action}`,

@@ -2,14 +2,12 @@ import type { LogFile } from '../../recipes/log-file.ts';
 import type { Dialect } from './dialect.ts';
 
 /** `time="2026-12-26T03:10:36Z" level=warning msg="…"`, as LXD 5.0 and Incus 6.0 print it. `dialect.log` is a link to this file. */
-export const logsOf = ({ kind }: Pick<Dialect, 'kind'>): readonly LogFile[] => [
-  {
-    name: kind,
-    path: `/var/log/${kind}-daemon/current`,
-    format: {
-      time: /^time="([\dT:.-]+Z)" /,
-      level: /^level=(\w+)/,
-      levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', fatal: 'error', panic: 'error' },
-    },
+export const logOf = (kind: Dialect['kind']): LogFile => ({
+  name: kind,
+  path: `/var/log/${kind}-daemon/current`,
+  format: {
+    time: /^time="([\dT:.-]+Z)" /,
+    level: /^level=(\w+)/,
+    levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', fatal: 'error', panic: 'error' },
   },
-];
+});

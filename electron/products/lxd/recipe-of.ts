@@ -12,7 +12,7 @@ import { lxdNetworks } from './nodes.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { checkSettings, settingsFrom } from './settings.ts';
 import { apiClient } from './test-client.ts';
-import { logsOf } from './logs.ts';
+import { logOf } from './logs.ts';
 
 /** The recipe for LXD or Incus. They have the same plans with different names. */
 export function recipeOf(dialect: Dialect): Recipe {
@@ -20,7 +20,7 @@ export function recipeOf(dialect: Dialect): Recipe {
     info: infoOf(dialect),
     programs: /^(?:lx[cd]|incus)$/,
     image: dialect.kind,
-    logs: logsOf(dialect),
+    logs: [logOf(dialect.kind)],
     upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
     check: (request) => checkSettings(dialect, request),
     settingsFrom: (text) => settingsFrom(dialect, text),

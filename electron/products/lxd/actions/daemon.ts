@@ -24,6 +24,12 @@ export const startAgain = (dialect: Dialect, node: string): readonly NodeCommand
   on(node, 'sv', '-w', '30', 'up', dialect.service),
 ];
 
+/** A daemon that cannot reach the others ignores SIGTERM. */
+export const killAndStart = ({ service }: Dialect, node: string): readonly NodeCommand[] => [
+  on(node, 'sv', 'kill', service),
+  on(node, 'sv', '-w', '30', 'up', service),
+];
+
 const isServing = (lab: NodeActionRequest): boolean => serving(lab.view).includes(lab.node);
 
 /** Without a quorum, a running daemon serves no requests, but its copy of the database still responds. */
@@ -66,7 +72,7 @@ export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
       info: {
         id: 'start-daemon',
         title: `Start ${title} on NODE`,
-        help: `Starts the daemon again after it was stopped or killed.`,
+        help: `Starts the daemon again after it was stopped or killed, and lets one continue that got SIGSTOP.`,
         group: 'Failures',
         repairs: 'server',
         parameters: [],
@@ -78,7 +84,7 @@ export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
           commandsStep(
             'start',
             `Start the daemon of ${node}`,
-            [[...startAgain(dialect, node), waitReady(dialect, node, 60)]],
+            [[...startAgain(dialect, node), on(node, 'sv', 'cont', dialect.service), waitReady(dialect, node, 60)]],
             { timeout: 100_000 },
           ),
         ];

@@ -1,5 +1,7 @@
 import { needing, type RecipeAction } from '../../../recipes/recipe.ts';
 import type { Dialect } from '../dialect.ts';
+import { addressAction } from './address.ts';
+import { certificateActions } from './certificates.ts';
 import { daemonActions } from './daemon.ts';
 import { networkActions, poolActions } from './resources.ts';
 import { evacuateActions } from './evacuate.ts';
@@ -22,6 +24,8 @@ export const lxdActions = (dialect: Dialect): readonly RecipeAction[] => [
   ]),
   ...daemonActions(dialect),
   recoverAction(dialect),
+  ...certificateActions(dialect),
+  addressAction(dialect),
   ...needing('dqlite', leftoverActions(dialect)),
   upgradeAction(dialect),
   ...needing('dqlite', [

@@ -1,4 +1,5 @@
 import { request } from 'node:http';
+import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
@@ -18,16 +19,20 @@ export interface Question {
  * @throws LabError 'source/silent' if nobody listens, or if the response is not complete in time; 'source/unreadable' with the daemon's own
  * message if it refuses, or if the response has another format
  */
-export async function askDaemon(sockets: NodeSockets, socket: string, question: Question): Promise<unknown> {
-  const { path, body } = question;
-  const timeout = question.timeout * sockets.timeoutFactor;
+export function askDaemon(sockets: NodeSockets, socket: string, question: Question): Promise<unknown> {
+  return askOver(() => sockets.stream(socket), { ...question, timeout: question.timeout * sockets.timeoutFactor });
+}
+
+/** {@link askDaemon} over any connection, which it closes. */
+export async function askOver(createConnection: () => Duplex, question: Question): Promise<unknown> {
+  const { path, body, timeout } = question;
   const answer = await new Promise<string>((resolve, reject) => {
     const sent = request(
       {
         path,
         method: question.method ?? (body === undefined ? 'GET' : 'POST'),
         headers: { host: 'unix', connection: 'close', 'content-type': 'application/json' },
-        createConnection: () => sockets.stream(socket),
+        createConnection,
       },
       (response) => text(response).then(resolve, fail),
     );

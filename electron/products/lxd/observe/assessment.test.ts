@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
+import { evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { assess, type AssessmentFacts } from './assessment.ts';
 import { clusterDefaults } from './cluster-config.ts';
 import type { DaemonFacts, Server } from './database-view.ts';
@@ -51,6 +52,8 @@ function assessed(servers: readonly Server[], more: Partial<AssessmentFacts> = {
     servers,
     rows: rowsOf(three),
     members: null,
+    evidence: evidenceOf(),
+    folder: '/db',
     now: 0,
   };
   const unreachable = new Set<string>();

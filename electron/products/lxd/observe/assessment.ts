@@ -1,9 +1,11 @@
-import type { DatabaseView, Impairment, Outage } from '../../../../shared/model/database.ts';
+import type { DatabaseView, Outage } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { ClusterConfig } from './cluster-config.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { databaseView, nodeAt, leaderServerList, type Server } from './database-view.ts';
+import type { Evidence } from './evidence.ts';
+import type { MemberFault } from './member-faults.ts';
 import { impairmentsOf, withImpairments } from './impairments.ts';
 import type { Lasting, Lasts } from '../../../observe/lasting.ts';
 import { rollingUpgrade, type RollingUpgrade } from './rolling-upgrade.ts';
@@ -23,6 +25,9 @@ export interface AssessmentFacts {
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
+  readonly evidence: Evidence;
+  /** Path of dqlite's folder. */
+  readonly folder: string;
   /** The same object in each call for a lab. */
   readonly lasting: Lasting;
   readonly now: Millis;
@@ -32,7 +37,7 @@ export interface Assessment {
   /** The database as its servers, the leader and the table of members report it. */
   readonly reported: DatabaseView;
   /** Why servers that respond cannot vote, by node. */
-  readonly impairments: ReadonlyMap<string, Impairment>;
+  readonly impairments: ReadonlyMap<string, MemberFault>;
   /** Null if nobody waits for an upgrade. */
   readonly upgrade: RollingUpgrade | null;
   /** The database without the votes that do not count. */
@@ -46,7 +51,7 @@ export function assess(facts: AssessmentFacts): Assessment {
 }
 
 function compare(facts: AssessmentFacts, lasts: Lasts): Assessment {
-  const { lab, config, product, about, servers, rows, members, unreachable } = facts;
+  const { lab, config, product, about, servers, rows, members, unreachable, evidence, folder } = facts;
   const reported = databaseView({ servers, rows, lasts, about });
   const nodeWith = (address: string) => nodeAt(servers, address);
   const upgrade = rollingUpgrade({
@@ -65,6 +70,8 @@ function compare(facts: AssessmentFacts, lasts: Lasts): Assessment {
     members,
     unreachable,
     upgrade,
+    evidence,
+    folder,
     lasts,
   });
   const serves = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);

@@ -30,6 +30,7 @@ export class ClusterQuery<N, T> {
   #isAsking = false;
   #askAgain = false;
   #failed: N | null = null;
+  #error: string | null = null;
   /** The last question got no response. */
   #hasMissed = false;
   #stopTimer: () => void = () => {};
@@ -40,6 +41,11 @@ export class ClusterQuery<N, T> {
   /** The last response; null before the first. */
   get value(): T | null {
     return this.#value;
+  }
+
+  /** The node whose question failed last, and its error; null after a response. */
+  get failure(): { readonly node: N; readonly text: string } | null {
+    return this.#failed === null || this.#error === null ? null : { node: this.#failed, text: this.#error };
   }
 
   get observed(): Observed {
@@ -86,6 +92,7 @@ export class ClusterQuery<N, T> {
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#failed = node;
+      this.#error = error.message;
       next = pace.retry;
       // If a better node was found in the meantime, the first failure means nothing.
       if (!this.#askAgain || this.#hasMissed) this.#end(false);

@@ -95,6 +95,16 @@ export class DaemonSource extends PolledSource {
     return this.#local?.address ?? null;
   }
 
+  /** See {@link LocalFacts}. */
+  get clientAddress(): string | null {
+    return this.#local?.clientAddress ?? null;
+  }
+
+  /** Fingerprints of the members' certificates that it trusts; null while unknown. */
+  get trusts(): readonly string[] | null {
+    return this.answers ? (this.#local?.trusts ?? null) : null;
+  }
+
   /**
    * Servers of the database according to the node: those of its dqlite server, or else of its local copy. Empty if the node is not clustered, null
    * while unknown. The dqlite server of a spare gets no log and does not know itself, but LXD's heartbeats update the local copy.
@@ -240,8 +250,8 @@ export class DaemonSource extends PolledSource {
 
   #report(): void {
     if (this.closed) return;
-    const { answers, databaseAnswers, absent, serves, settled, address, raft, dqlite, metadata } = this;
-    if (this.isNews(answers, databaseAnswers, absent, serves, settled, address, raft, dqlite, metadata))
+    const { answers, databaseAnswers, absent, serves, settled, raft, dqlite, metadata } = this;
+    if (this.isNews(answers, databaseAnswers, absent, serves, settled, this.#local, raft, dqlite, metadata))
       this.options.onChange();
   }
 }

@@ -1,11 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { recorded, recordedAnswer } from '../../../../test/fakes/products/recorded-lxd.ts';
+import { errorOn, evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../../../shared/verdict/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { impairmentsOf, secondsSinceHeartbeat, withImpairments, type ImpairmentFacts } from './impairments.ts';
 import { Lasting } from '../../../observe/lasting.ts';
+import { diskProblem } from './disk.ts';
+import { credibleMembers } from './evidence.ts';
 import { rollingUpgrade } from './rolling-upgrade.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3'];
@@ -27,6 +30,8 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
     offlineThreshold: 20,
     members: null,
     upgrade: null,
+    evidence: evidenceOf(),
+    folder: '/db',
     lasts: () => true,
     nodeAt,
     unreachable: new Set<string>(),
@@ -76,6 +81,110 @@ test('a voter that knows no leader, although there is one, does not count; right
   expect([round(0, { ...rest, replicas: [...replicas] }), round(100, database), round(2100, database)]).toEqual([
     1, 1, 0,
   ]);
+});
+
+describe('a disk', () => {
+  const folder = { names: ['metadata1'], freeBytes: 2 ** 30, freeInodes: 1000, refusal: null };
+  const full = { disk: diskProblem({ ...folder, freeBytes: 2 ** 21 }) };
+  const filling = { disk: diskProblem({ ...folder, names: ['open-7'], freeBytes: 0 }) };
+
+  test.each([
+    [{ freeBytes: 2 ** 23 - 1 }, 'its disk is full (less than 8 MiB free)'],
+    [{ freeInodes: 0 }, 'its disk has no free inodes'],
+    [{ refusal: 'Read-only file system' }, 'its database folder is not writable (Read-only file system)'],
+  ])('with %o costs a vote', (more, why) => {
+    const evidence = evidenceOf({ 3: { disk: diskProblem({ ...folder, ...more }) } });
+    expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0, detail: `node-3 cannot write: ${why}` });
+  });
+
+  test('has no problem with room for a segment, also if it does not count inodes', () => {
+    expect(diskProblem({ ...folder, freeBytes: 2 ** 23, freeInodes: null })).toBeNull();
+  });
+
+  test('ends the quorum on two members, although the API still reads', () => {
+    expect(look({ evidence: evidenceOf({ 2: full, 3: full }) })).toMatchObject({ state: 'lost', answering: 1 });
+  });
+
+  test('leaves the cluster working while all members have segments left', () => {
+    const evidence = evidenceOf({ 1: filling, 2: filling, 3: filling });
+    expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0 });
+    const leader = look({ evidence: evidenceOf({ 1: filling }) });
+    expect([leader.state, leader.impairments.get('node-1')?.message]).toEqual([
+      'quorum',
+      expect.stringContaining('node-1 will soon be unable to write'),
+    ]);
+  });
+});
+
+describe('a cause', () => {
+  const offline = members(online, lost(24), online);
+  const heartbeat = (text: string) => ({ reports: [{ node: 'node-1', about: 'node-2', text }] });
+  const remediesOf = (more: Partial<ImpairmentFacts>, node: string) => look(more).impairments.get(node)?.remedies;
+  const trust = [{ do: 'flow', flow: 'trust-members' }];
+
+  test('is a certificate that the store or any one member lacks, before anything fails', () => {
+    for (const evidence of [
+      evidenceOf({}, { trustStore: ['f1', 'f2'] }),
+      evidenceOf({ 2: { trusts: ['f1', 'f2'] } }),
+    ]) {
+      expect(look({ evidence })).toMatchObject({
+        canLose: 0,
+        detail: 'The cluster does not trust the certificate of node-3',
+      });
+      expect(remediesOf({ evidence }, 'node-3')).toEqual(trust);
+      expect(credibleMembers(evidence, 'node-1')).toEqual(['node-1', 'node-2']);
+    }
+  });
+
+  test('that only stops new connections ends the quorum with the leader', () => {
+    const evidence = evidenceOf({}, { trustStore: [] });
+    expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0 });
+    expect(look({ evidence, database: dqlite(['up', 'up', 'up'], false) }).state).toBe('lost');
+  });
+
+  test('is not the old copy of the store on a member that is starting', () => {
+    expect(look({ evidence: evidenceOf({ 2: { serves: false, trusts: ['f1', 'f2'] } }) }).impairments.size).toBe(0);
+  });
+
+  test('of a refused heartbeat is only the trust store if that lacks a member', () => {
+    const text = 'Heartbeat request failed with status: 403 Forbidden';
+    const evidence = evidenceOf({}, heartbeat(text));
+    expect(remediesOf({ members: offline, evidence: { ...evidence, trustStore: ['f2', 'f3'] } }, 'node-2')).toEqual(
+      trust,
+    );
+    expect(look({ members: offline, evidence }).impairments.get('node-2')).toEqual({
+      cause: 'offline',
+      message: 'LXD calls node-2 Offline: the leader gets no heartbeat from it',
+      fix: 'The cause is not known.',
+      quote: { node: 'node-1', text },
+    });
+  });
+
+  test('is the cluster certificate that fewer members have, also on the leader', () => {
+    const evidence = evidenceOf({ 1: { clusterCertificate: 'other' } });
+    expect([...look({ evidence }).impairments.keys()]).toEqual(['node-1']);
+    expect(remediesOf({ evidence }, 'node-1')).toEqual([{ do: 'flow', flow: 'copy-certificate', node: 'node-1' }]);
+  });
+
+  test('is a missing address, which a restart only brings back if the node was created with it', () => {
+    const gone = (isOwnAddress: boolean) => ({
+      evidence: evidenceOf({ 2: { addressError: 'Cannot assign requested address', isOwnAddress } }),
+    });
+    expect(remediesOf(gone(true), 'node-2')).toEqual([{ do: 'restart', nodes: ['node-2'] }]);
+    expect(remediesOf(gone(false), 'node-2')).toBeUndefined();
+  });
+
+  test('is quoted from the log of a daemon that fails at each start, but not after a single failure', () => {
+    const line = errorOn(3, 'level=error msg="Failed to start the daemon" err="raft_start(): io: load closed segment"');
+    const after = (...errors: (typeof line)[]) =>
+      look({ database: dqlite(['up', 'up', 'silent']), evidence: evidenceOf({ 3: { serves: false, errors } }) });
+    expect(after(line).impairments.size).toBe(0);
+    expect(after(line, line).impairments.get('node-3')).toMatchObject({
+      cause: 'damaged',
+      fix: 'The cause is not known.',
+      quote: { node: 'node-3', text: line.text, log: { file: 'lxd', at: line.at } },
+    });
+  });
 });
 
 describe('an upgrade', () => {

@@ -1,9 +1,13 @@
 import type { DatabaseView, Impairment, Replica } from '../../../../shared/model/database.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { advise, actionRemedy } from '../../../../shared/verdict/remedy.ts';
+import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
+import { explain } from '../../../recipes/causes.ts';
+import { knownCauses, networkAdvice } from './causes.ts';
+import { errorAbout, type Evidence } from './evidence.ts';
+import { faultOf, type MemberFault } from './member-faults.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 
 export interface ImpairmentFacts {
@@ -19,6 +23,9 @@ export interface ImpairmentFacts {
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
   readonly upgrade: RollingUpgrade | null;
+  readonly evidence: Evidence;
+  /** Path of dqlite's folder. */
+  readonly folder: string;
   readonly lasts: Lasts;
   /** Node of the lab that has this address. */
   readonly nodeAt: (address: string) => string | null;
@@ -33,22 +40,27 @@ const late = 3;
 /** Milliseconds in which every voter learns about a new leader. */
 const newLeader = 2000;
 
-/** Why servers that respond cannot vote, by node. Servers that are disconnected or do not respond need no other reason. */
-export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Impairment> {
+/** Why servers cannot vote, by node. One that is disconnected needs no other reason, and one that does not respond only gets its cause. */
+export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
   const { leader } = quorumOf(database);
   const memberOn = (node: string | null) => members?.find(({ address }) => nodeAt(address) === node);
   // If the leader itself is Offline, it has not written any heartbeats yet, and the list is older than its election.
   const isCurrent = memberOn(leader)?.status !== 'Offline';
   const found = database.replicas.flatMap((replica) => {
-    if (!replica.answers || replica.cut === true || replica.kind === 'none') return [];
+    if (replica.cut === true || replica.kind === 'none') return [];
+    const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
+    const fault = evidence === undefined ? null : faultOf({ ...facts, leader }, evidence);
+    const isUpgrade = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;
+    if (fault !== null && !isUpgrade) return [[replica.node, fault] as const];
+    if (!replica.answers && !isUpgrade) return [];
     const member = memberOn(replica.node);
     const other =
-      (isCurrent && member !== undefined ? ofMember(facts, replica.node, member) : null) ??
+      (isCurrent && member !== undefined ? ofMember(facts, replica.node, member, leader) : null) ??
       ofConnection(facts, replica, leader) ??
       ofFollower(facts, replica, leader);
     // The daemon of an older version stops when it finds a newer one, so this is no network problem.
-    const isBehind = other !== null && facts.upgrade?.behind.includes(replica.node) === true;
+    const isBehind = (other !== null || isUpgrade) && facts.upgrade?.behind.includes(replica.node) === true;
     const why = ofUpgrade(facts, replica.node, isBehind) ?? other;
     return why === null ? [] : [[replica.node, why] as const];
   });
@@ -68,10 +80,12 @@ function ofUpgrade({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: bo
 }
 
 function ofMember(
-  { lab, product, offlineThreshold }: ImpairmentFacts,
+  facts: ImpairmentFacts,
   node: string,
   { status, message }: ClusterMember,
+  leader: string | null,
 ): Impairment | null {
+  const { lab, product, offlineThreshold } = facts;
   if (status === 'Blocked')
     return {
       cause: 'blocked',
@@ -82,42 +96,44 @@ function ofMember(
   return {
     cause: 'offline',
     message: `${product} calls ${node} Offline: the leader gets no heartbeat from it`,
-    ...unheardAdvice(lab, node),
+    ...adviceAbout(facts, node, leader),
   };
 }
 
 /** The kernel of the leader's node gets no acknowledgements from this server. */
 function ofConnection(
-  { lab, unreachable }: ImpairmentFacts,
+  facts: ImpairmentFacts,
   { node, address, votes }: Replica,
   leader: string | null,
 ): Impairment | null {
-  if (leader === null || leader === node || votes !== true || address === null || !unreachable.has(address))
+  if (leader === null || leader === node || votes !== true || address === null || !facts.unreachable.has(address))
     return null;
+  const quote = errorAbout(facts.evidence, node, leader);
   return {
     cause: 'unreachable',
     message: `${node} does not respond to the leader, ${leader}`,
-    ...unheardAdvice(lab, node),
+    ...networkAdvice(node),
+    ...(quote === null ? {} : { quote }),
   };
 }
 
 /** A voter that knows no leader, although there is one, has no connection to it. */
 function ofFollower(
-  { lab, lasts }: ImpairmentFacts,
+  facts: ImpairmentFacts,
   { node, votes, leads, leader: follows }: Replica,
   leader: string | null,
 ): Impairment | null {
   if (leader === null || votes !== true || leads !== false || follows !== null) return null;
-  if (!lasts(`${node} knows no leader`, newLeader)) return null;
+  if (!facts.lasts(`${node} knows no leader`, newLeader)) return null;
   return {
     cause: 'unreachable',
     message: `${node} receives nothing from the leader, ${leader}`,
-    ...unheardAdvice(lab, node),
+    ...adviceAbout(facts, node, leader),
   };
 }
 
-const unheardAdvice = (lab: string, node: string) =>
-  advise(lab, `Check the network of ${node}. If it works`, { do: 'restart', nodes: [node] });
+const adviceAbout = ({ lab, evidence }: ImpairmentFacts, node: string, leader: string | null): Advice =>
+  explain(errorAbout(evidence, node, leader), knownCauses({ lab, evidence, leader }, node));
 
 /** Seconds in LXD's message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000 UTC)`; null for any other message. */
 export function secondsSinceHeartbeat(message: string): number | null {
@@ -126,22 +142,34 @@ export function secondsSinceHeartbeat(message: string): number | null {
 }
 
 /**
- * The database without the votes that do not count.
+ * The database without the votes that do not count. A leader that works until its next connection or file keeps its vote: it leads until then.
  * @param serves whether the product's API responds on some node. Without a majority it would not, so a majority of the votes is kept, including
- * the leader's.
+ * the leader's, except those that are known to take no part in commits.
  */
 export function withImpairments(
   database: DatabaseView,
-  impairments: ReadonlyMap<string, Impairment>,
+  faults: ReadonlyMap<string, MemberFault>,
   serves: boolean,
 ): DatabaseView {
-  const { answering, needed, voting, leader, state } = quorumOf(database);
-  const voters = voting.filter((node) => impairments.has(node));
-  const leaderLast = [...voters.filter((node) => node !== leader), ...voters.filter((node) => node === leader)];
-  const kept = new Set(serves && state === 'quorum' ? leaderLast.slice(answering - needed) : []);
-  const replicas = database.replicas.map((replica) => {
-    const impaired = impairments.get(replica.node);
-    return impaired === undefined || kept.has(replica.node) ? replica : { ...replica, impaired };
+  const impair = (
+    counts: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
+  ): DatabaseView => ({
+    ...database,
+    replicas: database.replicas.map((replica) => {
+      const fault = faults.get(replica.node);
+      if (fault === undefined) return replica;
+      const { effect, ...impaired } = fault;
+      return counts(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
+    }),
   });
-  return { ...database, replicas };
+  const { answering, needed, voting, leader, state } = quorumOf(impair((_node, _cause, effect) => effect === 'now'));
+  if (!serves || (state !== 'quorum' && state !== 'no-leader')) return impair(() => true);
+  const voters = voting.filter((node) => faults.has(node));
+  const leaderLast = [...voters.filter((node) => node !== leader), ...voters.filter((node) => node === leader)];
+  const kept = new Set(leaderLast.slice(answering - needed));
+  return impair((node, cause, effect) => {
+    // An election needs new connections, but no new file.
+    if (leader === null && cause !== 'cannot-write') return true;
+    return !kept.has(node) && !(node === leader && effect === 'later');
+  });
 }

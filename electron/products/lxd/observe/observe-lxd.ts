@@ -1,7 +1,10 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntitiesView, Observed } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { detachedAddresses } from '../../../nodes/addresses.ts';
+import { probeClients, type Probed } from '../../../observe/client-probe.ts';
+import { explain } from '../../../recipes/causes.ts';
 import { Leaderless } from '../../../observe/leaderless.ts';
 import { Lasting, type Lasts } from '../../../observe/lasting.ts';
 import type { NodeSources } from '../../../observe/node-sources.ts';
@@ -10,6 +13,10 @@ import type { Observations } from '../../../observe/observer.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
 import { askDaemon } from './ask-daemon.ts';
 import { assess, type Assessment } from './assessment.ts';
+import { knownCauses } from './causes.ts';
+import { clientUrl, tryWrite } from './client-request.ts';
+import { credibleMembers, type Evidence } from './evidence.ts';
+import { EvidenceSource } from './member-evidence.ts';
 import { clusterConfig } from './cluster-config.ts';
 import { ClusterSource } from './cluster-source.ts';
 import { memberView } from './cluster-members.ts';
@@ -32,6 +39,10 @@ export function watchLxd(lab: ObservedLab, sources: LxdSources): Watch {
 class LxdWatch implements Watch {
   readonly #daemons: NodeSources<DaemonSource>;
   readonly #cluster: ClusterSource;
+  readonly #evidence: EvidenceSource;
+  readonly #probe: (database: DatabaseView) => Probed;
+  /** The members whose certificates work, so that they can be clients and serve them. */
+  #credible: readonly string[] = [];
   readonly #unreachable: UnreachablePeers;
   readonly #stuck: StuckMembers<DaemonSource>;
   /** For problems that count at once if they are there at the first look. */
@@ -50,7 +61,7 @@ class LxdWatch implements Watch {
         sources,
         now,
         members: () => this.#answeringMembers().filter(({ serves }) => serves),
-        steadyMembers: () => this.#answeringMembers().filter(({ dqlite }) => dqlite?.steady === true),
+        steadyMembers: () => this.#answeringMembers().filter((daemon) => this.#hasDatabase(daemon)),
         onChange,
       }),
     );
@@ -73,6 +84,19 @@ class LxdWatch implements Watch {
           onEvent: (action) => this.#cluster.event(action),
         }),
     );
+    this.#evidence = lab.add(new EvidenceSource(lab, sources, this.#daemons));
+    this.#probe = probeClients(lab, {
+      addressOf: ({ node, address }) => {
+        const daemon = this.#daemons.of(node);
+        return daemon?.serves === true && address !== null ? clientUrl(daemon.clientAddress, address) : null;
+      },
+      attempt: (attempt) => tryWrite(attempt, sources),
+      explain: ({ node, quote }) => {
+        const evidence = this.#evidenceOf(this.#servers());
+        return explain(quote, knownCauses({ lab: lab.request.name, evidence, leader: null }, node));
+      },
+      canRunOn: (node) => this.#credible.includes(node),
+    });
   }
 
   get settled(): boolean {
@@ -93,13 +117,15 @@ class LxdWatch implements Watch {
   }
 
   react(): void {
-    const { leader } = quorumOf(this.#assess(this.#servers()).reported);
+    const { reported, impairments } = this.#assess(this.#servers());
+    const { leader } = quorumOf(reported);
+    this.#evidence.setTroubled(impairments.size > 0 || this.#lasting.votes.waiting || this.#hasSymptoms(reported));
     this.#leaderless.see(leader !== null, this.lab.now());
     this.#unreachable.watch(leader === null ? null : (this.#daemons.of(leader)?.sockets ?? null));
     const followers = this.#answeringMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
     this.#stuck.follow(leader !== null && this.#hanging().length > 0 ? followers : []);
     const members = this.#answeringMembers().map(
-      ({ node, dqlite, serves }) => `${node}${serves ? '' : '-'}${dqlite?.steady === true ? '' : '?'}`,
+      (daemon) => `${daemon.node}${daemon.serves ? '' : '-'}${this.#hasDatabase(daemon) ? '' : '?'}`,
     );
     const askedFor = [leader ?? '', ...members].join(' ');
     if (askedFor !== this.#askedFor) {
@@ -112,6 +138,9 @@ class LxdWatch implements Watch {
   current(lasts: Lasts): Observations {
     const servers = this.#servers();
     const { reported, impairments, upgrade, database } = this.#assess(servers);
+    const evidence = this.#evidenceOf(servers);
+    this.#credible = credibleMembers(evidence, quorumOf(reported).leader);
+    const probed = this.#probe(database);
     const { members, contents } = this.#cluster;
     const rows = contents.value?.rows ?? null;
     const nodeWith = (address: string) => nodeAt(servers, address);
@@ -140,29 +169,38 @@ class LxdWatch implements Watch {
               nodeWith,
             ),
           };
+    const { failure } = members;
+    const stuck = this.#stuck.nodes.map((one) => ({ node: one.node, text: this.#stuck.errorOf(one) ?? '' }));
+    const warnings = lxdWarnings(
+      {
+        lab: this.lab.request.name,
+        sources: this.sources,
+        database: reported,
+        impairments,
+        upgrade,
+        leftovers: this.#leftovers(raft),
+        rows: this.#rows(),
+        members: members.observed.answers ? (members.value ?? []) : null,
+        nodeAt: nodeWith,
+        stuck: { errors: stuck, hanging: this.#hanging() },
+        apiError: failure === null ? null : { node: failure.node.node, text: failure.text },
+        evidence,
+        running: forms ? running : [],
+      },
+      lasts,
+    );
+    const isSilent = (node: string | undefined) =>
+      warnings.some(
+        (one) => one.code === 'database/api-silent' || (one.code === 'node/api-silent' && one.node === node),
+      );
     return {
       ...(rows === null ? {} : { config: clusterConfig(rows.config) }),
-      databases: [database],
+      databases: [probed.database],
       members: (members.value ?? []).map((member) => memberView(member, about)),
       entities,
       services: new Map(running.map((node) => [node, [this.sources.service]])),
       answers,
-      warnings: lxdWarnings(
-        {
-          lab: this.lab.request.name,
-          sources: this.sources,
-          database: reported,
-          impairments,
-          upgrade,
-          leftovers: this.#leftovers(raft),
-          rows: this.#rows(),
-          members: members.observed.answers ? (members.value ?? []) : null,
-          nodeAt: nodeWith,
-          stuck: { nodes: this.#stuck.nodes.map(({ node }) => node), hanging: this.#hanging() },
-          running: forms ? running : [],
-        },
-        lasts,
-      ),
+      warnings: [...warnings, ...probed.warnings.filter(({ node }) => !isSilent(node))],
     };
   }
 
@@ -178,6 +216,11 @@ class LxdWatch implements Watch {
       return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (leads(daemon) ? 0 : 1) }];
     });
     return all.toSorted((a, b) => a.rank - b.rank).map(({ daemon }) => daemon);
+  }
+
+  /** A query to a daemon that has not opened the global database yet makes it log a stack trace, which buries the lines that explain why. */
+  #hasDatabase({ node, dqlite, serves }: DaemonSource): boolean {
+    return dqlite?.steady === true && (serves || this.#evidence.waitsForUpgrade(node));
   }
 
   /** Nodes that keep their connections open without responding. */
@@ -221,6 +264,28 @@ class LxdWatch implements Watch {
     return observed.answers ? (value?.rows.nodes ?? null) : null;
   }
 
+  #evidenceOf(servers: readonly Server[]): Evidence {
+    const { value, observed } = this.#cluster.contents;
+    return this.#evidence.current(observed.answers ? (value?.rows ?? null) : null, (address) =>
+      nodeAt(servers, address),
+    );
+  }
+
+  /** Whether something that runs does not work, so that the logs may explain it. A node that is switched off needs no explanation. */
+  #hasSymptoms(reported: DatabaseView): boolean {
+    const { state, asking } = quorumOf(reported);
+    const isDown = (node: string) => {
+      const daemon = this.#daemons.of(node);
+      return daemon !== undefined && !daemon.asking && !(daemon.serves && daemon.databaseAnswers);
+    };
+    return (
+      (state === 'lost' && !asking) ||
+      this.#cluster.members.failure !== null ||
+      (this.#cluster.contents.value?.rows.warnings ?? []).some((row) => row['subject'] === null) ||
+      this.lab.nodes.running.some(isDown)
+    );
+  }
+
   #leftovers(raft: readonly RaftNode[] | null): readonly RaftNode[] {
     const rows = this.#rows();
     const isComplete = raft !== null && rows !== null;
@@ -244,6 +309,8 @@ class LxdWatch implements Watch {
       rows: this.#rows(),
       members: members.observed.answers ? members.value : null,
       unreachable: this.#unreachable.peers,
+      evidence: this.#evidenceOf(servers),
+      folder: this.sources.globalDatabase,
       lasting: this.#lasting.votes,
       now: this.lab.now(),
     });

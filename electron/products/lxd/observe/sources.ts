@@ -1,4 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { LogFile } from '../../../recipes/log-file.ts';
+import { logOf } from '../logs.ts';
 
 /** Paths and names in a node. They are everything in which LXD and Incus differ here, and are the same on all nodes of a lab. */
 export interface LxdSources {
@@ -20,6 +22,9 @@ export interface LxdSources {
   /** Paths of the certificate and the key that this server uses for connections to other members. */
   readonly certificate: string;
   readonly key: string;
+  /** Path of the certificate that all members show to their clients and to each other. */
+  readonly clusterCertificate: string;
+  readonly log: LogFile;
 }
 
 /** LXD 5.0 of Debian 12. */
@@ -29,6 +34,7 @@ export const lxdSources: LxdSources = {
   service: 'lxd',
   admin: 'lxd',
   client: 'lxc',
+  log: logOf('lxd'),
   ...pathsIn('/var/lib/lxd'),
 };
 
@@ -39,6 +45,7 @@ export const incusSources: LxdSources = {
   service: 'incus',
   admin: 'incus admin',
   client: 'incus',
+  log: logOf('incus'),
   ...pathsIn('/var/lib/incus'),
 };
 
@@ -49,5 +56,6 @@ function pathsIn(folder: string) {
     globalDatabase: `${folder}/database/global`,
     certificate: `${folder}/server.crt`,
     key: `${folder}/server.key`,
+    clusterCertificate: `${folder}/cluster.crt`,
   };
 }

@@ -23,6 +23,11 @@ export class StuckMembers<N> {
     return [...this.#queries].filter(([, { settled, observed }]) => settled && !observed.answers).map(([node]) => node);
   }
 
+  /** What the last request to this member ended with. */
+  errorOf(node: N): string | null {
+    return this.#queries.get(node)?.failure?.text ?? null;
+  }
+
   get isAsking(): boolean {
     return [...this.#queries.values()].some(({ settled }) => !settled);
   }

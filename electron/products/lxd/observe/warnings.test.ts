@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { lxdSources } from './sources.ts';
@@ -17,6 +18,8 @@ const facts = (more: Partial<WarningFacts>): WarningFacts => ({
   impairments: new Map(),
   upgrade: null,
   leftovers: [],
+  apiError: null,
+  evidence: evidenceOf(),
   rows,
   members,
   nodeAt: (address) => {

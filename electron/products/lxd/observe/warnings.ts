@@ -1,11 +1,15 @@
 import type { DatabaseView, Impairment } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Quote } from '../../../../shared/model/quote.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
-import { advise, actionRemedy } from '../../../../shared/verdict/remedy.ts';
+import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
 import { disagreement, impairments, joinAdvice, remedies } from '../../../observe/quorum-remedies.ts';
+import { explain } from '../../../recipes/causes.ts';
+import { knownCauses } from './causes.ts';
+import { logged, type Evidence } from './evidence.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { domainWarning } from './failure-domains.ts';
 import { withImpairments } from './impairments.ts';
@@ -40,8 +44,11 @@ export interface WarningFacts {
   readonly nodeAt: (address: string) => string | null;
   /** Nodes whose daemon responds. */
   readonly running: readonly string[];
-  /** Members whose requests get no response while other nodes hang. */
-  readonly stuck?: { readonly nodes: readonly string[]; readonly hanging: readonly string[] };
+  /** The errors of members whose requests get no response while other nodes hang. */
+  readonly stuck?: { readonly errors: readonly Quote[]; readonly hanging: readonly string[] };
+  /** What the last request for the list of members ended with, if it failed. */
+  readonly apiError: Quote | null;
+  readonly evidence: Evidence;
 }
 
 /** The warnings of a lab. */
@@ -57,21 +64,46 @@ export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning
     ...nonMembers(facts, lasts),
     ...leftoverWarnings(facts),
     ...pending(facts, lasts),
+    ...clockWarnings(facts),
   ];
 }
 
 /** dqlite elects a leader within seconds, but LXD may keep its connection to one that vanished (30 to 40 s were measured). */
-function silentApi({ database, members, sources, upgrade }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function silentApi(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const { database, members, sources, upgrade } = facts;
   const { leader } = quorumOf(database);
   if (leader === null || members !== null || upgrade !== null || !lasts('silent', delays.silent)) return [];
   return [
     {
       code: 'database/api-silent',
       message: `${sources.product}'s API does not respond, although ${leader} leads the database.`,
-      fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
+      ...silenceAdvice(facts, leader),
       database: database.id,
     },
   ];
+}
+
+function silenceAdvice({ lab, database, evidence, apiError }: WarningFacts, leader: string): Advice {
+  const quote = logged(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
+  const hasVanished = database.replicas.some(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true));
+  if (!hasVanished) return explain(quote, knownCauses({ lab, evidence, leader }, quote?.node ?? leader));
+  return {
+    fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
+    ...(quote === null ? {} : { quote }),
+  };
+}
+
+/** A member compares its clock with the time in each heartbeat, and allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0). */
+function clockWarnings({ evidence, sources }: WarningFacts): readonly Warning[] {
+  return evidence.reports
+    .filter(({ node, about }) => about === null && evidence.members.some((member) => member.node === node))
+    .map(({ node, text }) => ({
+      code: 'member/clock',
+      message: `The clock of ${node} differs from the leader's. ${sources.product} can then call working members Offline.`,
+      fix: 'Set the clock that is wrong. The next heartbeat ends this warning.',
+      quote: logged(evidence, (line) => line.includes('Time skew detected'), node) ?? { node, text },
+      node,
+    }));
 }
 
 function nonMembers(
@@ -138,11 +170,12 @@ function pending({ rows, sources }: WarningFacts, lasts: Lasts): readonly Warnin
 /** If no member responds, there is one warning for all. */
 function stuckWarnings({ stuck, members, sources }: WarningFacts): readonly Warning[] {
   if (stuck === undefined || members === null) return [];
-  return stuck.nodes.map((node) => ({
+  return stuck.errors.map((quote) => ({
     code: 'node/api-silent',
-    message: `${sources.product}'s API hangs on ${node}, although the database has a leader.`,
+    message: `${sources.product}'s API hangs on ${quote.node}, although the database has a leader.`,
     fix: `It may still wait for ${listed(stuck.hanging)}. Use another member, or resume or kill ${listed(stuck.hanging)}.`,
-    node,
+    node: quote.node,
+    quote,
   }));
 }
 
@@ -164,11 +197,12 @@ function removedWarnings({ lab, sources, database }: WarningFacts): readonly War
   }));
 }
 
-function quorumWarning({ lab, database, sources }: WarningFacts): readonly Warning[] {
+function quorumWarning({ lab, database, sources, impairments: faults, evidence }: WarningFacts): readonly Warning[] {
   const quorum = quorumOf(database);
   if (quorum.state !== 'lost') return [];
   const verb = quorum.answering === 1 ? 'responds' : 'respond';
-  const fix = remedies(database, quorum);
+  const fix = waysBack(database, quorum, faults);
+  const quote = logged(evidence, (text) => /leader|transaction|global database/i.test(text), ...quorum.voting);
   const survivor = survivorOf(database, quorum);
   const recover =
     survivor === null ? null : advise(lab, 'If they are lost for good', actionRemedy('recover-quorum', survivor));
@@ -180,13 +214,26 @@ function quorumWarning({ lab, database, sources }: WarningFacts): readonly Warni
       fix: [fix, recover === null ? '' : `${recover.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`]
         .filter((part) => part !== '')
         .join('. '),
+      ...(quote === null ? {} : { quote }),
       database: database.id,
     },
   ];
 }
 
+/** How to bring back the missing voters. Restarting a node is not among them: it only helps with causes that have their own warning. */
+function waysBack(database: DatabaseView, quorum: Quorum, faults: WarningFacts['impairments']): string {
+  return database.replicas
+    .filter(({ node }) => quorum.members.includes(node) && !quorum.voting.includes(node))
+    .map(({ node, kind, answers }) => {
+      if (faults.has(node)) return `See the warning about ${node}`;
+      if (kind === 'unknown' && !answers) return `Start the daemon of ${node}`;
+      return remedies(database, { ...quorum, members: [node] });
+    })
+    .join(' · ');
+}
+
 /**
- * The voter to recover with: the one that knows the newest term, because the length of the logs is unknown. Null while a missing voter still
+ * The voter to recover with: the one that knows the newest term. The action itself compares the copies. Null while a missing voter still
  * responds, since it may have newer writes.
  */
 function survivorOf({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {

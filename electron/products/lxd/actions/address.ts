@@ -1,0 +1,42 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
+import { waitReady } from '../commands.ts';
+import type { Dialect } from '../dialect.ts';
+import { killAndStart } from './daemon.ts';
+import { databaseOf } from './facts.ts';
+
+/** `config set` refuses to change `cluster.https_address` of a member, so people edit the local database, which is only half of a change. */
+export function addressAction(dialect: Dialect): RecipeAction {
+  return nodeAction({
+    info: {
+      id: 'restore-address',
+      title: 'Restore the cluster address of NODE',
+      help: 'Sets cluster.https_address in its local database to the address by which the other members know it, and starts the daemon again.',
+      group: 'Recovery',
+      parameters: [],
+    },
+    plan: ({ node, view }) => {
+      const servers = databaseOf(view)?.replicas.flatMap((one) =>
+        one.node === node || !one.answers ? [] : one.servers,
+      );
+      const address = servers?.find((one) => one.node === node)?.address;
+      if (address === undefined)
+        throw new LabError('input/invalid', `No other member that responds knows ${node}.`, { field: 'node' });
+      const update = `UPDATE config SET value = '${address.replaceAll("'", "''")}' WHERE key = 'cluster.https_address'`;
+      return [
+        commandsStep('set', `Set the address to ${address}`, [
+          [on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, update)],
+        ]),
+        commandsStep(
+          'start',
+          `Start the daemon of ${node} again`,
+          [[...killAndStart(dialect, node), waitReady(dialect, node, 90)]],
+          {
+            timeout: 100_000,
+          },
+        ),
+      ];
+    },
+  });
+}

@@ -1,0 +1,4 @@
+import { incusDialect } from '../../electron/products/lxd/dialect.ts';
+import { lxdAdvice } from './lxd-advice.ts';
+
+lxdAdvice(incusDialect);

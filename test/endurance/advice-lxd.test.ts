@@ -1,0 +1,4 @@
+import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
+import { lxdAdvice } from './lxd-advice.ts';
+
+lxdAdvice(lxdDialect);

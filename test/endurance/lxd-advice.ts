@@ -1,0 +1,123 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import { actOnNode } from '../../electron/engines/node-actions.ts';
+import type { Dialect } from '../../electron/products/lxd/dialect.ts';
+import type { LabView, Warning } from '../../shared/model/lab.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
+import { LxdActionLab, quorumIn } from '../engine/lxd-action-lab.ts';
+import { breaksOf } from './lxd-breaks.ts';
+
+/** Breaks one lab in one way after the other, and does what its warning says. The lab must then be healthy again. */
+export function lxdAdvice(dialect: Dialect): void {
+  const { kind, client, daemon } = dialect;
+  const breaks = breaksOf(dialect);
+  const lab = new LxdActionLab(dialect);
+  let writes = 0;
+
+  const sh = async (node: string, line: string) => expect(await lab.ask(node, 'sh', '-c', line)).not.toMatch(/^exit/);
+  const act = (node: string, action: 'restart' | 'start') => actOnNode(lab.open, lab.name, node, action);
+  const write = (node: string, name = `advice-${writes++}`) =>
+    lab.settles(
+      node,
+      ['timeout', '20', client, 'profile', 'create', name],
+      (output) => !/^exit(?!.*exists)/s.test(output),
+    );
+  const shown = (view: LabView) => `${verdictOf(view, view.at).text}: ${JSON.stringify(view.warnings)}`;
+  const follower = async () => {
+    const leader = await lab.leader();
+    return leader === 'node-3' ? 'node-2' : 'node-3';
+  };
+
+  async function warning(message: string, isQuoted = false): Promise<Warning> {
+    let found: Warning | undefined;
+    await lab.seen((view) => {
+      found = view.warnings.find((one) => one.message.includes(message) && (!isQuoted || one.quote !== undefined));
+      return found === undefined ? shown(view) : null;
+    });
+    return found ?? expect.fail('no warning');
+  }
+
+  async function follow({ remedies = [] }: Warning): Promise<void> {
+    const [remedy] = remedies;
+    if (remedy?.do === 'flow') await lab.do(remedy.flow, remedy.node, remedy.settings);
+    else if (remedy?.do === 'restart') for (const node of remedy.nodes) await act(node, 'restart');
+    else expect.fail(`cannot follow ${JSON.stringify(remedy)}`);
+  }
+
+  async function isHealthy(): Promise<void> {
+    await lab.seen((view) => {
+      const { healthy, margin } = verdictOf(view, view.at);
+      return healthy && margin === 1 && view.databases[0]?.clientCheck?.works === true ? null : shown(view);
+    });
+    for (const node of await lab.open.nodes()) await write(node);
+  }
+
+  describe(`the advice for ${kind}`, { timeout: 400_000 }, () => {
+    beforeAll(async () => {
+      await lab.open.done(lab.open.runs.deploy({ recipe: kind, name: lab.name, settings: { instances: true } }));
+      await isHealthy();
+    }, 300_000);
+
+    test('trusts the members again while their connections still work', async () => {
+      await sh('node-1', breaks.allUntrusted);
+      const found = await warning('does not trust the certificates of node-1, node-2 and node-3', true);
+      expect(found.quote?.text).toMatch(/Invalid client certificate|403 Forbidden/);
+      expect(JSON.stringify((await lab.view()).warnings)).not.toContain('quorate restart');
+      await follow(found);
+      await isHealthy();
+    });
+
+    test('trusts the members again after restarts have ended the cluster', async () => {
+      await sh('node-1', breaks.allUntrusted);
+      for (const node of await lab.open.nodes()) await sh(node, breaks.crash);
+      await follow(await warning('does not trust'));
+      await isHealthy();
+    });
+
+    test.each([
+      ['a new server certificate', breaks.otherServerCertificate, 'does not trust the certificate of'],
+      ['an expired server certificate', breaks.expiredServerCertificate, 'is only valid from'],
+      ['another cluster certificate', breaks.otherClusterCertificate, 'has another cluster certificate'],
+      ['another address', breaks.otherAddress, 'does not have its cluster address'],
+      ['an edited address setting', breaks.otherAddressSetting, 'has the setting cluster.https_address'],
+    ])('repairs a member with %s', async (_what, line, message) => {
+      await sh(await follower(), line);
+      await follow(await warning(message));
+      await isHealthy();
+    });
+
+    test('lets a daemon continue that got SIGSTOP', async () => {
+      const node = await follower();
+      await sh(node, `pkill -STOP -x ${daemon}`);
+      await lab.seen((view) => (quorumIn(view).answering === 2 ? null : shown(view)));
+      await lab.do('start-daemon', node);
+      await isHealthy();
+    });
+
+    test.each([
+      [
+        'a blocked cluster port',
+        breaks.clusterPortBlocked,
+        'does not respond to the leader',
+        'firewall',
+        breaks.openPorts,
+      ],
+      ['a blocked port for clients', breaks.clientPortBlocked, 'cannot reach', 'firewall', breaks.openPorts],
+      ['a read-only folder', breaks.readOnly, 'Read-only file system', 'Allow writes', breaks.writable],
+      ['a full disk', breaks.fullDisk, 'cannot write: its disk is full', 'Free at least', breaks.freeDisk],
+    ])('says what to do about %s', async (_what, line, message, fix, repair) => {
+      const node = await follower();
+      await sh(node, line);
+      const found = await warning(message);
+      expect([found.node, found.remedies, found.fix]).toEqual([node, undefined, expect.stringContaining(fix)]);
+      await sh(node, repair);
+      await isHealthy();
+    });
+
+    test('says what to do about a disk without inodes', async () => {
+      await sh('node-1', breaks.noInodes);
+      expect((await warning('no free inodes')).fix).toContain('Delete files');
+      await sh('node-1', breaks.freeInodes);
+      await isHealthy();
+    });
+  });
+}
