@@ -87,7 +87,7 @@ function isIntended(
 ): boolean {
   const isForming = runId !== null || !forms;
   if (code === 'node/not-a-member') return isForming || wereMembers?.has(node) === true;
-  if (code === 'database/even-voters') return isForming && outside.size > 0;
+  if (code === 'database/even-voters') return runId !== null || (isForming && outside.size > 0);
   return unfinished === true && isForming;
 }
 

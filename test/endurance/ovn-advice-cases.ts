@@ -121,11 +121,12 @@ export const daemonCases = ({ run, services }: RaftLayout): readonly AdviceCase[
   },
   {
     title: 'a chassis does not confirm a change',
-    strike: onFollower(
-      'ovn-appctl -t ovn-controller debug/delay-nb-cfg-report 600 && ! ovn-nbctl --timeout=3 --wait=hv sync',
-    ),
+    strike: async (lab) => {
+      await setting('ovn-bridge-remote=unix:/nowhere')(lab);
+      await lab.sh(lab.leader, 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync');
+    },
     code: chassis,
     says: /^Changes do not reach the chassis/,
-    mend: onFollower(`sv -w 10 restart ${services.controller}`),
+    mend: onFollower('ovs-vsctl remove open . external_ids ovn-bridge-remote'),
   },
 ];

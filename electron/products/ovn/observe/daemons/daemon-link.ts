@@ -27,9 +27,10 @@ const limit = 3000;
 export class DaemonLink {
   /** The words of its command line. Empty until it was found. */
   words: readonly string[] = [];
-  /** It has responded, or somebody has stopped its service. Otherwise its first start may be still to come. */
+  /** It has responded, or somebody had stopped its service before the first look. Otherwise its first start may be still to come. */
   hasRun = false;
   #session: JsonRpcSession | null = null;
+  #hasSeenService = false;
   #closed = false;
 
   /** @param onEnd called when a process that was connected ends */
@@ -106,8 +107,10 @@ export class DaemonLink {
     if (service === undefined) return 'stopped';
     // Byte 17 is the state that runit wants, `u` or `d`.
     const wanted = (await this.#read(`/etc/service/${service}/supervise/status`)).charAt(17);
-    if (wanted === 'd' && !this.hasRun)
-      this.hasRun = (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#limit)) === null;
+    // Later, a missing file `down` can also mean that the first start has just begun.
+    if (wanted === 'd' && !this.#hasSeenService)
+      this.hasRun ||= (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#limit)) === null;
+    this.#hasSeenService = true;
     return wanted === 'u' ? 'failing' : 'stopped';
   }
 

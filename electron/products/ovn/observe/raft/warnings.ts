@@ -33,7 +33,7 @@ export function databaseWarnings(facts: DatabaseFacts, lasts: Lasts): readonly W
   return [
     ...noQuorum(database, quorum),
     // Without the leftover the number may be odd.
-    ...(left.length > 0 ? left : evenVoters(database, quorum, lasts)),
+    ...(left.length > 0 ? left : evenVoters(database, quorum)),
     ...impairments(database),
     ...disagreement(database, lasts),
     ...kicked(facts, quorum, lasts),
@@ -125,16 +125,8 @@ function noQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {
   ];
 }
 
-function evenVoters(
-  { id, short, replicas }: DatabaseView,
-  { state, voters, members }: Quorum,
-  lasts: Lasts,
-): readonly Warning[] {
+function evenVoters({ id, short }: DatabaseView, { state, voters }: Quorum): readonly Warning[] {
   if (state === 'unknown' || voters === 0 || voters % 2 === 1) return [];
-  const isJoining = replicas.some(
-    ({ node, answers, serverId }) => answers && serverId !== null && !members.includes(node),
-  );
-  if (isJoining && !lasts(`${id} even`, delays.unlisted)) return [];
   return [
     {
       code: 'database/even-voters',
