@@ -47,8 +47,7 @@ function electionNeeds({ replicas, traits, short }: DatabaseView, { voting, lead
 
 function promotionNeeds(database: DatabaseView, { leader }: Tally): readonly Need[] {
   if (leader === null) return [];
-  const { promotedBy, short, commitsNeed: among } = database;
-  const { needsFollowers = among && { count: among.length, among } } = database;
+  const { promotedBy, short, needsFollowers } = database;
   const words = copyWords(database);
   const when = [leader];
   const confirming = (count: number): Need => ({
