@@ -157,6 +157,7 @@ it('a primary that hangs comes back with a restart of its node', async () => {
   await lab.sh('node-1', asPostgres('pkill -STOP -x postgres'));
   const { fix = '' } = await lab.warning('database/no-active', /does not respond/);
   await lab.follow({ fix: fix.split('Or replace it')[0] ?? '' });
+  await lab.healthy();
   await replicates();
 });
 

@@ -51,8 +51,9 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
     addressOf: (node) => nodes.addressesOf(node)[0] ?? null,
   };
 
-  const databaseOf = (servers: readonly ServerFacts[]): DatabaseView => {
-    const facts = stalls.round(lab.now(), (lasts) => withStalls(servers, book, lasts));
+  const factsNow = () => stalls.round(lab.now(), (lasts) => withStalls(serversOf(sources), book, lasts));
+
+  const databaseOf = (facts: readonly ServerFacts[]): DatabaseView => {
     const { since } = leaderless;
     return {
       ...subject,
@@ -73,12 +74,12 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
 
   return {
     react: () => {
-      const { state } = quorumOf(databaseOf(serversOf(sources)));
+      const { state } = quorumOf(databaseOf(factsNow()));
       // If nobody responds, it is unknown whether there is a primary.
       if (state !== 'unknown') leaderless.see(state !== 'no-leader', lab.now());
     },
     current: (lasts) => {
-      const servers = serversOf(sources);
+      const servers = factsNow();
       const database = databaseOf(servers);
       const probed = asClients?.(database, servers, lasts) ?? { database, warnings: [] };
       return {
