@@ -4,6 +4,9 @@ import { everywhere, expiredBy, microovn, microovnPki, onLeader, replaceCertific
 
 const localSbctl = `ovn-sbctl --db=unix:${microovn.run}/ovnsb_db.sock --no-leader-only`;
 const localNbctl = `ovn-nbctl --db=unix:${microovn.run}/ovnnb_db.sock --no-leader-only`;
+/** A server only applies the options of a connection when it opens it. */
+const reopen = (options: string) =>
+  `${localSbctl} del-connection && sleep 2 && ${localSbctl} set-connection ${options} pssl:6642`;
 
 adviceSuite({
   recipe: 'microovn',
@@ -14,7 +17,7 @@ adviceSuite({
     ...daemonCases(microovn),
     {
       title: 'the Southbound is read-only',
-      strike: onLeader(`${localSbctl} set-connection read-only pssl:6642`),
+      strike: onLeader(reopen('read-only')),
       code: 'client/refused',
       says: /read_only=false.*\n.*read only mode/,
       stops: true,
@@ -28,13 +31,11 @@ adviceSuite({
     },
     {
       title: 'northd has the role of a chassis',
-      strike: onLeader(
-        `${localSbctl} set-connection role=ovn-controller pssl:6642 && sleep 1 && ovn-nbctl ls-add stuck`,
-      ),
+      strike: onLeader(`${reopen('role=ovn-controller')} && sleep 1 && ovn-nbctl ls-add stuck`),
       code: 'northd/not-working',
       says: /the switch stuck is missing there\.\nThe cause is not known\.\n.*permission error/,
       stops: true,
-      mend: onLeader(`${localSbctl} set-connection pssl:6642`),
+      mend: onLeader(reopen('')),
     },
     {
       title: "the leader's certificate is foreign",

@@ -66,7 +66,7 @@ export const microovnChanges: readonly Change[] = [
     title: "a follower's certificate is self-signed",
     apply: onFollower(ovn.replaceCertificate(`${ovn.microovnPki}/ovnnb`)),
   },
-  { title: 'the Southbound is read-only', apply: onLeader('ovn-sbctl set Connection . read_only=true') },
+  { title: 'the Southbound is read-only', apply: onLeader('ovn-sbctl set-connection read-only pssl:6642 || true') },
   { title: 'the Northbound has no connection', apply: onLeader('ovn-nbctl del-connection || true') },
   { title: 'a follower has disabled central', apply: onFollower('microovn disable central') },
   { title: "a follower's daemon is stopped", apply: onFollower('sv -w 10 stop daemon') },

@@ -20,11 +20,23 @@ test.each([
   ['by option', refused, [], [], `${add} pssl:6642:0.0.0.0`],
   ['by table', refused, [], [row('pssl:6642')], `${add} ${table}`],
   ['by table', refused, [table], [row('ptcp:16642:[::]')], `${sbctl} set-connection 'ptcp:16642:[::]' pssl:6642`],
-  ['by table', 'read only mode', [table], [row('pssl:6642', true)], `${sbctl} set Connection u read_only=false`],
+  [
+    'by table',
+    'read only mode',
+    [table],
+    [row('pssl:6642', true)],
+    `${sbctl} set Connection u read_only=false 'target="pssl:6642:0.0.0.0"'`,
+  ],
+  [
+    'by table',
+    'read only mode',
+    [table],
+    [row('pssl:6642:[::]')],
+    `${sbctl} set Connection u read_only=false 'target="pssl:6642"'`,
+  ],
   // The server listens, so a firewall refuses.
   ['by option', refused, ['pssl:6642:0.0.0.0'], [], null],
   ['by table', refused, [table], [row('pssl:6642:[::]')], null],
-  ['by table', 'read only mode', [table], [row('pssl:6642')], null],
 ] as const)(
   'the repair of a server that listens %s, after "%s" with %j',
   (listens, error, remotes, connections, command) => {

@@ -1,3 +1,4 @@
+import { hasVotes } from '../../../../shared/model/database.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { advise, type Advice, type Remedy } from '../../../../shared/verdict/remedy.ts';
 import type { KnownCause } from '../../../recipes/causes.ts';
@@ -60,13 +61,16 @@ export function listenerAdvice(
   const run = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
   const usesTable = remotes.some((remote) => remote.startsWith('db:'));
   const row = connections.find(({ target }) => isOnPort(target));
-  if (error.includes('read only mode'))
-    return usesTable && row?.readOnly === true
-      ? run(
-          `The connection ${row.target} is read-only. Allow writes`,
-          `${localCtl(database)} set Connection ${row.uuid} read_only=false`,
-        )
-      : null;
+  if (error.includes('read only mode')) {
+    // Without Raft, a backup says the same.
+    if (!usesTable || row === undefined || !(row.readOnly || hasVotes(database))) return null;
+    const cause = `The server has opened ${row.target} read-only.`;
+    const target = otherSpelling(row.target);
+    if (target === null)
+      return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };
+    const change = shellLine(['set', 'Connection', row.uuid, 'read_only=false', `target="${target}"`]);
+    return run(`${cause} It only applies a change together with a new target`, `${localCtl(database)} ${change}`);
+  }
   if (clients.listens === undefined || remotes.some(isOnPort) || (usesTable && row !== undefined)) return null;
   const lead = `The server has no remote on port ${port}. Add it`;
   const add = (remote: string) => run(lead, `${control(database)} ovsdb-server/add-remote ${remote}`);
@@ -75,4 +79,10 @@ export function listenerAdvice(
   // The command replaces all rows.
   const targets = [...connections.map(({ target }) => target), `p${protocol}:${port}`];
   return run(lead, `${localCtl(database)} set-connection ${shellLine(targets)}`);
+}
+
+/** Another target that listens on all addresses, too. Null for one with a particular address. */
+function otherSpelling(target: string): string | null {
+  const [, start, wildcard] = /^(\w+:\d+)(:0\.0\.0\.0|:\[::\])?$/.exec(target) ?? [];
+  return start === undefined ? null : wildcard === undefined ? `${start}:0.0.0.0` : start;
 }
