@@ -86,4 +86,6 @@ test('behind an address of no server, the source is the node that has it, or the
     null,
     'node-1',
   ]);
+  const silent = viewOf([database], { entities: { ...heldBy().entities, answers: false } });
+  expect(linksOf(silent)[0]?.from).toBe('node-1');
 });

@@ -74,7 +74,7 @@ export function linksOf(view: LabView): readonly ReplicationLink[] {
 }
 
 /** The address of a source may move between nodes, or be that of a load balancer, which leads to the active copy. */
-function sourceOf({ node, from }: Sync, { replicas }: DatabaseView, view: LabView): string | null {
+function sourceOf({ node, from, connected }: Sync, { replicas }: DatabaseView, view: LabView): string | null {
   if (replicas.some((one) => one.node === node)) return node;
   const hosts = from.split(':');
   const moving = movingAddresses(view).find(({ address }) => hosts.includes(address));
@@ -82,7 +82,9 @@ function sourceOf({ node, from }: Sync, { replicas }: DatabaseView, view: LabVie
     ({ entry, addresses }) => entry === true && addresses.some(({ address }) => hosts.includes(address)),
   );
   const active = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
-  const nodes = moving?.nodes ?? (isBalanced ? active.map((one) => one.node) : []);
+  // While the cluster manager does not say where the address is, a backup that is connected to it copies the active server.
+  const leadsToActive = moving === undefined ? isBalanced : !moving.isKnown && connected === true;
+  const nodes = leadsToActive ? active.map((one) => one.node) : (moving?.nodes ?? []);
   return nodes.length === 1 ? (nodes[0] ?? null) : null;
 }
 
