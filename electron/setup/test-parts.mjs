@@ -63,6 +63,7 @@ export const parts = [
     files: 'endurance/advice-ovn-raft endurance/advice-microovn endurance/advice-ovn-active-backup',
     images: 'ovn microovn ovn-active-backup',
   },
+  { name: 'advice-pacemaker', files: 'endurance/advice-ovn-pacemaker', images: 'pacemaker' },
   {
     name: 'faults-pacemaker',
     files: 'endurance/faults-ovn-pacemaker* endurance/faults-ovn-balancer',

@@ -1,6 +1,6 @@
 import { until } from '../engine/until.ts';
 import type { Fault, FaultLab, FaultSuite } from './fault-suite.ts';
-import { pacemakerChanges } from './hunt/changes-pacemaker.ts';
+import { pacemakerChange } from './hunt/changes-pacemaker.ts';
 
 const file = '/var/lib/ovn/ovnnb_db.db';
 const pidFile = '/var/run/ovn/ovnnb_db.pid';
@@ -192,9 +192,14 @@ export const resourceFaults: readonly Fault[] = [
 
 /** The change of the hunt with this title, and what Quorate must show after it. */
 function changed(title: string, more: Omit<Fault, 'title' | 'strike'>): Fault {
-  const change = pacemakerChanges.find((one) => one.title === title);
-  if (change === undefined) throw new Error(`There is no change "${title}".`);
-  return { title, ...more, strike: (lab) => change.apply(lab).then(() => []) };
+  return {
+    title,
+    ...more,
+    strike: (lab) =>
+      pacemakerChange(title)
+        .apply(lab)
+        .then(() => []),
+  };
 }
 
 /** Nothing looks wrong in `pcs status` until a node fails. */

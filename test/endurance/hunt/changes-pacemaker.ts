@@ -94,6 +94,13 @@ const addressChanges: readonly Change[] = [
 
 export const pacemakerChanges: readonly Change[] = [...clusterChanges, ...addressChanges];
 
+/** The change with this title, for tests that expect a certain result of it. */
+export function pacemakerChange(title: string): Change {
+  const change = pacemakerChanges.find((one) => one.title === title);
+  if (change === undefined) throw new Error(`There is no change "${title}".`);
+  return change;
+}
+
 const lab = { recipe: 'ovn-pacemaker', database: 'nb' };
 
 export const lists: readonly ChangeList[] = [

@@ -7,6 +7,7 @@ import { ovnSources } from '../../info.ts';
 import { masterIp, remotes } from '../commands.ts';
 import { settingsOf } from '../settings.ts';
 import { certificateOf } from '../tls.ts';
+import { whileForming } from './forming.ts';
 
 /**
  * Adds to a watch what clients get at the only address that they know: the virtual one, or that of the load balancer. It wraps all other
@@ -39,7 +40,7 @@ export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
       return {
         ...seen,
         databases: all.map(({ database }) => database),
-        warnings: [...seen.warnings, ...all.flatMap(({ warnings }) => warnings)],
+        warnings: [...whileForming(seen), ...all.flatMap(({ warnings }) => warnings)],
       };
     },
   };

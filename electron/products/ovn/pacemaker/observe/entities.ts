@@ -12,15 +12,22 @@ import {
 import type { Reasons } from './opinion.ts';
 import { placementReason } from './placement.ts';
 
-/** Pacemaker's resources and where they run, including the virtual IP address. */
-export function readEntities(all: readonly NodeReport[], reasons: Reasons | null): readonly EntityView[] {
+/**
+ * Pacemaker's resources and where they run, including the virtual IP address.
+ * @param lastCib for the address, so that it does not disappear after each change until the reasons have arrived
+ */
+export function readEntities(
+  all: readonly NodeReport[],
+  reasons: Reasons | null,
+  lastCib: Cib | null = null,
+): readonly EntityView[] {
   const mon = bestReport(all)?.opinion?.pacemaker ?? null;
   if (mon === null) return storedEntities(all);
   const roles = reportedRoles(all);
   return [...byResource(mon.instances)].map(([resource, instances]) => {
     const [first] = instances;
     const agent = first?.agent ?? '';
-    const configured = reasons?.cib?.resources.find(({ id }) => id === resource);
+    const configured = (reasons?.cib ?? lastCib)?.resources.find(({ id }) => id === resource);
     const ip = configured?.parameters['ip'];
     const own = roles.filter((one) => one.resource === resource);
     const where = own.find(({ role }) => role === 'Promoted') ?? own.find(({ role }) => role === 'Started');

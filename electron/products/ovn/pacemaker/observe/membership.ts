@@ -46,8 +46,10 @@ export function membershipView(all: readonly MembershipFacts[], leaderlessSince:
   // If too few nodes respond to us, but Corosync on one of them has quorum, then its members are there and only respond late.
   const present =
     best?.opinion?.corosync?.quorate === true && responding.length < (needed ?? 0) ? best.opinion.corosync.members : [];
+  // Neither is there one if the others name a DC whose own tools are slow or hang.
+  const isNamed = (node: string) => all.some(({ answers, opinion }) => answers && opinion?.pacemaker?.dc === node);
   const replicas = all.map((facts): Replica => {
-    if (noDc && facts.answers && facts.opinion?.silent.includes('pacemaker') === true)
+    if ((noDc || isNamed(facts.node)) && facts.answers && facts.opinion?.silent.includes('pacemaker') === true)
       return { ...replicaOf({ ...facts, answers: false }, servers), asking: true };
     const replica = replicaOf(facts, servers);
     const isLate = replica.kind === 'unknown' && present.some(({ name }) => name === facts.node);

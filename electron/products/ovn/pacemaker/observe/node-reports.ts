@@ -32,10 +32,11 @@ export function bestReport<T extends NodeReport>(all: readonly T[]): T | null {
   return usable.toSorted((a, b) => rank(a) - rank(b))[0] ?? null;
 }
 
-/** Nodes on which Pacemaker runs but does not respond. Empty if it responds on any node, because one is enough to know the cluster. */
+/** Nodes on which Pacemaker runs but does not respond. If it responds on any node, that is enough to know the cluster, and only the DC counts. */
 export function silentNodes(all: readonly NodeReport[]): readonly string[] {
-  if (bestReport(all) !== null) return [];
+  const best = bestReport(all);
   return all
+    .filter(({ node }) => best === null || best.opinion?.pacemaker?.dc === node)
     .filter(({ answers, opinion }) => answers && opinion?.silent.includes('pacemaker') === true)
     .map(({ node }) => node);
 }

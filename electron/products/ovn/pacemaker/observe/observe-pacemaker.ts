@@ -13,7 +13,7 @@ import { virtualIp } from '../commands.ts';
 import { Forecaster } from '../failover/forecaster.ts';
 import { withPredictions } from '../failover/predictions.ts';
 import { withAbsent } from './absent.ts';
-import { addressesIn } from './cib.ts';
+import { addressesIn, type Cib } from './cib.ts';
 import { readEntities } from './entities.ts';
 import { FailureLines } from './failure-lines.ts';
 import { membershipView } from './membership.ts';
@@ -42,6 +42,7 @@ class PacemakerWatch implements Watch {
   readonly #forecaster: Forecaster;
   readonly #failureLines: FailureLines;
   readonly #leaderless = new Leaderless();
+  #lastCib: Cib | null = null;
 
   constructor(
     private readonly lab: ObservedLab,
@@ -79,12 +80,13 @@ class PacemakerWatch implements Watch {
       answers: source !== undefined,
     };
     const reasons = source?.reasons ?? null;
-    const entities = readEntities(reports, reasons);
+    this.#lastCib = reasons?.cib ?? this.#lastCib;
+    const entities = readEntities(reports, reasons, this.#lastCib);
     const mon = best?.opinion?.pacemaker ?? null;
     const members: readonly MemberView[] =
       mon === null ? [] : readMembers(mon, observed, (node) => this.#address(node));
     const corosync = withAbsent(this.#membership(), reports);
-    const names = reasons?.cib == null ? [virtualIp] : addressesIn(reasons.cib, this.sources.resource);
+    const names = this.#lastCib === null ? [virtualIp] : addressesIn(this.#lastCib, this.sources.resource);
     const addresses = entities.filter(({ name }) => names.includes(name));
     const outlook = mon === null ? { forecast: null, failure: null } : this.#forecaster;
     const databases = managed.databases.map((database): DatabaseView => {

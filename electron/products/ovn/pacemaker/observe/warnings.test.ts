@@ -29,6 +29,12 @@ it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
   expect(warningsLater(factsOf(reportsOf({ p1: silent('p1') })))).toEqual([]);
 });
 
+it('does not take a DC that is slow to respond for an election, and warns if it stays silent', () => {
+  const facts = factsOf(reportsOf({ p2: { opinion: opinionOf('p2', { pacemaker: null, silent: ['pacemaker'] }) } }));
+  expect(facts.corosync.replicas.find(({ node }) => node === 'p2')?.asking).toBe(true);
+  expect(warningsLater(facts)).toMatchObject([{ code: 'cluster/silent', node: 'p2' }]);
+});
+
 it('warns about two promoted nodes, and about two nodes with the same address', () => {
   const mon = healthy();
   const moved = {
