@@ -165,13 +165,26 @@ describe('a full disk', () => {
   /** `/dev/shm` of a node has 64 MiB. */
   const move = (folder: string) =>
     `${stop}; ${asPostgres(`mv ${folder} /dev/shm/moved && ln -s /dev/shm/moved ${folder}`)}; systemctl start postgresql`;
-  const fill = '! head -c 70M /dev/zero >/dev/shm/fill';
+  const moveBack = (folder: string) =>
+    `${stop}; ${asPostgres(`rm ${folder}; mv /dev/shm/moved ${folder}`)}; systemctl start postgresql`;
+  const fill = 'head -c 70M /dev/zero >/dev/shm/fill || true';
 
   it('keeps the tables of the primary from growing', async () => {
-    await lab.sh('node-1', `${move(`${dataFolder}/base`)}; psql app -c 'TABLE notes'; ${fill}`);
+    await lab.sh('node-1', `${move(`${dataFolder}/base`)}; psql app -c '' && psql -c ''; ${fill}`);
     const { fix } = await lab.warning('replica/low-on-disk', /cannot grow its tables/);
     expect(fix).toContain(`Make room on the disk of ${dataFolder}/base on node-1`);
     await expect(lab.sql('node-1', 'CREATE TABLE more AS SELECT 1')).rejects.toThrow('No space left on device');
+    await lab.sh('node-1', 'rm /dev/shm/fill');
+    await replicates();
+  });
+
+  it('makes a server refuse sessions that need a new cache file', async () => {
+    await lab.sh(
+      'node-1',
+      `psql -c "\\! ${asPostgres(`rm ${dataFolder}/base/*/pg_internal.init`)}; ${fill}" -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'quorate'"`,
+    );
+    const { fix } = await lab.warning('replica/stopped', /could not write init file/);
+    expect(fix).toContain(`Make room on the disk of ${dataFolder}/base on node-1`);
     await lab.sh('node-1', 'rm /dev/shm/fill');
     await replicates();
   });
@@ -183,8 +196,8 @@ describe('a full disk', () => {
   });
 
   it('stops that standby with the next file of the log', async () => {
-    for (const row of ['a', 'b', 'c'])
-      await lab.sql('node-1', '\\c app', `INSERT INTO notes VALUES ('${row}')`, 'SELECT pg_switch_wal()');
+    await lab.sql('node-1', 'SELECT pg_switch_wal()');
+    await lab.write('node-1', 'next file');
     const { fix } = await lab.warning('replica/not-in-sync', /No space left on device/);
     expect(fix).toContain(`Make room on the disk of ${walFolder} on node-2`);
     await lab.sh('node-2', 'rm /dev/shm/fill');
@@ -192,10 +205,8 @@ describe('a full disk', () => {
   });
 
   it('crashes the primary with the next file of the log', async () => {
-    await lab.sh(
-      'node-1',
-      `${stop}; ${asPostgres(`rm ${dataFolder}/base; mv /dev/shm/moved ${dataFolder}/base`)}; systemctl start postgresql`,
-    );
+    await lab.sh('node-1', moveBack(`${dataFolder}/base`));
+    await lab.sh('node-2', moveBack(walFolder));
     // The file system has no room for the files that it keeps for standbys.
     await lab.set('node-1', 'SET wal_keep_size = 0');
     await lab.sql(

@@ -2,6 +2,7 @@ import type { Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Failure } from '../../../observe/client-probe.ts';
 import { explain, unknownCause, type KnownCause } from '../../../recipes/causes.ts';
 import type { Clients } from './clients.ts';
+import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { clientSetting, type ServerReport } from './report.ts';
 import { allowLine, psqlLine, restartLine, setLine, typed } from './typed.ts';
 
@@ -20,6 +21,7 @@ export function clientAdvice({ node, address, quote }: Failure, refusing: Refusi
   const { name, passwordFile, recreate = { fix: `The role or the database ${name} does not exist.` } } = clients;
   const change = (lead: string, statement: string) => () => typed(lead, primary, psqlLine(statement));
   const known: readonly KnownCause[] = [
+    { pattern: noSpace, advice: ({ input }) => ({ fix: roomAdviceFor(node, input) }) },
     { pattern: /in a read-only transaction/, advice: () => readOnlyAdvice(refusing) },
     { pattern: /pg_hba\.conf/, advice: () => typed(`Allow ${name} in pg_hba.conf`, node, allowLine(name, name)) },
     { pattern: /^password authentication failed/, advice: () => passwordAdvice(refusing) },

@@ -7,7 +7,7 @@ import { explain } from '../../../recipes/causes.ts';
 import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import { anyStandby } from '../commands.ts';
 import type { ServerFacts } from './database-view.ts';
-import { roomAdvice, sentenceOf } from './low-disk.ts';
+import { noSpace, roomAdvice, roomAdviceFor, sentenceOf } from './low-disk.ts';
 import { commitsWaitFor, waitsForStandbys } from './report.ts';
 import { canStart, stoppedAdvice } from './stop-causes.ts';
 import { setLine, typed } from './typed.ts';
@@ -69,7 +69,10 @@ function refusing({ node: { name }, refusal }: ServerFacts, lasts: Lasts): Warni
   return {
     code: 'replica/stopped',
     message: `The server on ${name} runs, but accepts no session of the superuser.`,
-    ...explain({ node: name, text: refusal }, [shuttingDown]),
+    ...explain({ node: name, text: refusal }, [
+      shuttingDown,
+      { pattern: noSpace, advice: () => ({ fix: roomAdviceFor(name, refusal) }) },
+    ]),
   };
 }
 

@@ -10,8 +10,9 @@ const limits = { standby: 4000, primary: 2000 };
  */
 export function withStalls(all: readonly ServerFacts[], { nodeAt }: AddressBook, lasts: Lasts): readonly ServerFacts[] {
   const standbys = all.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
-  const isStalled = ({ node, answers, absence, report, startsAsPrimary }: ServerFacts) => {
-    if (node.state !== 'running') return false;
+  const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: ServerFacts) => {
+    // That the superuser is locked out says nothing about clients.
+    if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(refusal ?? '')) return false;
     if (startsAsPrimary ?? report?.recovery === false)
       return !answers && absence === 'unknown' && lasts(node.name, limits.primary);
     if (report === null) return false;

@@ -2,10 +2,9 @@ import type { DatabaseView, Replica } from '../../../../shared/model/database.ts
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { explain, unknownCause, type KnownCause } from '../../../recipes/causes.ts';
-import { walFolder } from '../commands.ts';
 import { listenAdvice } from './client-causes.ts';
 import type { ServerFacts } from './database-view.ts';
-import { roomAdvice } from './low-disk.ts';
+import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { allowLine, psqlLine, typed } from './typed.ts';
 
 /**
@@ -49,7 +48,7 @@ export function standbyAdvice(
       advice: () =>
         typed('Allow replication in pg_hba.conf', sync?.node ?? leader, allowLine('replication', 'replicator')),
     },
-    { pattern: /No space left on device/, advice: () => ({ fix: roomAdvice(node, { folder: walFolder }) }) },
+    { pattern: noSpace, advice: ({ input }) => ({ fix: roomAdviceFor(node, input) }) },
   ];
   const isRecognised = logins.some(({ pattern }) => pattern.test(error?.text ?? ''));
   if (sync?.node !== leader && !isRecognised) return { ...follow, ...quote };

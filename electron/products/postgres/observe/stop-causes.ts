@@ -2,8 +2,8 @@ import type { Replica } from '../../../../shared/model/database.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { explain, type KnownCause } from '../../../recipes/causes.ts';
-import { dataFolder, settingsFolder, walFolder } from '../commands.ts';
-import { roomAdvice } from './low-disk.ts';
+import { dataFolder, settingsFolder } from '../commands.ts';
+import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { lowerLimit } from './server-log.ts';
 import type { Stop } from './stop-reason.ts';
 import { typed } from './typed.ts';
@@ -44,11 +44,7 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
     return { fix: `${fix}. ${then}`, remedies };
   };
   const known: readonly KnownCause[] = [
-    {
-      pattern: /No space left on device/,
-      advice: ({ input }) =>
-        first(roomAdvice(node, { folder: input.includes('"base/') ? `${dataFolder}/base` : walFolder })),
-    },
+    { pattern: noSpace, advice: ({ input }) => first(roomAdviceFor(node, input)) },
     {
       pattern: lowerLimit,
       advice: ([, name = '', value = '']) =>

@@ -110,6 +110,9 @@ function notReplicating(replica: Replica, { lab, database, servers }: WarningFac
   const { node, impaired } = replica;
   if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync')
     return impairments({ ...database, replicas: [replica] });
+  // A source that only refuses new sessions goes on sending, and has a warning of its own.
+  const source = servers.find((one) => one.node.name === replica.sync?.node);
+  if (source?.refusal != null && replica.sync?.connected === true) return [];
   if (!lasts(node, delays.connection)) return [];
   const advice = standbyAdvice(lab, replica, database, servers);
   const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
