@@ -94,13 +94,7 @@ export function lxdAdvice(dialect: Dialect): void {
     });
 
     test.each([
-      [
-        'a blocked cluster port',
-        breaks.clusterPortBlocked,
-        'does not respond to the leader',
-        'firewall',
-        breaks.openPorts,
-      ],
+      ['a blocked cluster port', breaks.clusterPortBlocked, 'the leader', 'firewall', breaks.openPorts],
       ['a blocked port for clients', breaks.clientPortBlocked, 'cannot reach', 'firewall', breaks.openPorts],
       ['a read-only folder', breaks.readOnly, 'Read-only file system', 'Allow writes', breaks.writable],
       ['a full disk', breaks.fullDisk, 'cannot write: its disk is full', 'Free at least', breaks.freeDisk],

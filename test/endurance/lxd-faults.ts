@@ -117,6 +117,15 @@ export function lxdFaults(dialect: Dialect): void {
     onFollower('a follower with another address', breaks.otherAddress, 'replica/unreachable'),
     onFollower('a follower whose log is damaged', breaks.damaged, 'replica/damaged'),
     {
+      title: 'followers that cannot reach each other',
+      strike: async ({ sh, followers: [node, other] }) => {
+        await sh(node, `ip route add blackhole "$(getent ahostsv4 ${other} | awk '{ print $1; exit }')"`);
+        return [];
+      },
+      canLose: 'backups',
+      warning: 'member/no-link',
+    },
+    {
       title: 'a leader whose port for clients is blocked',
       strike: async ({ sh, leader }) => {
         await sh(leader, breaks.clientPortBlocked);

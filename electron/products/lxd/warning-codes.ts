@@ -6,6 +6,7 @@ export const lxdWarnings: WarningCodes = {
   'database/leftover': 'The database has a server that is not a member of the cluster.',
   'database/one-domain': 'So many voters are in one failure domain that the cluster cannot lose it.',
   'member/clock': 'The clock of a member differs from that of the leader by more than 5 seconds.',
+  'member/no-link': 'A follower cannot reach another one, which only an election would show.',
   'member/pending': 'A node has begun to join, but has not finished.',
   'node/api-silent': 'The API hangs on one member, although the database has a leader.',
 };

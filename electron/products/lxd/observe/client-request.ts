@@ -4,14 +4,14 @@ import { LabError } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import { readFile } from '../../../nodes/read-file.ts';
 import type { Attempt } from '../../../observe/client-probe.ts';
-import { askOver } from './ask-daemon.ts';
+import { askOver, type Question } from './ask-daemon.ts';
 import type { LxdSources } from './sources.ts';
 
 /**
  * The daemon runs `DELETE FROM warnings` for this UUID in a transaction on the leader, which takes the write lock. No warning has it, so the
  * transaction is rolled back (`warningDelete` of LXD 5.0 and Incus 6.0). Creating a profile that exists would only read.
  */
-const request = { method: 'DELETE', path: '/1.0/warnings/00000000-0000-0000-0000-000000000000' } as const;
+const write = { method: 'DELETE', path: '/1.0/warnings/00000000-0000-0000-0000-000000000000' } as const;
 
 /** A request takes up to this many times as long as the TLS handshake, because each step of a transaction is a round trip to the leader. */
 const roundTrips = 10;
@@ -20,7 +20,14 @@ const roundTrips = 10;
  * Tries a write over HTTPS as a remote `lxc` does, with the certificate of the client's node, which the cluster trusts as that of a member.
  * @throws LabError 'source/unreadable' with the daemon's error, 'source/silent' if it is not reached
  */
-export async function tryWrite(attempt: Attempt, sources: LxdSources): Promise<void> {
+export const tryWrite = (attempt: Way, sources: LxdSources): Promise<void> => send(attempt, sources, write);
+
+/** The same with a request that the daemon answers without its database. */
+export const tryToReach = (attempt: Way, sources: LxdSources): Promise<void> => send(attempt, sources, { path: '/' });
+
+type Way = Pick<Attempt, 'sockets' | 'address' | 'timeout'>;
+
+async function send(attempt: Way, sources: LxdSources, request: Omit<Question, 'timeout'>): Promise<void> {
   const { sockets, timeout } = attempt;
   const read = async (path: string) => {
     const content = await readFile(sockets, `file:${path}`, timeout);
@@ -51,7 +58,7 @@ export async function tryWrite(attempt: Attempt, sources: LxdSources): Promise<v
 
 /** Like `lxc`, it accepts exactly the certificate that it knows for the cluster. */
 function shakeHands(
-  { sockets, address, timeout }: Attempt,
+  { sockets, address, timeout }: Way,
   { cert, key, cluster }: Readonly<Record<'cert' | 'key' | 'cluster', Buffer>>,
 ): Promise<TLSSocket> {
   const path = `peer:tcp:${address.replace('https://', '')} ${Math.ceil(timeout / 1000)}`;

@@ -39,13 +39,13 @@ export interface DaemonOptions extends SourceOptions {
 
 /**
  * The daemon of one node, and what it reports without quorum: whether it responds, the servers in its local copy, and the status, term and vote of
- * its dqlite server. It is asked at intervals, and immediately when a connection ends. If it is not running, its file is read once.
+ * its dqlite server. It is asked at intervals, and immediately when a connection ends. If it does not respond, its file is read once.
  */
 export class DaemonSource extends PolledSource {
   readonly #dqlite: DqliteSource;
   readonly #events: LifecycleEvents;
   #absent = false;
-  /** The file of a daemon that is not running was read. */
+  /** The file of a daemon that does not respond was read. */
   #hasRead = false;
   /** Stays true until the daemon ends. */
   #isReady = false;
@@ -194,11 +194,14 @@ export class DaemonSource extends PolledSource {
 
   async #missing(error: LabError): Promise<void> {
     this.silent();
-    this.#absent = error.message.endsWith('nobody listens');
+    const absent = error.message.endsWith('nobody listens');
+    // The file may have been edited before a start in which the daemon hangs.
+    this.#hasRead &&= absent === this.#absent;
+    this.#absent = absent;
     this.#isReady = false;
     this.#report();
     const { engine, nodeId, sources, since, now } = this.options;
-    if (!this.#absent || this.#hasRead || now() - (since ?? 0) < starting) return;
+    if (this.#hasRead || now() - (since ?? 0) < starting) return;
     this.#hasRead = true;
     // The file of its database contains the servers that it knew. It is binary, so this takes a command.
     try {

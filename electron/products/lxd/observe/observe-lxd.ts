@@ -3,8 +3,6 @@ import type { EntitiesView, Observed } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../engines/engine.ts';
 import { detachedAddresses } from '../../../nodes/addresses.ts';
-import { probeClients, type Probed } from '../../../observe/client-probe.ts';
-import { explain } from '../../../recipes/causes.ts';
 import { Leaderless } from '../../../observe/leaderless.ts';
 import { Lasting, type Lasts } from '../../../observe/lasting.ts';
 import type { NodeSources } from '../../../observe/node-sources.ts';
@@ -13,9 +11,8 @@ import type { Observations } from '../../../observe/observer.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
 import { askDaemon } from './ask-daemon.ts';
 import { assess, type Assessment } from './assessment.ts';
-import { knownCauses } from './causes.ts';
-import { clientUrl, tryWrite } from './client-request.ts';
-import { credibleMembers, type Evidence } from './evidence.ts';
+import { probeMembers, type ProbeMembers } from './probe-members.ts';
+import type { Evidence } from './evidence.ts';
 import { EvidenceSource } from './member-evidence.ts';
 import { clusterConfig } from './cluster-config.ts';
 import { ClusterSource } from './cluster-source.ts';
@@ -40,9 +37,7 @@ class LxdWatch implements Watch {
   readonly #daemons: NodeSources<DaemonSource>;
   readonly #cluster: ClusterSource;
   readonly #evidence: EvidenceSource;
-  readonly #probe: (database: DatabaseView) => Probed;
-  /** The members whose certificates work, so that they can be clients and serve them. */
-  #credible: readonly string[] = [];
+  readonly #probe: ProbeMembers;
   readonly #unreachable: UnreachablePeers;
   readonly #stuck: StuckMembers<DaemonSource>;
   /** For problems that count at once if they are there at the first look. */
@@ -85,18 +80,7 @@ class LxdWatch implements Watch {
         }),
     );
     this.#evidence = lab.add(new EvidenceSource(lab, sources, this.#daemons));
-    this.#probe = probeClients(lab, {
-      addressOf: ({ node, address }) => {
-        const daemon = this.#daemons.of(node);
-        return daemon?.serves === true && address !== null ? clientUrl(daemon.clientAddress, address) : null;
-      },
-      attempt: (attempt) => tryWrite(attempt, sources),
-      explain: ({ node, quote }) => {
-        const evidence = this.#evidenceOf(this.#servers());
-        return explain(quote, knownCauses({ lab: lab.request.name, evidence, leader: null }, node));
-      },
-      canRunOn: (node) => this.#credible.includes(node),
-    });
+    this.#probe = probeMembers(lab, sources, this.#daemons);
   }
 
   get settled(): boolean {
@@ -139,8 +123,7 @@ class LxdWatch implements Watch {
     const servers = this.#servers();
     const { reported, impairments, upgrade, database } = this.#assess(servers);
     const evidence = this.#evidenceOf(servers);
-    this.#credible = credibleMembers(evidence, quorumOf(reported).leader);
-    const probed = this.#probe(database);
+    const probed = this.#probe(database, evidence, quorumOf(reported).leader);
     const { members, contents } = this.#cluster;
     const rows = contents.value?.rows ?? null;
     const nodeWith = (address: string) => nodeAt(servers, address);

@@ -1,0 +1,46 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { probeClients, type Probed } from '../../../observe/client-probe.ts';
+import type { NodeSources } from '../../../observe/node-sources.ts';
+import type { ObservedLab } from '../../../observe/observed-lab.ts';
+import { explain } from '../../../recipes/causes.ts';
+import { knownCauses } from './causes.ts';
+import { clientUrl, tryToReach, tryWrite } from './client-request.ts';
+import type { DaemonSource } from './daemon-source.ts';
+import { credibleMembers, type Evidence } from './evidence.ts';
+import { FollowerLinks } from './follower-links.ts';
+import type { LxdSources } from './sources.ts';
+
+/** Milliseconds. */
+const linkLimit = 8000;
+
+/** For every `current()`: adds to the database what requests over the network get. */
+export type ProbeMembers = (database: DatabaseView, evidence: Evidence, leader: string | null) => Probed;
+
+/** Tries the ways from clients to the voters, and between the followers. */
+export function probeMembers(lab: ObservedLab, sources: LxdSources, daemons: NodeSources<DaemonSource>): ProbeMembers {
+  let credible: readonly string[] = [];
+  let causesFor: (node: string) => ReturnType<typeof knownCauses> = () => [];
+  const serves = (node: string) => daemons.of(node)?.serves === true;
+  const clients = probeClients(lab, {
+    addressOf: ({ node, address }) =>
+      serves(node) && address !== null ? clientUrl(daemons.of(node)?.clientAddress ?? null, address) : null,
+    attempt: (attempt) => tryWrite(attempt, sources),
+    explain: ({ node, quote }) => explain(quote, causesFor(node)),
+    canRunOn: (node) => credible.includes(node),
+  });
+  const links = lab.add(
+    new FollowerLinks(lab, async (from, address) => {
+      const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');
+      const url = clientUrl(null, address);
+      if (url !== null)
+        await tryToReach({ sockets, address: url, timeout: linkLimit * sockets.timeoutFactor }, sources);
+    }),
+  );
+  return (database, evidence, leader) => {
+    credible = credibleMembers(evidence, leader);
+    causesFor = (node) => knownCauses({ lab: lab.request.name, evidence, leader }, node);
+    const probed = clients(database);
+    const linked = links.judge(probed.database, credible.filter(serves));
+    return { database: linked.database, warnings: [...probed.warnings, ...linked.warnings] };
+  };
+}
