@@ -201,7 +201,7 @@ export class DaemonSource extends PolledSource {
     this.#isReady = false;
     this.#report();
     const { engine, nodeId, sources, since, now } = this.options;
-    if (this.#hasRead || now() - (since ?? 0) < starting) return;
+    if (this.#hasRead || !this.open || now() - (since ?? 0) < starting) return;
     this.#hasRead = true;
     // The file of its database contains the servers that it knew. It is binary, so this takes a command.
     try {
