@@ -47,7 +47,7 @@ adviceSuite({
     {
       title: "the clients' certificates expired",
       strike: async (lab) => {
-        const own = `${replaceCertificate('/tmp/ca')} >/dev/null && microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem`;
+        const own = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem && ${replaceCertificate('/tmp/ca')} && microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem`;
         await lab.sh(lab.leader, own);
         const key = await lab.sh(lab.leader, 'cat /tmp/ca-privkey.pem');
         const signing = expiredBy(`${microovnPki}/cacert.pem`, '/tmp/authority');

@@ -70,9 +70,9 @@ export const fillDisk = (layout: OvnLayout, id: Id) =>
     '{ head -c 70M /dev/zero >/dev/shm/fill; df --output=avail /dev/shm | grep -qx " *0"; }',
   ].join(' && ');
 
-/** Replaces the certificate and key with these names, e.g. `/etc/ovn/node-1`. @param signing options of `openssl req` */
+/** Replaces the certificate for the key with this name, e.g. `/etc/ovn/node-1`. @param signing options of `openssl req`; none: self-signed */
 export const replaceCertificate = (name: string, signing = '') =>
-  `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=replaced ${signing} -out ${name}-cert.pem -keyout ${name}-privkey.pem 2>&1 && touch ${name}-cert.pem ${name}-privkey.pem`;
+  `openssl req -x509 -key ${name}-privkey.pem -subj /CN=replaced ${signing} -out ${name}-cert.pem && touch ${name}-cert.pem ${name}-privkey.pem`;
 
 /** Options of `openssl req` for a certificate that the authority has signed, and that has expired. */
 export const expiredBy = (certificate: string, key: string) =>

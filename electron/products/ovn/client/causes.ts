@@ -11,6 +11,8 @@ import type { Tls } from './test-client.ts';
 export interface OvsdbClients {
   /** The files of a client on this node. Null for plain TCP. */
   tlsOf(node: string): Tls | null;
+  /** Path of the certificate of a server, if that is not the one of its node's clients. */
+  serverCertificate?(database: 'nb' | 'sb'): string;
   /** Where the servers get the address that they listen on. Missing if a cluster manager decides that. */
   readonly listens?: 'by option' | 'by table';
   /** Gives a node a new certificate, for the server of a database or for its clients. */

@@ -2,15 +2,20 @@ import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
 import { addressOn } from '../../../nodes/addresses.ts';
-import type { ClientProbe } from '../../../observe/client-probe.ts';
+import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import { readFile } from '../../../nodes/read-file.ts';
+import type { ClientProbe, Target } from '../../../observe/client-probe.ts';
 import type { ObservedLab } from '../../../observe/observed-lab.ts';
 import { explain } from '../../../recipes/causes.ts';
 import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
 import { attemptOvsdb } from './attempt.ts';
 import { certificateCauses, listenerAdvice, type OvsdbClients } from './causes.ts';
+import { Handshakes } from './handshakes.ts';
 import { readListeners } from './listeners.ts';
 
 const ports = { nb: 6641, sb: 6642 } as const;
+/** Milliseconds for which a success over TLS holds: with the leader of each database, and with the others. */
+const rests = { nb: 9000, sb: 19_000, follower: 59_000 } as const;
 
 /**
  * Asks the servers of the Northbound or the Southbound as their clients do, for `probeClients`. It uses OVN's usual port on the management
@@ -21,6 +26,17 @@ export function ovsdbProbe(lab: ObservedLab, database: OvnDatabase, clients: Ovs
   /** Causes that the server's settings showed when an attempt failed. */
   const found = new WeakMap<LabError, Advice>();
   const { name } = lab.request;
+  const handshakes = new Handshakes(lab.now);
+  /** The server that takes the writes is tried often enough without a look at its settings. */
+  const stateOf = async ({ node, address, writes }: Target) => {
+    const { id: nodeId = '', since } = lab.nodes.named(node) ?? {};
+    const sockets = lab.sockets(nodeId);
+    const certificate = clients.serverCertificate?.(id) ?? clients.tlsOf(node)?.certificate ?? '';
+    const settings = writes
+      ? null
+      : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificate)]);
+    return JSON.stringify([address, nodeId, since, settings]);
+  };
   return {
     addressOf: ({ node }) => {
       const host = addressOn(lab.nodes.named(node), 'mgmt');
@@ -30,7 +46,9 @@ export function ovsdbProbe(lab: ObservedLab, database: OvnDatabase, clients: Ovs
       const { node, address, from, writes } = attempt;
       try {
         const isBackup = !writes && !hasVotes(database);
-        await attemptOvsdb(attempt, { database: id, tls: clients.tlsOf(from), isBackup });
+        const run = () => attemptOvsdb(attempt, { database: id, tls: clients.tlsOf(from), isBackup });
+        if (!address.startsWith('ssl:')) await run();
+        else await handshakes.run(node, await stateOf(attempt), writes ? rests[id] : rests.follower, run);
       } catch (error) {
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
         const server = lab.nodes.named(node);
@@ -45,4 +63,14 @@ export function ovsdbProbe(lab: ObservedLab, database: OvnDatabase, clients: Ovs
       found.get(error) ??
       explain(quote, certificateCauses({ lab: name, node, address, database, clients }, quote.node)),
   };
+}
+
+/** Null if it cannot be read. The attempt then tells what that means for clients. */
+async function readCertificate(sockets: NodeSockets, path: string): Promise<string | null> {
+  try {
+    return (await readFile(sockets, `file:${path}`, 1000 * sockets.timeoutFactor))?.toString() ?? null;
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return null;
+  }
 }

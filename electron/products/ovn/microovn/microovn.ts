@@ -112,6 +112,7 @@ const sources: OvnSources = {
   hasWorkloads: true,
   clients: {
     tlsOf: () => clientFiles,
+    serverCertificate: (id) => `${common}/data/pki/ovn${id}-cert.pem`,
     listens: 'by table',
     renew: (node, owner) => ({
       do: 'type',

@@ -3,7 +3,7 @@ import type { SourceOptions } from '../../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../../observe/polled-source.ts';
 
 /** Milliseconds between two checks. */
-const pace = 5000;
+const pace = 10_000;
 
 /** Whether there is room for the files of a node's databases. Each can be a link to another file system. */
 export class DiskSource extends PolledSource {

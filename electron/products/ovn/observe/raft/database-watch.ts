@@ -8,7 +8,7 @@ import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { DatabaseSource, type SourceChange } from './database-source.ts';
-import { withFullLeader } from './full-leader.ts';
+import { withBrokenLinks, withFullLeader } from './predictions.ts';
 import { impairmentOf, rewrite } from './impairment.ts';
 import { LeaderView, type FollowerProblem } from './leader-view.ts';
 import { replicaOf } from './replica.ts';
@@ -244,7 +244,8 @@ export class DatabaseWatch {
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
     };
     const full = this.#fullLeader();
-    return full === null ? view : withFullLeader(view, full);
+    const linked = withBrokenLinks(view);
+    return full === null ? linked : withFullLeader(linked, full);
   }
 
   #fullLeader(): string | null {

@@ -38,7 +38,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
   });
   if (status === 'failed')
     return cannotWrite({ fix: `Free disk space on ${node}, then restart the server there: \`${restart(database)}\`` });
-  // A leader keeps its role until a write fails, see `full-leader.ts`.
+  // A leader keeps its role until a write fails, see `predictions.ts`.
   if (leader === null || leader === node) return null;
   if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
   if (failed !== null || isDiskFull) return cannotWrite(rewrite(`Free disk space on ${node}.`, node, database));
