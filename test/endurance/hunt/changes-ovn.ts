@@ -1,19 +1,28 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as ovn from '../ovn-layouts.ts';
 import { blockPort, control, everywhere, fillDisk, onFollower, onLeader, removeRemote } from '../ovn-layouts.ts';
 import type { Change, ChangeList } from './change.ts';
 
 const pauseNorthd = 'ovn-appctl -t ovn-northd pause';
 
+/** A change that Quorate only looks for every so many seconds, which is longer than the hunt waits (docs/ovn-checks.md). */
+const seenWithin =
+  (seconds: number, apply: Change['apply']): Change['apply'] =>
+  async (lab) => {
+    await apply(lab);
+    await sleep(seconds * 1000);
+  };
+
 /** What can be done to the servers of every recipe. */
 const serverChanges = (layout: ovn.OvnLayout): readonly Change[] => [
-  { title: "the leader's Northbound has no remote", apply: onLeader(removeRemote(layout, 'nb')) },
-  { title: "a follower's Northbound has no remote", apply: onFollower(removeRemote(layout, 'nb')) },
-  { title: "a follower's Southbound has no remote", apply: onFollower(removeRemote(layout, 'sb')) },
+  { title: "the leader's Northbound has no remote", apply: seenWithin(10, onLeader(removeRemote(layout, 'nb'))) },
+  { title: "a follower's Northbound has no remote", apply: seenWithin(20, onFollower(removeRemote(layout, 'nb'))) },
+  { title: "a follower's Southbound has no remote", apply: seenWithin(20, onFollower(removeRemote(layout, 'sb'))) },
   { title: "a follower's Northbound is stopped", apply: onFollower(layout.stop('nb')) },
   { title: "a follower's Southbound is stopped", apply: onFollower(layout.stop('sb')) },
   { title: "a follower's Northbound is frozen", apply: onFollower(`pkill -STOP -F ${layout.run}/ovnnb_db.pid`) },
-  { title: "a follower's disk is full", apply: onFollower(fillDisk(layout, 'nb')) },
-  { title: "the leader's disk is full", apply: onLeader(fillDisk(layout, 'nb')) },
+  { title: "a follower's disk is full", apply: seenWithin(10, onFollower(fillDisk(layout, 'nb'))) },
+  { title: "the leader's disk is full", apply: seenWithin(10, onLeader(fillDisk(layout, 'nb'))) },
   { title: 'the Northbound is compacted', apply: everywhere(`${control(layout, 'nb')} ovsdb-server/compact`) },
   { title: "northd is paused on the leader's node", apply: onLeader(pauseNorthd) },
   { title: "northd is frozen on the leader's node", apply: onLeader(`pkill -STOP -F ${layout.run}/ovn-northd.pid`) },
@@ -21,8 +30,8 @@ const serverChanges = (layout: ovn.OvnLayout): readonly Change[] => [
 
 const raftChanges = (layout: ovn.RaftLayout): readonly Change[] => [
   ...serverChanges(layout),
-  { title: "the leader's port 6641 is blocked", apply: onLeader(blockPort(6641)) },
-  { title: "a follower's port 6641 is blocked", apply: onFollower(blockPort(6641)) },
+  { title: "the leader's port 6641 is blocked", apply: seenWithin(10, onLeader(blockPort(6641))) },
+  { title: "a follower's port 6641 is blocked", apply: seenWithin(60, onFollower(blockPort(6641))) },
   { title: "a follower's Raft port is blocked", apply: onFollower(blockPort(6643)) },
   {
     title: 'the followers cannot reach each other',
@@ -56,18 +65,24 @@ export const ovnRaftChanges: readonly Change[] = raftChanges(ovn.ovnRaft('tcp'))
 
 export const ovnRaftTlsChanges: readonly Change[] = [
   ...raftChanges(ovn.ovnRaft('ssl')),
-  { title: "the leader's certificate has expired", apply: (lab) => ovn.expireCertificate(lab, lab.leader) },
-  { title: "a follower's certificate has expired", apply: (lab) => ovn.expireCertificate(lab, lab.followers[0]) },
+  {
+    title: "the leader's certificate has expired",
+    apply: seenWithin(10, (lab) => ovn.expireCertificate(lab, lab.leader)),
+  },
+  {
+    title: "a follower's certificate has expired",
+    apply: seenWithin(20, (lab) => ovn.expireCertificate(lab, lab.followers[0])),
+  },
 ];
 
 export const microovnChanges: readonly Change[] = [
   ...raftChanges(ovn.microovn),
   {
     title: "a follower's certificate is self-signed",
-    apply: onFollower(ovn.replaceCertificate(`${ovn.microovnPki}/ovnnb`)),
+    apply: seenWithin(20, onFollower(ovn.replaceCertificate(`${ovn.microovnPki}/ovnnb`))),
   },
   { title: 'the Southbound is read-only', apply: onLeader('ovn-sbctl set-connection read-only pssl:6642 || true') },
-  { title: 'the Northbound has no connection', apply: onLeader('ovn-nbctl del-connection || true') },
+  { title: 'the Northbound has no connection', apply: seenWithin(10, onLeader('ovn-nbctl del-connection || true')) },
   { title: 'a follower has disabled central', apply: onFollower('microovn disable central') },
   { title: "a follower's daemon is stopped", apply: onFollower('sv -w 10 stop daemon') },
 ];
