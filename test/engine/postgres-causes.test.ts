@@ -200,22 +200,14 @@ describe('a full disk', () => {
     await lab.write('node-1', 'next file');
     const { fix } = await lab.warning('replica/not-in-sync', /No space left on device/);
     expect(fix).toContain(`Make room on the disk of ${walFolder} on node-2`);
-    await lab.sh('node-2', 'rm /dev/shm/fill');
+    await lab.sh('node-2', `rm /dev/shm/fill; ${moveBack(walFolder)}`);
     await replicates();
   });
 
   it('crashes the primary with the next file of the log', async () => {
+    // The small disk has no room for old files of the log. The next shutdown removes them.
+    for (const setting of ['wal_keep_size = 0', 'wal_recycle = off']) await lab.set('node-1', `SET ${setting}`);
     await lab.sh('node-1', moveBack(`${dataFolder}/base`));
-    await lab.sh('node-2', moveBack(walFolder));
-    // The file system has no room for the files that it keeps for standbys.
-    await lab.set('node-1', 'SET wal_keep_size = 0');
-    await lab.sql(
-      'node-1',
-      'ALTER SYSTEM SET min_wal_size = 32',
-      'ALTER SYSTEM SET wal_recycle = off',
-      'SELECT pg_reload_conf()',
-      'CHECKPOINT',
-    );
     await lab.sh('node-1', `${move(walFolder)}; ${fill}`);
     await lab.warning('replica/low-on-disk', /crashes when it needs another file/);
     await lab.sh(

@@ -124,6 +124,16 @@ describe('the advice lets clients write again', () => {
     await lab.calm();
   });
 
+  it('or it says that the cause is not known, if new connections get no answer', async () => {
+    // The sessions that exist go on, as behind a firewall that drops new ones.
+    const signal = (which: string) =>
+      lab.sh('node-1', `runuser -u postgres -- pkill -${which} -F /var/run/postgresql/17-main.pid`);
+    await signal('STOP');
+    const { fix, quote } = await lab.warning('client/unreachable', /on node-1 /).finally(() => signal('CONT'));
+    expect([fix, quote?.text]).toEqual(['The cause is not known.', 'no answer within 8 s']);
+    await lab.calm();
+  });
+
   it('after all connections were taken', async () => {
     await lab.sh('node-1', restarted('superuser_reserved_connections = 99'));
     const { fix } = await lab.warning('client/refused', /remaining connection slots/);

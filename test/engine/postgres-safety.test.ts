@@ -9,11 +9,12 @@ let lab: PostgresLab;
 beforeAll(async () => {
   lab = await openPostgres(name);
   await lab.open.done(lab.open.runs.deploy({ recipe: 'postgres', name }));
+  // Its commits would be counted, too.
+  for (const node of await lab.open.nodes()) await lab.set(node, 'SET autovacuum = off');
   await lab.write('node-1', 'first');
 }, 600_000);
 afterAll(() => lab.open.close());
 
-const set = (node: string, setting: string) => lab.sql(node, `ALTER SYSTEM ${setting}`, 'SELECT pg_reload_conf()');
 const asPostgres = (node: string, line: string) => lab.on(node, 'runuser', '-u', 'postgres', '--', 'sh', '-c', line);
 const has = (node: string, row: string) => lab.until(node, `count(*) > 0 FROM notes WHERE note = '${row}'`);
 const startedAt = (node: string) => lab.sql(node, 'SELECT pg_postmaster_start_time()');
@@ -74,7 +75,7 @@ describe('a switchover', () => {
   });
 
   it('is refused for a standby whose settings are too low, until the advice is followed', async () => {
-    await set('node-1', 'SET max_connections = 200');
+    await lab.set('node-1', 'SET max_connections = 200');
     await lab.on('node-1', 'systemctl', 'restart', 'postgresql');
     await lab.until('node-2', 'pg_is_wal_replay_paused()');
     await lab.service('node-1', 'stop');
