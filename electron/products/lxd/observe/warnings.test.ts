@@ -102,6 +102,17 @@ describe('the warnings of LXD', () => {
     ]);
   });
 
+  test('quote what a member reports about its clock', () => {
+    const text = 'leaderTime: 2026-12-26 10:00:00 +0000 UTC, localTime: 2026-12-26 10:07:00 +0000 UTC';
+    const evidence = evidenceOf({}, { reports: [{ node: 'node-2', about: null, text }] });
+    expect(make()(0, { evidence })).toMatchObject([{ code: 'member/clock', node: 'node-2', quote: { text } }]);
+  });
+
+  test('advise no restart for voters whose daemon does not respond', () => {
+    const [{ fix } = {}] = make()(0, { database: dqlite(['silent', 'gone', 'up'], false), members: null, rows: null });
+    expect(fix).toMatch(/^Start the daemon of node-1 · Start node-2\./);
+  });
+
   test('count the time again after an interruption', () => {
     const warnings = make();
     const strange = { running: [...names, 'node-4'] };
