@@ -72,6 +72,15 @@ test('a proof tries the running nodes, and the lab ends as it began', long, asyn
   expect(await state()).toEqual(began);
 });
 
+test('the exit code is 1 if clients cannot write although the headline says so', long, async () => {
+  // No probe can see this, since it only affects the table of the test client.
+  await sql('CREATE TABLE quorate_canary (drill text, n text CHECK (false))');
+  const { exitCode, stdout } = await quorate('prove', lab, '--yes');
+  await sql('DROP TABLE quorate_canary');
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('clients cannot write even before a kill')]);
+  expect(stdout).toContain('No node was restarted.');
+});
+
 test('Ctrl+C puts the lab back', long, async () => {
   const { child, exited, printed } = await proveUntilKill();
   child.kill('SIGINT');
@@ -93,12 +102,4 @@ test('after kill -9 the lab says that it needs finish, which puts it back', long
   expect(await sql("SELECT to_regclass('quorate_canary')")).toBe('quorate_canary');
   expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0 });
   expect(await state()).toEqual(began);
-});
-
-test('the exit code is 1 if clients cannot write although the headline says so', long, async () => {
-  // No probe can see this, since it only affects the table of the test client.
-  await sql('CREATE TABLE quorate_canary (drill text, n text CHECK (false))');
-  const { exitCode, stdout } = await quorate('prove', lab, '--yes');
-  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('clients cannot write even before a kill')]);
-  expect(stdout).toContain('No node was restarted.');
 });

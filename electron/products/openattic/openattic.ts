@@ -7,6 +7,7 @@ import { networks } from '../postgres/commands.ts';
 import { forms } from '../postgres/deploy.ts';
 import { rejoinAction } from '../postgres/actions/rejoin.ts';
 import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
+import { sqlClient } from '../postgres/test-client.ts';
 import { defineRecipe, needing } from '../../recipes/recipe.ts';
 import { client, useDatabaseOn } from './commands.ts';
 import { deploySteps } from './deploy.ts';
@@ -85,6 +86,10 @@ export const openattic = defineRecipe({
     replayAction,
     startServerAction,
   ],
-  canary: canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
+  canary: {
+    ...canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
+    // pg_hba.conf only lists the other hosts.
+    client: (from) => sqlClient(from, client, '127.0.0.1'),
+  },
   observe: observeWith((lab) => watchOpenattic(lab, database)),
 });

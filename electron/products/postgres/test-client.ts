@@ -19,12 +19,16 @@ const table = 'quorate_canary';
 /** SQLSTATE of a table that does not exist (PostgreSQL 17 documentation, appendix A). */
 const noTable = '42P01';
 
-/** Clients know all servers, and standbys refuse their writes. @param name of the clients' role and database */
-export function sqlClient(from: ClientNode, name: string): TestClient {
+/**
+ * Clients know all servers, and standbys refuse their writes.
+ * @param name of the clients' role and database
+ * @param own the address of the server on the client's node
+ */
+export function sqlClient(from: ClientNode, name: string, own = hostOf(from, from.node)): TestClient {
   const { sockets, nodes } = from;
   let known: Promise<string> | null = null;
   const file = () => (known ??= text(sockets.stream(`file:${clientPasswordFile}`)));
-  const remotes = nodes.map((node) => ({ address: `tcp:${hostOf(from, node)}:5432`, node }));
+  const remotes = nodes.map((node) => ({ address: `tcp:${node === from.node ? own : hostOf(from, node)}:5432`, node }));
   const needsTls = new Set<string>();
   return {
     remotes,

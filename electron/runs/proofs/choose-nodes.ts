@@ -2,16 +2,21 @@ import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import type { SkippedNode } from '../../../shared/model/proof.ts';
 import { leaderOf } from '../../drills/roles.ts';
 
-/** The nodes that a test client can run on while another one is killed, best first. Followers write over the network, as other clients do. */
+/**
+ * The nodes that a test client can run on while others are killed, best first. Followers write over the network, as other clients do.
+ * Members whose server does not respond, or that have none, come last.
+ */
 export function writersWithout(view: LabView, database: string, killed: readonly string[]): readonly string[] {
-  const isUp = (node: string) =>
-    view.nodes.some(({ name, state, cut }) => name === node && state === 'running' && !cut);
-  const rank = ({ answers, leads }: { readonly answers: boolean; readonly leads: boolean | null }) =>
-    answers ? Number(leads === true) : 2;
-  return (view.databases.find(({ id }) => id === database)?.replicas ?? [])
-    .filter(({ node, kind }) => kind !== 'none' && !killed.includes(node) && isUp(node))
-    .toSorted((a, b) => rank(a) - rank(b))
-    .map(({ node }) => node);
+  const replicas = view.databases.find(({ id }) => id === database)?.replicas ?? [];
+  const rank = (name: string) => {
+    const replica = replicas.find(({ node, kind, answers }) => node === name && kind !== 'none' && answers);
+    return replica === undefined ? 2 : Number(replica.leads === true);
+  };
+  return view.nodes
+    .filter(({ state, cut, aside, outside }) => state === 'running' && !cut && aside === undefined && outside !== true)
+    .map(({ name }) => name)
+    .filter((name) => !killed.includes(name))
+    .toSorted((a, b) => rank(a) - rank(b));
 }
 
 /**

@@ -83,6 +83,14 @@ describe('a proof', () => {
     expect([await ids(), await left()]).toEqual([before, untouched]);
   });
 
+  it('does not blame the headline if only the leader is left to write, and cannot', async () => {
+    await stop('node-3');
+    lab.answer = () => 'refused';
+    const run = await prove();
+    expect(table(run)).toEqual(['node-1 true no-first-write too-much']);
+    expect(run.proof?.skipped.at(-1)).toEqual({ node: 'node-2', why: 'no other node could write before the kill' });
+  });
+
   it('restores the snapshot if a write without a response could still be committed', async () => {
     lab.answer = () => 'silent';
     expect((await prove()).proof?.restores).toEqual([expect.stringContaining('rows could not be removed')]);

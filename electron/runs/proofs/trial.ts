@@ -99,9 +99,11 @@ export class Trial {
       if (await writer.start({ signal, limit })) return true;
       writer.stop();
     }
-    // A client can depend on the server of its own node. That proves nothing about the clients of the node that was left out.
+    // A client can depend on the server of its own node, and a leader need not accept clients from its own address. Their failures prove
+    // nothing about the clients on the node that was left out.
     const replicas = view.databases.find(({ id }) => id === canary.database)?.replicas ?? [];
-    const witness = this.#writers.find((one) => replicas.some(({ node, answers }) => node === one.node && answers));
+    const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
+    const witness = this.#writers.find(({ node }) => followers.includes(node));
     const writer = witness ?? (isPromised ? undefined : this.#writers[0]);
     if (writer === undefined) return false;
     this.#result = {
