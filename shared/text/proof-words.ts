@@ -63,7 +63,8 @@ export function proofSummary({ judgement, trials }: Pick<ProofView, 'judgement' 
   if (judgement === 'too-careful') return `The headline is too careful: the lab can lose ${nodes}.`;
   if (those.every(({ happened }) => happened === 'no-first-write'))
     return 'Clients cannot write, and the headline does not say that they can. No node was killed.';
-  return `The headline was right for ${those.length === 1 ? nodes : `all ${those.length} nodes that were tried`}.`;
+  const tried = those.length === 2 ? 'both nodes' : `all ${those.length} nodes`;
+  return `The headline was right for ${those.length === 1 ? nodes : `${tried} that were tried`}.`;
 }
 
 /** How the lab was put back, a sentence each. The changes are not included. */
