@@ -1,4 +1,4 @@
-import type { ProofPreview } from '../../../shared/model/proof.ts';
+import { proofLimit, type ProofPreview } from '../../../shared/model/proof.ts';
 import { proofNotice } from '../../../shared/text/proof-words.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
 import type { Question } from '../../lib/questions.svelte.ts';
@@ -39,12 +39,12 @@ export class ProofTasks {
     const lab = this.lab.name;
     if (this.#isAsking) return;
     this.#isAsking = true;
-    const preview = await shell.attempt(shell.client.call('proof.preview', { lab }));
+    const preview = await shell.attempt(shell.client.call('proof.preview', { lab, nodes: [] }));
     this.#isAsking = false;
     const { route } = shell.router;
     if (preview === undefined || route.page !== 'lab' || route.lab !== lab) return;
     if (!(await shell.questions.ask(questionOf(preview)))) return;
-    const started = await shell.attempt(shell.client.call('lab.prove', { lab }));
+    const started = await shell.attempt(shell.client.call('lab.prove', { lab, nodes: [], limit: proofLimit.usual }));
     if (started !== undefined) shell.follow(lab, started.runId, 'prove');
   }
 
