@@ -127,7 +127,9 @@ function moreOfThree(shared: RecipeLab): void {
     expect(view.members.filter(({ status }) => status === 'standby').map(({ name }) => name)).toEqual([node]);
     expect(promotedIn(view)).toHaveLength(1);
     expect(promotedIn(view)).not.toContain(node);
-    expect(view.warnings.map(({ fix }) => fix)).toContain(`pcs node unstandby ${node}`);
+    await lab.waitFor(({ warnings }) =>
+      warnings.some(({ fix }) => fix === `pcs node unstandby ${node}`) ? null : JSON.stringify(warnings),
+    );
     await lab.flow('unstandby', node);
     await healthy();
   });
