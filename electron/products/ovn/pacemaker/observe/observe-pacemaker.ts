@@ -64,7 +64,9 @@ class PacemakerWatch implements Watch {
     const best = bestReport(this.#reports());
     const mon = best?.opinion?.pacemaker;
     const exists = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
-    this.#forecaster.see(best !== null && exists ? { node: best.node, mon } : null);
+    // The DC has the answers of earlier simulations, so it is not replaced by a node that only responds sooner.
+    const awaitsDc = this.#sources.of(mon?.dc ?? '')?.asking === true && mon?.dc !== best?.node;
+    this.#forecaster.see(best !== null && exists && !awaitsDc ? { node: best.node, mon } : null);
     if (mon != null) this.#failureLines.see(mon.failures);
   }
 
