@@ -119,6 +119,16 @@ export function testSnapshots(at: ContractLab): void {
       expect(await read(again)).toEqual(['second', 'second']);
     });
 
+    it('can be taken of a stopped node whose own snapshot was removed', async () => {
+      await at.engine.nodes.remove(await savedNode());
+      const restored = await at.engine.nodes.create(spec({ snapshot: 'first' }), signal);
+      await at.engine.snapshots.remove(first);
+      const second = { lab, name: 'second' };
+      await at.engine.snapshots.begin(second, '');
+      await at.engine.snapshots.save(restored, second, signal);
+      expect(await at.engine.snapshots.list(lab)).toMatchObject([{ name: 'second', saved: [{ node: 'node-1' }] }]);
+    });
+
     it('records that it is being taken or restored until that ends', async () => {
       const underWay = async () => (await at.engine.snapshots.list(lab)).map((one) => one.underWay);
       await at.engine.snapshots.begin(first, '');

@@ -111,13 +111,13 @@ export async function listSnapshots(
 }
 
 /**
- * Removes the record last, so that an interrupted removal can be repeated. An image that a node still runs on only loses its name. It is
+ * Removes the record last, so that an interrupted removal can be repeated. An image that a node still uses only loses its name. It is
  * removed with the last such node (`removeUnusedDisk`).
  */
 export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
   const { volumes: ownVolumes, images } = await partsOf(api, snapshot.lab);
   for (const image of images.filter((one) => isPart(one, snapshot))) {
-    await removeName(api, kind, savedImage(snapshot, nodeOf(image) ?? ''));
+    await removeName(api, kind, savedImage(snapshot, nodeOf(image) ?? ''), image.Id);
     await removeUnusedDisk(api, image.Id);
   }
   const names = ownVolumes.filter((volume) => isPart(volume, snapshot)).map(({ Name: name }) => name);
@@ -172,28 +172,44 @@ export async function fillVolumes(
   await Promise.all(copies.map((copy) => copyVolume(api, copy, signal)));
 }
 
-/** Removes the image of a saved disk if it has no name and no node runs on it. */
+/** In Docker, the repository of saved disks whose snapshot is gone while nodes use them. */
+const inUse = 'quorate-snapshot/in-use';
+
+/** Removes the image of a saved disk if it belongs to no snapshot and no node uses it. */
 export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise<void> {
   const image = await api.ask({ what: 'inspect a saved disk', accept: [404] }, (docker) =>
     docker.getImage(imageId).inspect(),
   );
-  if (image.Id === undefined || (image.RepoTags ?? []).length > 0) return;
+  const tags = image.RepoTags ?? [];
+  if (image.Id === undefined || tags.some((tag) => !tag.startsWith(`${inUse}:`))) return;
+  const [name = imageId] = tags;
   // 409: another node runs on it, or a later snapshot is based on it.
-  await api.ask({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(imageId).remove());
+  await api.ask({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(name).remove());
 }
 
-/** Removes the name of an image, even while a node runs on it. In Podman, a forced removal would also remove the node. */
-async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string): Promise<void> {
+/**
+ * Removes the name of an image, even while a node uses it. With force, Podman would also remove the node. Docker 20.10 would remove the image
+ * of a stopped node, which then cannot be saved any more.
+ */
+async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string, id: string): Promise<void> {
   const what = `remove ${tag}`;
-  if (kind === 'docker')
-    await api.ask({ what, accept: [404] }, (docker) => docker.getImage(tag).remove({ force: true }));
-  else
+  if (kind === 'podman') {
     await api.json({
       method: 'POST',
       path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`,
       what,
       accept: [404],
     });
+    return;
+  }
+  const remove = () => api.ask({ what, accept: [404] }, (docker) => docker.getImage(tag).remove());
+  try {
+    await remove();
+  } catch (error) {
+    if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
+    await api.ask({ what }, (docker) => docker.getImage(id).tag({ repo: inUse, tag: id.slice(-12) }));
+    await remove();
+  }
 }
 
 /** The node whose disk is saved in an image; null if the image has no name any more. Podman adds a registry to image names. */
