@@ -29,14 +29,6 @@ export class EvidenceSource implements Part {
     return this.lab.nodes.running.every((node) => this.#files.of(node)?.isReading !== true);
   }
 
-  /** Its daemon has opened the global database, and says once a minute that it waits for the upgrade of the others. */
-  waitsForUpgrade(node: string): boolean {
-    const [last] = (this.#files.of(node)?.facts?.errors ?? []).filter(({ text }) =>
-      /Wait for other cluster|global database/.test(text),
-    );
-    return last?.text.includes('Wait for other cluster') === true;
-  }
-
   react(): void {
     const members = this.lab.nodes.running.filter(
       (node) => this.daemons.of(node)?.serves === true && this.#isMember(node),

@@ -56,7 +56,7 @@ class LxdWatch implements Watch {
         sources,
         now,
         members: () => this.#answeringMembers().filter(({ serves }) => serves),
-        steadyMembers: () => this.#answeringMembers().filter((daemon) => this.#hasDatabase(daemon)),
+        steadyMembers: () => this.#answeringMembers().filter(({ dqlite }) => dqlite?.steady === true),
         onChange,
       }),
     );
@@ -109,7 +109,7 @@ class LxdWatch implements Watch {
     const followers = this.#answeringMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
     this.#stuck.follow(leader !== null && this.#hanging().length > 0 ? followers : []);
     const members = this.#answeringMembers().map(
-      (daemon) => `${daemon.node}${daemon.serves ? '' : '-'}${this.#hasDatabase(daemon) ? '' : '?'}`,
+      ({ node, dqlite, serves }) => `${node}${serves ? '' : '-'}${dqlite?.steady === true ? '' : '?'}`,
     );
     const askedFor = [leader ?? '', ...members].join(' ');
     if (askedFor !== this.#askedFor) {
@@ -199,11 +199,6 @@ class LxdWatch implements Watch {
       return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (leads(daemon) ? 0 : 1) }];
     });
     return all.toSorted((a, b) => a.rank - b.rank).map(({ daemon }) => daemon);
-  }
-
-  /** A query to a daemon that has not opened the global database yet makes it log a stack trace, which buries the lines that explain why. */
-  #hasDatabase({ node, dqlite, serves }: DaemonSource): boolean {
-    return dqlite?.steady === true && (serves || this.#evidence.waitsForUpgrade(node));
   }
 
   /** Nodes that keep their connections open without responding. */
