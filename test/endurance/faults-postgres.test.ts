@@ -1,5 +1,6 @@
-import { pidFile, settingsFolder, walFolder } from '../../electron/products/postgres/commands.ts';
+import { pidFile, settingsFolder } from '../../electron/products/postgres/commands.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
+import { fillLogDisk } from './hunt/changes-postgres.ts';
 
 /** Root in these nodes cannot send signals to other users. */
 const pkill = 'runuser -u postgres -- pkill';
@@ -79,12 +80,7 @@ const faults: readonly Fault[] = [
     `psql -c "ALTER SYSTEM SET synchronous_standby_names = 'typo'" -c 'SELECT pg_reload_conf()'`,
     { warning: 'database/commits-wait' },
   ),
-  onStandby(
-    'the disk with the log of a standby is full',
-    `systemctl stop postgresql && runuser -u postgres -- sh -c 'mv ${walFolder} /dev/shm/wal && ln -s /dev/shm/wal ${walFolder}'
-      systemctl start postgresql && ! head -c 70M /dev/zero >/dev/shm/fill`,
-    { warning: 'replica/cannot-write' },
-  ),
+  onStandby('the disk with the log of a standby is full', fillLogDisk, { warning: 'replica/cannot-write' }),
   onStandby('a standby responds, but its receiver hangs', `${pkill} -STOP -u postgres -f walreceiver`, {
     warning: 'replica/behind',
   }),

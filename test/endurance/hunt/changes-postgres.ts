@@ -25,6 +25,11 @@ const reconnect = "psql -c 'SELECT pg_terminate_backend(pid) FROM pg_stat_replic
 const fill = (folder: string) =>
   `systemctl stop postgresql && ${asPostgres(`mv ${folder} /dev/shm/moved && ln -s /dev/shm/moved ${folder}`)} && systemctl start postgresql && ! head -c 70M /dev/zero >/dev/shm/fill`;
 
+/** The files of the log may not fit into it, so only new ones get there. */
+export const fillLogDisk = `systemctl stop postgresql && ${asPostgres(
+  `mv ${walFolder} ${dataFolder}.wal && mkdir /dev/shm/wal && ln -s ${dataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
+)} && systemctl start postgresql && ! head -c 70M /dev/zero >/dev/shm/fill`;
+
 /** What operators do to a primary and its standbys. */
 export const postgresChanges: readonly Change[] = [
   change('the primary is read-only', primary, () => set('default_transaction_read_only = on')),
@@ -56,7 +61,7 @@ export const postgresChanges: readonly Change[] = [
     sql('ALTER ROLE app SET synchronous_commit = remote_apply'),
   ),
   change('the disk with the data of the primary is full', primary, () => fill(`${dataFolder}/base`)),
-  change('the disk with the log of a standby is full', standby, () => fill(walFolder)),
+  change('the disk with the log of a standby is full', standby, () => fillLogDisk),
   change('a standby cascades', standby, ({ followers: [first] }) =>
     set(`primary_conninfo = 'host=${first} user=replicator'`),
   ),
