@@ -12,7 +12,7 @@ const dist = join(import.meta.dirname, '..', 'dist');
 const watched = 2500;
 
 /** CPU time so far in milliseconds, and resident memory in MiB (`/proc/PID/stat`, `/proc/PID/status`, proc(5)). */
-function usage(pid: number): { cpu: number; memory: number } {
+export function usage(pid: number): { cpu: number; memory: number } {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   const memory = /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
   return { cpu: (Number(stat[11]) + Number(stat[12])) * 10, memory: Number(memory) / 1024 };

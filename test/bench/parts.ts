@@ -15,6 +15,7 @@ import { benchSizes } from './bench-sizes.ts';
 import { benchSnapshots } from './bench-snapshots.ts';
 import { benchTerminal } from './bench-terminal.ts';
 import { benchWalkthrough } from './bench-walkthrough.ts';
+import { benchWatching } from './bench-watching.ts';
 import type { Result } from './measure.ts';
 
 /** Parts that share their set-up. `run` gets the names of all parts that were chosen. */
@@ -44,4 +45,5 @@ export const allParts: readonly Parts[] = [
   { names: ['machines'], run: benchMachines },
   { names: ['deploy-hosts', 'hosts'], run: benchHosts },
   { names: ['sizes', 'observing'], run: benchSizes },
+  { names: ['watching'], run: benchWatching },
 ];

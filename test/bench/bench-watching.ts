@@ -1,0 +1,67 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import Docker from 'dockerode';
+import { usage } from './bench-backend.ts';
+import { untilIdle } from './idle-machine.ts';
+import { limit, type Result } from './measure.ts';
+import { nodeUsage, processor } from './node-usage.ts';
+import { plainEnvironment } from './plain-environment.ts';
+import { openSubject, type Subject } from './subject.ts';
+
+const docker = new Docker();
+const kinds = ['ovn-raft', 'microovn', 'postgres', 'lxd', 'ovn-pacemaker'];
+/** Milliseconds for the first requests, which cost more than watching, and for a sample, which has to include the rarest check. */
+const [start, sample] = [20_000, 60_000];
+
+const labOf = (kind: string) => `bench-watch-${kind}`;
+
+/** What a watched, idle lab costs beyond its cost with the version in `QUORATE_BENCH_OTHER`. Nothing without that. */
+export async function benchWatching(): Promise<Result[]> {
+  const other = process.env['QUORATE_BENCH_OTHER'];
+  if (other === undefined) return [];
+  const subject = await openSubject();
+  try {
+    for (const recipe of kinds) await subject.deploy({ recipe, name: labOf(recipe) });
+    await untilIdle();
+    const costs = (cli: string) => Promise.all(kinds.map((kind) => costOf(subject, cli, labOf(kind))));
+    const theirs = await costs(other);
+    const ours = await costs(join(import.meta.dirname, 'cli.js'));
+    return kinds.map((kind, index) => {
+      const [now = Number.NaN, before = Number.NaN] = [ours[index], theirs[index]];
+      return limit({
+        name: `watching ${kind}, beyond the other version`,
+        unit: '% of a core',
+        judged: 'median',
+        bar: 1,
+        samples: [now - before],
+        where: [`nodes and backend use ${now.toFixed(1)} % of a core, with the other version ${before.toFixed(1)} %`],
+      });
+    });
+  } finally {
+    await Promise.all(kinds.map((kind) => subject.destroy(labOf(kind)))).finally(() => subject.close());
+  }
+}
+
+/** In percent of a core: all nodes, and a `quorate events` that watches them. */
+async function costOf({ workbench }: Subject, cli: string, lab: string): Promise<number> {
+  const { nodes } = await workbench.engine.list(lab);
+  const child = spawn(process.execPath, [cli, 'events', lab], { stdio: 'ignore', env: plainEnvironment });
+  const ended = once(child, 'exit');
+  const read = async () => ({
+    own: usage(child.pid ?? 0).cpu,
+    nodes: await Promise.all(nodes.map(({ id }) => nodeUsage(docker, id))),
+  });
+  try {
+    await delay(start);
+    const before = await read();
+    await delay(sample);
+    const after = await read();
+    const own = (100 * (after.own - before.own)) / sample;
+    return processor(before.nodes, after.nodes).reduce((sum, one) => sum + one, own);
+  } finally {
+    child.kill();
+    await ended;
+  }
+}
