@@ -1,7 +1,8 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
-import type { LabListing, NodeAccess } from '../engines/engine.ts';
+import type { LabListing } from '../engines/engine.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 
 /** What every command of the command line can use. */

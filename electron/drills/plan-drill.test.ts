@@ -5,7 +5,7 @@ import { LabError } from '../../shared/errors.ts';
 import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { recipes } from '../products/index.ts';
 import type { Canary, Recipe } from '../recipes/recipe.ts';
 import { finish } from '../../test/fakes/drills/drill.ts';

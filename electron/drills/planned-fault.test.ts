@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { dockerLines } from '../engines/docker/lines.ts';
-import type { Engine, ExecResult, FoundNode } from '../engines/engine.ts';
+import type { Engine } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
+import type { ExecResult } from '../engines/node-access.ts';
 import { planFault, runIn } from './planned-fault.ts';
 
 const node = { id: 'x', node: 'node-2' } as FoundNode;

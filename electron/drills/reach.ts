@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { FoundNode, NodeAccess } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { NodeSockets } from '../nodes/node-sockets.ts';
 import type { LabNow } from '../recipes/recipe.ts';

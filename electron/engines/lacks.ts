@@ -1,5 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Ability, EngineTraits, Lack } from './engine.ts';
+import type { Ability, Lack } from './specs.ts';
+import type { EngineTraits } from './traits.ts';
 
 type Asked = { readonly traits: Pick<EngineTraits, 'lacks'> };
 

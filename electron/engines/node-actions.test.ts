@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from 'vitest';
 import type { NodeState } from '../../shared/model/lab.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import { actOnLab, actOnNode, type NodeActionDeps } from './node-actions.ts';
-import type { FoundNode, FoundSnapshot } from './engine.ts';
+import type { FoundNode, FoundSnapshot } from './found.ts';
 import { label } from './labels.ts';
 
 let calls: string[] = [];

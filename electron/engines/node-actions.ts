@@ -2,7 +2,8 @@ import { assertNever, LabError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import { unknownNode } from '../lib/unknown.ts';
-import { graceSeconds, type EngineNodes, type EngineSnapshots, type Found, type FoundNode } from './engine.ts';
+import { graceSeconds, type EngineNodes, type EngineSnapshots } from './engine.ts';
+import type { Found, FoundNode } from './found.ts';
 import { label } from './labels.ts';
 
 export interface NodeActionDeps {

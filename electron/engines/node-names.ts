@@ -1,5 +1,5 @@
 import { nodeLimits } from '../../shared/model/request.ts';
-import type { NodeSpec } from './engine.ts';
+import type { NodeSpec } from './specs.ts';
 
 /**
  * The entries of `/etc/hosts` for engines without DNS. Docker resolves the names of a lab's other nodes. Here a node knows all possible ones from the

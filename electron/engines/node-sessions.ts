@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { FoundNode } from './engine.ts';
+import type { FoundNode } from './found.ts';
 
 /** Environment variable that identifies the processes of a command in the node. */
 export const markName = 'QUORATE_EXEC';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FoundNetwork } from './engine.ts';
+import type { FoundNetwork } from './found.ts';
 import { label } from './labels.ts';
 import { currentUser, ownerOf } from './owner.ts';
 

@@ -1,6 +1,6 @@
 import { hostname, userInfo } from 'node:os';
 import type { LabSummary } from '../../shared/model/lab.ts';
-import type { Found } from './engine.ts';
+import type { Found } from './found.ts';
 import { label } from './labels.ts';
 
 /** Who uses Quorate, e.g. `anna`. With sudo, that is the person who called it. */

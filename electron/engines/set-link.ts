@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { CallInput } from '../../shared/rpc/rpc.ts';
-import type { Engines, Found } from './engine.ts';
+import type { Engines } from './engine.ts';
+import type { Found } from './found.ts';
 import { label } from './labels.ts';
 
 export interface LinkDeps {

@@ -1,4 +1,4 @@
-import type { SnapshotId } from './engine.ts';
+import type { SnapshotId } from './found.ts';
 
 /** Names of the parts of a snapshot in the engine. Lab names have no dots, so these never collide with objects of a lab. */
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { LabError } from '../../shared/errors.ts';
-import type { Found } from './engine.ts';
+import type { Found } from './found.ts';
 import { label } from './labels.ts';
 
 /** The subnets of a lab by the role of the network, as their first three bytes, e.g. `172.28.31`. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 import { labDocuments } from './documents.ts';
 import { recipes } from '../products/index.ts';

@@ -1,5 +1,5 @@
 import type { Millis } from '../../shared/model/lab.ts';
-import type { EngineEvent } from '../engines/engine.ts';
+import type { EngineEvent } from '../engines/found.ts';
 
 /**
  * How nodes ended, and when they were paused. This is derived from the order of the engine's events: `kill` and `oom` come before `die`,

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../lib/deferred.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { Inventory } from './inventory.ts';
 
 it('keeps a new lab when an older listing without it arrives late', async () => {

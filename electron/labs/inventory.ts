@@ -1,6 +1,7 @@
 import { compareNames } from '../../shared/text/name-order.ts';
 import { LabError } from '../../shared/errors.ts';
-import type { EngineEvent, Found, FoundNode, LabListing } from '../engines/engine.ts';
+import type { LabListing } from '../engines/engine.ts';
+import type { EngineEvent, Found, FoundNode } from '../engines/found.ts';
 import { NewestAnswers } from './newest-answers.ts';
 
 const resubscribe = { first: 250, most: 5000 };

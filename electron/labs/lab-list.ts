@@ -1,6 +1,6 @@
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Endings } from './endings.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { ownerOf } from '../engines/owner.ts';
 import { asideOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, placeOf } from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 import { hostWarnings, labState, labView, type ViewParts } from './lab-view.ts';
 import type { Observations } from '../observe/observer.ts';

@@ -11,7 +11,7 @@ import type {
 import type { LabRequest } from '../../shared/model/request.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
 import type { Endings } from './endings.ts';
-import type { Found, FoundNetwork, FoundNode, PlaceInUse } from '../engines/engine.ts';
+import type { Found, FoundNetwork, FoundNode, PlaceInUse } from '../engines/found.ts';
 import { auxiliaryRole, label } from '../engines/labels.ts';
 import { detachedAddresses, labelledAddresses } from '../nodes/addresses.ts';
 import type { Observations } from '../observe/observer.ts';

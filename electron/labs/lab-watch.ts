@@ -4,7 +4,8 @@ import type { LabState, LabView, Millis, Warning } from '../../shared/model/lab.
 import type { OpenProof } from '../../shared/model/proof.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { Endings } from './endings.ts';
-import type { Found, FoundNode, NodeAccess } from '../engines/engine.ts';
+import type { Found, FoundNode } from '../engines/found.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 import { FirstWrites } from './first-writes.ts';
 import { labelledRequest, labView } from './lab-view.ts';
 import { withLostContainers } from './lost-containers.ts';

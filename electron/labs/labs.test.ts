@@ -4,7 +4,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
 import { deferred } from '../lib/deferred.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 
 let lab: ScriptedLab;
 beforeEach(async () => {

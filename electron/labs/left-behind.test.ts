@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 import { membersWithoutContainer, withNodeNames } from './left-behind.ts';
 

@@ -1,6 +1,6 @@
 import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import { nodeLimits } from '../../shared/model/request.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { hostOf, labelledAddresses } from '../nodes/addresses.ts';
 import { placeOf } from '../recipes/lab-objects.ts';
 import type { Subnets } from '../engines/subnets.ts';

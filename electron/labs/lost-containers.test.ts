@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LabView, MemberView } from '../../shared/model/lab.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { withLostContainers } from './lost-containers.ts';
 
 const subnets = { mgmt: '172.28.0' };

@@ -1,5 +1,5 @@
 import type { LabView, Warning } from '../../shared/model/lab.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import { hasContainer, withNodeNames } from './left-behind.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 import type { Observations } from '../observe/observer.ts';
 import { nonMemberWarnings } from './member-nodes.ts';

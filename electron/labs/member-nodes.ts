@@ -1,6 +1,6 @@
 import type { Millis, Warning } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { auxiliaryRole } from '../engines/labels.ts';
 import { labelledAddresses } from '../nodes/addresses.ts';
 import type { Observations } from '../observe/observer.ts';

@@ -3,7 +3,7 @@ import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { labView } from '../../test/e2e/lab/views.ts';
 import { networkOf, switchOf } from '../../test/fakes/shared/networks.ts';
-import type { Found, FoundNode } from '../engines/engine.ts';
+import type { Found, FoundNode } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 import { Recorder, recordLimit } from './recorder.ts';
 

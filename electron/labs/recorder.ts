@@ -2,7 +2,7 @@ import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView, Millis, PastView } from '../../shared/model/lab.ts';
 import { withBoundPorts } from '../../shared/network/bound-ports.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
-import type { EngineEvent, Found } from '../engines/engine.ts';
+import type { EngineEvent, Found } from '../engines/found.ts';
 import { isCut } from './lab-view.ts';
 import { PastNetworks } from './past-networks.ts';
 import { PastViews } from './past-views.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 
 /** The request that a lab was deployed with, from its labels. @throws LabError 'source/unreadable' */

@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Millis, NodeUsage } from '../../shared/model/lab.ts';
-import type { FoundNode, NodeAccess } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 
 const interval = 4000;
 /** An engine needs a second or two per measurement. A low number leaves it time for other requests. */

@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
-import type { Engine, FoundNode } from '../engines/engine.ts';
+import type { Engine } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import type { LogFile } from '../recipes/log-file.ts';
 
 /** A log as a node has it now. */

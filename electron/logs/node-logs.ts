@@ -1,7 +1,8 @@
 import { toWireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import { laterOf, type LogBatch, type LogLine, type LogNote } from '../../shared/model/logs.ts';
-import type { Engine, FoundNode } from '../engines/engine.ts';
+import type { Engine } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { readLines, type LogFile, type LogMark } from '../recipes/log-file.ts';
 import { filesOfRunning, filesOfStopped, type NodeFile } from './node-files.ts';
 

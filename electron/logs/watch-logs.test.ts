@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LabError, type WireError } from '../../shared/errors.ts';
 import type { LogBatch } from '../../shared/model/logs.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 import { recipes } from '../products/index.ts';
 import { watchLogs } from './watch-logs.ts';

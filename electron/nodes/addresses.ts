@@ -1,4 +1,4 @@
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 
 /** Addresses of a node by network name, including networks from which it is disconnected now. Empty if the label is missing or unreadable. */

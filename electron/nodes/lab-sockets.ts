@@ -1,4 +1,5 @@
-import type { FoundNode, NodeAccess } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 import { NodeSockets } from './node-sockets.ts';
 
 /** The sockets of all nodes of a lab. Its sources share them, so that each node runs a single program for them. */

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { LabError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { TextStream } from '../../shared/ovsdb/session.ts';
-import type { Attached, NodeAccess } from '../engines/engine.ts';
+import type { Attached, NodeAccess } from '../engines/node-access.ts';
 import { FrameReader, frameOf } from '../engines/commands/frames.ts';
 import { nodeProgram } from '../engines/commands/program.ts';
 import { byteStream, type SocketInput, type SocketListener } from './byte-stream.ts';

@@ -1,5 +1,5 @@
 import type { NodeState } from '../../shared/model/lab.ts';
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../nodes/addresses.ts';
 
 /** The nodes of a lab as the engine lists them, by name, address and chassis. */

@@ -1,5 +1,5 @@
 import type { Millis, NodeState } from '../../shared/model/lab.ts';
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { detachedAddresses } from '../nodes/addresses.ts';
 
 /** A node as its sources need it. */

@@ -1,6 +1,7 @@
 import type { Millis } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { NodeAccess, FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 import { LabSockets } from '../nodes/lab-sockets.ts';
 import type { NodeSockets } from '../nodes/node-sockets.ts';
 import { LabNodes } from './lab-nodes.ts';

@@ -10,7 +10,8 @@ import type {
 } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { FoundNode, NodeAccess } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 
 /** What an observer knows about a lab. Together with the engine's labels it makes a LabView. */
 export interface Observations {

@@ -3,7 +3,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import type { LogFile } from './log-file.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { freeNode } from './free-node.ts';
 
 const found = (...names: readonly string[]): Found =>

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import { nodeLimits } from '../../shared/model/request.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 
 /**
  * The lowest free name for a new node.

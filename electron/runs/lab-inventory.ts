@@ -1,5 +1,6 @@
 import type { Receipt } from '../../shared/model/run.ts';
-import type { Engine, Found } from '../engines/engine.ts';
+import type { Engine } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { ExecutionRecord } from '../steps/execution-record.ts';
 
 type Item = Receipt['removed'][number];

@@ -1,5 +1,6 @@
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { Engines, Found } from '../engines/engine.ts';
+import type { Engines } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { Step } from '../steps/step.ts';
 import { toScript } from '../steps/to-script.ts';
 import { subnetsOf } from '../engines/subnets.ts';

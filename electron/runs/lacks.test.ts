@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { dockerLines } from '../engines/docker/lines.ts';
-import type { Ability } from '../engines/engine.ts';
+import type { Ability } from '../engines/specs.ts';
 import { ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
 
 function toyWithout(...abilities: readonly Ability[]): ToyRuns {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FoundNode } from '../engines/engine.ts';
+import type { FoundNode } from '../engines/found.ts';
 import { imageForNewNode, nodesWithImage } from './node-images.ts';
 
 const usual = { folder: 'lxd', tag: 'quorate/lxd:1' };

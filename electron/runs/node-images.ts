@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
-import type { Engine, Found, FoundImage, FoundNode } from '../engines/engine.ts';
+import type { Engine } from '../engines/engine.ts';
+import type { Found, FoundImage, FoundNode } from '../engines/found.ts';
 import type { Step } from '../steps/step.ts';
 import type { Images } from '../images/images.ts';
 import type { Recipe } from '../recipes/recipe.ts';

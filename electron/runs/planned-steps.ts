@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { ExecutionRecord, StepRecord } from '../steps/execution-record.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { execute, undoExecution } from '../steps/execute.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Setting } from '../../shared/model/request.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
 import { readRequestedAction, type ActionInput } from '../requests/read-next.ts';
 

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { Images } from '../images/images.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { withNodeNames } from '../labs/left-behind.ts';

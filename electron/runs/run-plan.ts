@@ -2,7 +2,7 @@ import type { DrillView } from '../../shared/model/drill.ts';
 import type { LabError } from '../../shared/errors.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import type { RunKind } from '../../shared/model/run.ts';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import type { Step } from '../steps/step.ts';
 import type { FollowUps } from './follow-ups.ts';
 import type { Inventory } from './lab-inventory.ts';

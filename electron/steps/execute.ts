@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { Found } from '../engines/engine.ts';
+import type { Found } from '../engines/found.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import { deferred } from '../lib/deferred.ts';
 import { begin, end, type ExecutionRecord, type StepRecord } from './execution-record.ts';

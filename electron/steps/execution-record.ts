@@ -1,7 +1,7 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { CommandView, StepState, StepView } from '../../shared/model/run.ts';
-import type { EngineLines } from '../engines/engine.ts';
+import type { EngineLines } from '../engines/traits.ts';
 import { ledger, type LedgerCommand } from './ledger.ts';
 import { Secrets } from './secrets.ts';
 import type { Step } from './step.ts';

@@ -1,6 +1,6 @@
 import { assertNever } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
-import type { EngineLines } from '../engines/engine.ts';
+import type { EngineLines } from '../engines/traits.ts';
 import { commandLine } from './command-line.ts';
 import type { Step } from './step.ts';
 

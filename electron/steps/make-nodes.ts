@@ -1,4 +1,4 @@
-import type { NodeSpec } from '../engines/engine.ts';
+import type { NodeSpec } from '../engines/specs.ts';
 import { label } from '../engines/labels.ts';
 import type { StepRecord } from './execution-record.ts';
 import { allEnded } from '../lib/all-ended.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { dockerLines } from '../engines/docker/lines.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
-import type { ExecResult } from '../engines/engine.ts';
+import type { ExecResult } from '../engines/node-access.ts';
 import { ExecutionRecord } from './execution-record.ts';
 import { execute } from './execute.ts';
 import type { NodeCommand, Step } from './step.ts';

@@ -1,4 +1,4 @@
-import type { NetworkSpec, NodeSpec } from '../engines/engine.ts';
+import type { NetworkSpec, NodeSpec } from '../engines/specs.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { shellLine } from '../../shared/text/shell-line.ts';
 import { assertNever, LabError } from '../../shared/errors.ts';
-import type { ScriptLines } from '../engines/engine.ts';
+import type { ScriptLines } from '../engines/traits.ts';
 import { commandParts, variableName } from './command-line.ts';
 import { ledger } from './ledger.ts';
 import type { NodeCommand, Step } from './step.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import type { NodeSpec } from '../engines/engine.ts';
+import type { NodeSpec } from '../engines/specs.ts';
 import type { StepRecord } from './execution-record.ts';
 import { idOf, type Execution } from './execution.ts';
 import { ended } from './here-document.ts';

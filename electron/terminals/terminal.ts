@@ -1,6 +1,6 @@
 import type { WireError } from '../../shared/errors.ts';
 import type { TerminalInfo } from '../../shared/rpc/rpc.ts';
-import type { Attached } from '../engines/engine.ts';
+import type { Attached } from '../engines/node-access.ts';
 import type { TerminalSink, TerminalSource } from '../rpc/door.ts';
 import { Backlog } from './backlog.ts';
 import { Feed } from './feed.ts';

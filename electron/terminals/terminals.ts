@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { TerminalInfo } from '../../shared/rpc/rpc.ts';
-import type { Attached, Engine, EngineEvent, FoundNode } from '../engines/engine.ts';
+import type { Engine } from '../engines/engine.ts';
+import type { EngineEvent, FoundNode } from '../engines/found.ts';
+import type { Attached } from '../engines/node-access.ts';
 import type { TerminalSink, TerminalSource } from '../rpc/door.ts';
 import { unknownLab, unknownNode } from '../lib/unknown.ts';
 import { foregroundCommand, terminalVariable } from './busy.ts';

@@ -1,4 +1,5 @@
-import type { Engine, NodeSpec } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { NodeSpec } from '../../electron/engines/specs.ts';
 import { IncusCluster } from '../engine/incus-cluster.ts';
 import { buildImage } from '../engine/subjects.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';

@@ -1,7 +1,7 @@
 import { chromiumPath } from '../chromium.ts';
 import { chromium, type Page } from '@playwright/test';
 import { StringDecoder } from 'node:string_decoder';
-import type { NodeAccess } from '../../electron/engines/engine.ts';
+import type { NodeAccess } from '../../electron/engines/node-access.ts';
 import { nodeTimers } from '../../electron/lib/node-timers.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
 import { startDoor } from './bench-backend.ts';

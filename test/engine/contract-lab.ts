@@ -1,4 +1,6 @@
-import type { Engine, FoundNode, NetworkSpec, NodeSpec } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { FoundNode } from '../../electron/engines/found.ts';
+import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
 import type { Subject, SubjectSource } from './subjects.ts';
 
 export const { signal } = new AbortController();

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { NodeSpec } from '../../electron/engines/engine.ts';
+import type { NodeSpec } from '../../electron/engines/specs.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { type ContractLab, signal } from './contract-lab.ts';
 

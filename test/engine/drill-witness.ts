@@ -1,4 +1,5 @@
-import type { Attached, Engine } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { Attached } from '../../electron/engines/node-access.ts';
 
 /** Time between two rounds of writes, in ms. */
 const pace = 100;

@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Engine, Need } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { Need } from '../../electron/engines/specs.ts';
 import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
 import { Remotes, type Remote } from '../../electron/engines/incus/remotes.ts';
 import { addRemote } from '../../electron/engines/incus/trust.ts';

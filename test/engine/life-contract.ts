@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { EngineEvent } from '../../electron/engines/engine.ts';
+import type { EngineEvent } from '../../electron/engines/found.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { type ContractLab, signal } from './contract-lab.ts';
 import { until } from './until.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Need } from '../../electron/engines/engine.ts';
+import type { Need } from '../../electron/engines/specs.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 import { until } from './until.ts';
 

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { openEngine } from './open-engine.ts';
-import type { Engine, ExecResult, Need } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { ExecResult } from '../../electron/engines/node-access.ts';
+import type { Need } from '../../electron/engines/specs.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/images/images.ts';
 import { packageRoot } from '../../electron/package-root.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Need } from '../../electron/engines/engine.ts';
+import type { Need } from '../../electron/engines/specs.ts';
 import { lxdNode } from '../../electron/products/lxd/nodes.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { openEngine } from './open-engine.ts';
-import type { Engine, ExecResult } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { ExecResult } from '../../electron/engines/node-access.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/images/images.ts';
 import { until } from './until.ts';

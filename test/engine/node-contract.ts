@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import type { Attached, Engine } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { Attached } from '../../electron/engines/node-access.ts';
 import type { SubjectSource } from './subjects.ts';
 import { until } from './until.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Attached } from '../../electron/engines/engine.ts';
+import type { Attached } from '../../electron/engines/node-access.ts';
 import { incusDialect, lxdDialect, type Dialect } from '../../electron/products/lxd/dialect.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { EnginePlaces } from '../../electron/engines/routing/engine-places.ts';
-import type { Attached } from '../../electron/engines/engine.ts';
+import type { Attached } from '../../electron/engines/node-access.ts';
 import { joinEngines } from '../../electron/engines/routing/joined-engine.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';

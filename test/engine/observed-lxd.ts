@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { EnginePlaces } from '../../electron/engines/routing/engine-places.ts';
-import type { Engine, ExecResult } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { ExecResult } from '../../electron/engines/node-access.ts';
 import { joinEngines } from '../../electron/engines/routing/joined-engine.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';

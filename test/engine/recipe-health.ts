@@ -1,4 +1,4 @@
-import type { Found } from '../../electron/engines/engine.ts';
+import type { Found } from '../../electron/engines/found.ts';
 import type { Step, StepOf } from '../../electron/steps/step.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/engines/subnets.ts';

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
-import type { Engine, ExecResult } from '../../electron/engines/engine.ts';
+import type { Engine } from '../../electron/engines/engine.ts';
+import type { ExecResult } from '../../electron/engines/node-access.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { NodeSpec } from '../../electron/engines/engine.ts';
+import type { NodeSpec } from '../../electron/engines/specs.ts';
 import { type ContractLab, signal } from './contract-lab.ts';
 
 /** Snapshots: a node's disk and volumes, saved and made into a node again. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { exitCodeOf } from '../../electron/cli/process/exit-code.ts';
-import type { NetworkSpec, NodeSpec } from '../../electron/engines/engine.ts';
+import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import { recordVolume, savedImage, savedVolume } from '../../electron/engines/snapshot-names.ts';

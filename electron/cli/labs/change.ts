@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
-import type { FoundNode } from '../../engines/engine.ts';
+import type { FoundNode } from '../../engines/found.ts';
 import { isCut } from '../../labs/lab-view.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
-import type { Attached } from '../../engines/engine.ts';
+import type { Attached } from '../../engines/node-access.ts';
 import { needReady, type EngineCli } from '../cli.ts';
 import { runningNodeOf } from './find-node.ts';
 import { passOutput } from './pass-output.ts';

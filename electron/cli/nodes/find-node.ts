@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode, LabListing } from '../../engines/engine.ts';
+import type { LabListing } from '../../engines/engine.ts';
+import type { FoundNode } from '../../engines/found.ts';
 import { needEngine, type Cli } from '../cli.ts';
 import { unknownLab, unknownNode } from '../../lib/unknown.ts';
 

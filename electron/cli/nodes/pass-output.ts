@@ -1,4 +1,4 @@
-import type { Attached } from '../../engines/engine.ts';
+import type { Attached } from '../../engines/node-access.ts';
 
 /** Copies a command's output to our own streams, and pauses the command while a reader is slow. */
 export function passOutput(attached: Attached, stdout: NodeJS.WriteStream, stderr: NodeJS.WriteStream | null): void {

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
 import { startLocally } from '../../../test/fakes/engines/local-program.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode } from '../engine.ts';
+import type { FoundNode } from '../found.ts';
 import { NodeAgents } from './agents.ts';
 import type { NodeSessions, Session } from '../node-sessions.ts';
 

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import type { Attached, AttachOptions } from '../engine.ts';
+import type { Attached, AttachOptions } from '../node-access.ts';
 import { Demux } from './demux.ts';
 import type { NodeAgents } from './agents.ts';
 import { guardSession, killSession, type NodeProcess, type NodeSessions, type Session } from '../node-sessions.ts';

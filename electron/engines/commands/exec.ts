@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import type { ExecOptions, ExecResult } from '../engine.ts';
+import type { ExecOptions, ExecResult } from '../node-access.ts';
 import { Demux } from './demux.ts';
 import type { NodeAgents } from './agents.ts';
 import { killSession, type NodeProcess, type NodeSessions } from '../node-sessions.ts';

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { Demux } from '../commands/demux.ts';
 import { limit } from './needs.ts';
-import type { SnapshotId } from '../engine.ts';
+import type { SnapshotId } from '../found.ts';
 import { label } from '../labels.ts';
 
 /** Milliseconds to copy the data of one node. LXD has about 25 MB without instances. */

@@ -1,5 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Ability, Engine, EngineTraits, Lack } from '../engine.ts';
+import type { Engine } from '../engine.ts';
+import type { Ability, Lack } from '../specs.ts';
+import type { EngineTraits } from '../traits.ts';
 import type { DockerAddress } from './address.ts';
 import { DockerApi, type EngineService } from './api.ts';
 import { DockerEvents } from './events.ts';

@@ -2,7 +2,7 @@ import type { EngineHealth } from '../../../shared/model/engine.ts';
 import type { DockerApi } from './api.ts';
 import { lacksOf, tunProblem, type EngineSetUp } from './lacks.ts';
 import { forwardingNotes } from './forwarding.ts';
-import type { Lack } from '../engine.ts';
+import type { Lack } from '../specs.ts';
 import { selinuxNotes } from './selinux.ts';
 
 interface VersionAnswer {

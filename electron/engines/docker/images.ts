@@ -2,7 +2,8 @@ import type { Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import type { ImageInfo } from 'dockerode';
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundImage, ImageSource } from '../engine.ts';
+import type { ImageSource } from '../engine.ts';
+import type { FoundImage } from '../found.ts';
 import type { DockerApi } from './api.ts';
 import { label } from '../labels.ts';
 

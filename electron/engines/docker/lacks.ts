@@ -1,5 +1,5 @@
 import { access, constants } from 'node:fs/promises';
-import type { Ability, Lack } from '../engine.ts';
+import type { Ability, Lack } from '../specs.ts';
 
 /** How a container engine is set up. */
 export interface EngineSetUp {

@@ -1,5 +1,7 @@
 import { shellLine } from '../../../shared/text/shell-line.ts';
-import { graceSeconds, type Ability, type Lack, type NetworkSpec, type NodeSpec, type ScriptLines } from '../engine.ts';
+import { graceSeconds } from '../engine.ts';
+import type { Ability, Lack, NetworkSpec, NodeSpec } from '../specs.ts';
+import type { ScriptLines } from '../traits.ts';
 import { label } from '../labels.ts';
 import { savedImage, savedVolume } from '../snapshot-names.ts';
 import { needsWords } from './needs.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Need } from '../engine.ts';
+import type { Need } from '../specs.ts';
 import { needsConfig, needsWords } from './needs.ts';
 
 const clustering: readonly Need[] = ['net-admin', 'net-settings', 'all-files', 'other-users'];

@@ -1,5 +1,5 @@
 import type { HostConfig } from 'dockerode';
-import type { Need } from '../engine.ts';
+import type { Need } from '../specs.ts';
 
 /** What an engine grants a node for one need. */
 interface Grant {

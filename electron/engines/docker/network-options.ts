@@ -1,4 +1,4 @@
-import type { NetworkSpec } from '../engine.ts';
+import type { NetworkSpec } from '../specs.ts';
 
 /**
  * Options of the bridge driver for a network. Only an underlay has any, since there a switch in each node takes over the interface:

@@ -1,7 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import type { NetworkInspectInfo } from 'dockerode';
 import type { LinkState } from '../../../shared/model/lab.ts';
-import type { FoundNetwork, NetworkSpec } from '../engine.ts';
+import type { FoundNetwork } from '../found.ts';
+import type { NetworkSpec } from '../specs.ts';
 import type { DockerApi } from './api.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
-import type { NodeSpec } from '../engine.ts';
+import type { NodeSpec } from '../specs.ts';
 import { nodeBody, pause } from './nodes.ts';
 import { LabError } from '../../../shared/errors.ts';
 

@@ -1,5 +1,5 @@
 import type { ContainerCreateOptions } from 'dockerode';
-import type { NodeSpec } from '../engine.ts';
+import type { NodeSpec } from '../specs.ts';
 import type { DockerApi } from './api.ts';
 import { limit, lockLimits, namesRoot, needsConfig } from './needs.ts';
 import { connect, retryWhileAmbiguous } from './networks.ts';

@@ -5,7 +5,8 @@ import { copyVolume } from './copy-volume.ts';
 import { allImages } from './images.ts';
 import { volumeSizes } from './volume-sizes.ts';
 import { createVolume, removeVolume, volumes, volumesOf } from './volumes.ts';
-import type { FoundSnapshot, NodeSpec, SnapshotId, SnapshotWork } from '../engine.ts';
+import type { FoundSnapshot, SnapshotId, SnapshotWork } from '../found.ts';
+import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import { recordVolume, savedImage, savedVolume, snapshotNote } from '../snapshot-names.ts';
 

@@ -1,7 +1,7 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
-import type { NodeSpec } from '../engine.ts';
+import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import { LabError } from '../../../shared/errors.ts';
 

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeSpec } from '../engine.ts';
+import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import { savedVolume } from '../snapshot-names.ts';
 import { listHosts } from './hosts.ts';

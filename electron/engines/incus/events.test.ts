@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { FoundNode } from '../engine.ts';
+import type { FoundNode } from '../found.ts';
 import { EventReader } from './events.ts';
 import type { IncusApi } from './api.ts';
 import type { ObjectRecord } from './records.ts';

@@ -1,6 +1,6 @@
 import type { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
-import type { EngineEvent, FoundNode } from '../engine.ts';
+import type { EngineEvent, FoundNode } from '../found.ts';
 import { label } from '../labels.ts';
 import type { HostWatch } from './host-watch.ts';
 import type { IncusApi } from './api.ts';

@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
-import type { EngineImages, FoundImage, ImageSource } from '../engine.ts';
+import type { EngineImages, ImageSource } from '../engine.ts';
+import type { FoundImage } from '../found.ts';
 import { refuseForeign } from './architecture.ts';
 import type { IncusApi } from './api.ts';
 import { filesOf, packImage, type ImageProperties, type Upload } from './image-files.ts';

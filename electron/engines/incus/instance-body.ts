@@ -1,5 +1,5 @@
 import { macOf } from '../../../shared/network/mac-address.ts';
-import type { NodeSpec } from '../engine.ts';
+import type { NodeSpec } from '../specs.ts';
 import { hostsWithoutDns } from '../node-names.ts';
 import { agentDrive, machineConfig, volumeDevice } from './machines.ts';
 

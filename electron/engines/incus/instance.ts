@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { NodeState } from '../../../shared/model/lab.ts';
-import type { FoundNode, NodeSpec } from '../engine.ts';
+import type { FoundNode } from '../found.ts';
+import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { ignoreMissing, type ObjectRecord } from './records.ts';

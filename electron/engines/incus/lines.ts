@@ -1,6 +1,8 @@
 import { macOf } from '../../../shared/network/mac-address.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
-import { graceSeconds, type EngineLines, type NodeSpec } from '../engine.ts';
+import { graceSeconds } from '../engine.ts';
+import type { NodeSpec } from '../specs.ts';
+import type { EngineLines } from '../traits.ts';
 import { savedVolume } from '../snapshot-names.ts';
 import { aliasOf } from './images.ts';
 import { machineMemoryMiB } from './machines.ts';

@@ -1,6 +1,6 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { Found, FoundNode } from '../engine.ts';
+import type { Found, FoundNode } from '../found.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { findInstance, foundNode, type InstanceAnswer } from './instance.ts';

@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { overlaps } from '../subnets.ts';
-import type { FoundNetwork, NetworkSpec } from '../engine.ts';
+import type { FoundNetwork } from '../found.ts';
+import type { NetworkSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';

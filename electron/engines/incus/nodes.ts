@@ -1,7 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeState } from '../../../shared/model/lab.ts';
 import { macOf } from '../../../shared/network/mac-address.ts';
-import type { ExecResult, FoundNode } from '../engine.ts';
+import type { FoundNode } from '../found.ts';
+import type { ExecResult } from '../node-access.ts';
 import { label } from '../labels.ts';
 import { networkOf } from './create-node.ts';
 import { hostAway, listHosts } from './hosts.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode } from '../engine.ts';
+import type { FoundNode } from '../found.ts';
 import { markName, type NodeSessions, type Session, type SessionOptions } from '../node-sessions.ts';
 import { ExecStream, type ExecSockets } from './exec-stream.ts';
 import type { IncusApi, Operation } from './api.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundSnapshot, SnapshotId, SnapshotWork } from '../engine.ts';
+import type { FoundSnapshot, SnapshotId, SnapshotWork } from '../found.ts';
 import { label } from '../labels.ts';
 import { recordVolume, savedVolume, snapshotNote } from '../snapshot-names.ts';
 import { hostAway } from './hosts.ts';

@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import { LabError } from '../../../shared/errors.ts';
-import type { Engine, Found } from '../engine.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../found.ts';
 import type { EngineWatch } from './engine-watch.ts';
 import { accessThrough, forward } from './forward.ts';
 import type { KeptLabs } from './kept-labs.ts';

@@ -3,7 +3,9 @@ import type { EngineHealth, EngineNote, PlaceInfo } from '../../../shared/model/
 import { LabError } from '../../../shared/errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { notReady } from '../discovery/detect.ts';
-import type { Engine, EngineTraits, Found } from '../engine.ts';
+import type { Engine } from '../engine.ts';
+import type { Found } from '../found.ts';
+import type { EngineTraits } from '../traits.ts';
 import { EngineWatch } from './engine-watch.ts';
 import { looking } from '../discovery/explain-failure.ts';
 import { thisHost, type Host } from '../../lib/host.ts';

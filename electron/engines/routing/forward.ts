@@ -1,4 +1,4 @@
-import type { NodeAccess } from '../engine.ts';
+import type { NodeAccess } from '../node-access.ts';
 
 /**
  * An object whose calls go to the one that `target` returns at that moment, apart from those in `own`. All methods must

@@ -3,7 +3,8 @@ import type { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../../lib/deferred.ts';
 import { EnginePlaces } from './engine-places.ts';
 import { EngineWatch } from './engine-watch.ts';
-import type { EngineEvent, Engines } from '../engine.ts';
+import type { Engines } from '../engine.ts';
+import type { EngineEvent } from '../found.ts';
 import { addNode, found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
 import { joinEngines } from './joined-engine.ts';
 

@@ -1,4 +1,5 @@
-import type { Engine, EngineEvent, Found, Engines } from '../engine.ts';
+import type { Engine, Engines } from '../engine.ts';
+import type { EngineEvent, Found } from '../found.ts';
 import type { EnginePlaces } from './engine-places.ts';
 import { accessThrough } from './forward.ts';
 import { LabPlaces } from './lab-places.ts';

@@ -1,4 +1,4 @@
-import type { EngineEvent, Found, FoundNode, PlaceInUse } from '../engine.ts';
+import type { EngineEvent, Found, FoundNode, PlaceInUse } from '../found.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
 /**

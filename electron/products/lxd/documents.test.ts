@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../engines/engine.ts';
+import type { Found, FoundNode } from '../../engines/found.ts';
 import { label } from '../../engines/labels.ts';
 import { readRequest } from '../../requests/request.ts';
 import type { Recipe } from '../../recipes/recipe.ts';

@@ -1,5 +1,5 @@
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { Need } from '../../engines/engine.ts';
+import type { Need } from '../../engines/specs.ts';
 import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
 import type { NetworkRole } from '../../recipes/recipe.ts';
 

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Found, NodeAccess } from '../../engines/engine.ts';
+import type { Found } from '../../engines/found.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
 
 /** A daemon that somebody has stopped or paused in a way that its node forgets when it starts. */
 export interface HeldDaemon {

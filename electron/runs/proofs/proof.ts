@@ -5,7 +5,7 @@ import { nodeLines } from '../../../shared/node-lines.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { trialCells } from '../../../shared/text/proof-words.ts';
 import { foundNode } from '../../drills/reach.ts';
-import type { SnapshotId } from '../../engines/engine.ts';
+import type { SnapshotId } from '../../engines/found.ts';
 import type { Step, StepOf, Task } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { Conductor } from '../run-plan.ts';

@@ -6,7 +6,7 @@ import { Canary } from '../../drills/canary.ts';
 import { Changes } from '../../drills/changes.ts';
 import type { Attempt } from '../../drills/measure.ts';
 import { openSockets } from '../../drills/reach.ts';
-import type { NodeAccess } from '../../engines/engine.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
 import type { Canary as RecipeCanary, Lab } from '../../recipes/recipe.ts';
 import type { Connection, Remote, TestClient } from '../../recipes/test-client.ts';
 import { hasVotes } from '../../../shared/model/database.ts';

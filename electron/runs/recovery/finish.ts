@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
-import type { Found } from '../../engines/engine.ts';
+import type { Found } from '../../engines/found.ts';
 import type { Step } from '../../steps/step.ts';
 import { countedNodes } from '../../labs/lost-containers.ts';
 import type { Labs } from '../../labs/labs.ts';

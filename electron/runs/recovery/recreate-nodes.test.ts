@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
-import type { Found, FoundNode } from '../../engines/engine.ts';
+import type { Found, FoundNode } from '../../engines/found.ts';
 import { lxd } from '../../products/lxd/lxd.ts';
 import { ovnRaft } from '../../products/ovn/raft/ovn-raft.ts';
 import { missingNodes, needsRecreation, recreateNodes, reuseVolumes, type Remains } from './recreate-nodes.ts';

@@ -1,5 +1,7 @@
 import { nodeLimits, type LabRequest } from '../../../shared/model/request.ts';
-import type { Engine, Found, NodeSpec } from '../../engines/engine.ts';
+import type { Engine } from '../../engines/engine.ts';
+import type { Found } from '../../engines/found.ts';
+import type { NodeSpec } from '../../engines/specs.ts';
 import { label } from '../../engines/labels.ts';
 import type { Step } from '../../steps/step.ts';
 import type { Images } from '../../images/images.ts';

@@ -3,7 +3,7 @@ import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { deferred } from '../../lib/deferred.ts';
-import type { ExecResult } from '../../engines/engine.ts';
+import type { ExecResult } from '../../engines/node-access.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../recipes/lab-objects.ts';
 import { microovn } from '../../products/ovn/microovn/microovn.ts';
 import { ovnPacemaker } from '../../products/ovn/pacemaker/ovn-pacemaker.ts';

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Engine, Found } from '../../engines/engine.ts';
+import type { Engine } from '../../engines/engine.ts';
+import type { Found } from '../../engines/found.ts';
 import { auxiliaryRole } from '../../engines/labels.ts';
 import { known, type StepOf } from '../../steps/step.ts';
 import { labelledRequest } from '../../labs/lab-view.ts';

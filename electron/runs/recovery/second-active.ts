@@ -3,7 +3,8 @@ import type { DatabaseInfo } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
-import type { FoundNode, NodeAccess } from '../../engines/engine.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 

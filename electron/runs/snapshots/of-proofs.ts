@@ -2,7 +2,8 @@ import { hostname, uptime } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import type { OpenProof } from '../../../shared/model/proof.ts';
 import { openProofWords } from '../../../shared/text/proof-words.ts';
-import type { Engines, FoundSnapshot } from '../../engines/engine.ts';
+import type { Engines } from '../../engines/engine.ts';
+import type { FoundSnapshot } from '../../engines/found.ts';
 import { isAlive } from '../../lib/is-alive.ts';
 import { parseRecord, type SnapshotRecord } from './record.ts';
 

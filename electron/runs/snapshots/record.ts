@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { SnapshotNode } from '../../../shared/model/snapshot.ts';
-import type { NetworkSpec, NodeSpec } from '../../engines/engine.ts';
+import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
 import type { Settled } from './settled.ts';
 
 /**

@@ -1,7 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { restoreTitle } from '../../../shared/model/snapshot.ts';
-import type { Engine, NetworkSpec, SnapshotId } from '../../engines/engine.ts';
+import type { Engine } from '../../engines/engine.ts';
+import type { SnapshotId } from '../../engines/found.ts';
+import type { NetworkSpec } from '../../engines/specs.ts';
 import { label } from '../../engines/labels.ts';
 import { snapshotNote } from '../../engines/snapshot-names.ts';
 import { allEnded } from '../../lib/all-ended.ts';

@@ -1,7 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { takeTitle } from '../../../shared/model/snapshot.ts';
-import type { Engine, EngineLines, FoundNode, NetworkSpec, NodeSpec } from '../../engines/engine.ts';
+import type { Engine } from '../../engines/engine.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
+import type { EngineLines } from '../../engines/traits.ts';
 import { label } from '../../engines/labels.ts';
 import { refuseLacking } from '../../engines/lacks.ts';
 import { recordVolume, savedVolume } from '../../engines/snapshot-names.ts';

@@ -1,7 +1,9 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { CommandBlock } from '../../../shared/walkthrough/walkthrough.ts';
-import type { Engine, ExecOptions, ExecResult, FoundNode } from '../../engines/engine.ts';
+import type { Engine } from '../../engines/engine.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import type { ExecOptions, ExecResult } from '../../engines/node-access.ts';
 import { Secrets } from '../../steps/secrets.ts';
 import type { IdleShell } from '../../terminals/lab-shells.ts';
 import { brokenPipe, type CommandEnd } from '../../terminals/shell-commands.ts';

@@ -1,4 +1,5 @@
-import type { EngineNodes, LabListing, NodeAccess } from '../../../electron/engines/engine.ts';
+import type { EngineNodes, LabListing } from '../../../electron/engines/engine.ts';
+import type { NodeAccess } from '../../../electron/engines/node-access.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /** The name of a call in `FakeCalls.lines`. */

@@ -1,21 +1,16 @@
 import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type {
-  Attached,
-  AttachOptions,
   Engine,
-  EngineEvent,
   EngineImages,
   EngineNetworks,
   EngineNodes,
   Engines,
   EngineSnapshots,
-  EngineTraits,
   EngineVolumes,
-  ExecOptions,
-  ExecResult,
-  Found,
-  FoundNode,
 } from '../../../electron/engines/engine.ts';
+import type { EngineEvent, Found, FoundNode } from '../../../electron/engines/found.ts';
+import type { Attached, AttachOptions, ExecOptions, ExecResult } from '../../../electron/engines/node-access.ts';
+import type { EngineTraits } from '../../../electron/engines/traits.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { FakeCalls, type FakeCall } from './fake-calls.ts';

@@ -1,4 +1,4 @@
-import type { EngineEvent, FoundNode } from '../../../electron/engines/engine.ts';
+import type { EngineEvent, FoundNode } from '../../../electron/engines/found.ts';
 
 /** The events of a FakeEngine and their subscribers. */
 export class FakeEvents {

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { ExecOptions, ExecResult, FoundNode } from '../../../electron/engines/engine.ts';
+import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { ExecOptions, ExecResult } from '../../../electron/engines/node-access.ts';
 
 /** A command, as passed to the handler of a test. */
 export interface FakeExec {

@@ -1,4 +1,5 @@
-import type { FoundImage, ImageSource } from '../../../electron/engines/engine.ts';
+import type { ImageSource } from '../../../electron/engines/engine.ts';
+import type { FoundImage } from '../../../electron/engines/found.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { alive, conflict, drain, type FakeNode } from './fake-node.ts';
 

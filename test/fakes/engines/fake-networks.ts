@@ -1,4 +1,5 @@
-import type { FoundNetwork, NetworkSpec } from '../../../electron/engines/engine.ts';
+import type { FoundNetwork } from '../../../electron/engines/found.ts';
+import type { NetworkSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { FakeEvents } from './fake-events.ts';

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode, NodeSpec } from '../../../electron/engines/engine.ts';
+import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import type { FakeProcess } from './fake-process.ts';
 

@@ -1,4 +1,5 @@
-import type { FoundNode, NodeSpec } from '../../../electron/engines/engine.ts';
+import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { FakeEvents } from './fake-events.ts';
 import { conflict, newFound, notRunning, runs, type FakeNode } from './fake-node.ts';

@@ -1,4 +1,5 @@
-import type { Attached, AttachOptions, FoundNode } from '../../../electron/engines/engine.ts';
+import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { Attached, AttachOptions } from '../../../electron/engines/node-access.ts';
 
 /** The node's side of an attached command, controlled by the handler of a test. */
 export interface FakeProgram {

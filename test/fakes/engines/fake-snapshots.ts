@@ -1,4 +1,5 @@
-import type { FoundSnapshot, NodeSpec, SnapshotId, SnapshotWork } from '../../../electron/engines/engine.ts';
+import type { FoundSnapshot, SnapshotId, SnapshotWork } from '../../../electron/engines/found.ts';
+import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { conflict, type FakeNode } from './fake-node.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeSpec } from '../../../electron/engines/engine.ts';
+import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import { conflict, type FakeNode } from './fake-node.ts';
 

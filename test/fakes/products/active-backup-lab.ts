@@ -1,7 +1,7 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { activeBackup, type SyncCondition } from '../shared/replicas.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Found } from '../../../electron/engines/engine.ts';
+import type { Found } from '../../../electron/engines/found.ts';
 
 export const subnets = { mgmt: '172.28.31' };
 export const request = { name: 'a', recipe: 'ovn-active-backup', nodes: 3, memoryMiB: 256, settings: { demo: true } };

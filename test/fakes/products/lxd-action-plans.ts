@@ -4,7 +4,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { database, replica } from '../shared/replicas.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import type { Setting } from '../../../shared/model/request.ts';
-import type { FoundNode } from '../../../electron/engines/engine.ts';
+import type { FoundNode } from '../../../electron/engines/found.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step, StepOf } from '../../../electron/steps/step.ts';
 import type { ActionRequest, RecipeAction } from '../../../electron/recipes/recipe.ts';

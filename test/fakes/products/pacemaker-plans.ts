@@ -2,7 +2,7 @@ import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import { database, replica } from '../shared/replicas.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
+import type { Found, FoundNode } from '../../../electron/engines/found.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
 import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';

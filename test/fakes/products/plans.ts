@@ -1,7 +1,7 @@
 import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../../electron/engines/engine.ts';
+import type { Found, FoundNode } from '../../../electron/engines/found.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
 import { recipes } from '../../../electron/products/index.ts';

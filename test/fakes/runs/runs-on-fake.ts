@@ -1,4 +1,4 @@
-import type { ExecResult } from '../../../electron/engines/engine.ts';
+import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';

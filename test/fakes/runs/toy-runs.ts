@@ -5,7 +5,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { deferred } from '../../../electron/lib/deferred.ts';
-import type { ExecResult } from '../../../electron/engines/engine.ts';
+import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { Runs, type RunsParts } from '../../../electron/runs/runs.ts';
 import { toyRecipe } from './toy-recipe.ts';

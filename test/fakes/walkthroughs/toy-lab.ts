@@ -7,7 +7,7 @@ import { answering } from '../runs/runs-on-fake.ts';
 import type { MemberView } from '../../../shared/model/lab.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
-import type { FoundNode } from '../../../electron/engines/engine.ts';
+import type { FoundNode } from '../../../electron/engines/found.ts';
 import { createHandlers, type HandlerParts } from '../../../electron/handlers.ts';
 import { labelledRequest } from '../../../electron/labs/lab-view.ts';
 import { Labs } from '../../../electron/labs/labs.ts';

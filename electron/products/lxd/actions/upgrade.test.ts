@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { incusDialect, lxdDialect } from '../dialect.ts';
 import { lines, plan, refusal, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
 import { upgradeAction } from './upgrade.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { assess, type AssessmentFacts } from './assessment.ts';
 import { clusterDefaults } from './cluster-config.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
-import type { NodeAccess } from '../../../engines/engine.ts';
+import type { NodeAccess } from '../../../engines/node-access.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { readFile } from '../../../nodes/read-file.ts';
 import type { SourceOptions } from '../../../observe/observed-lab.ts';

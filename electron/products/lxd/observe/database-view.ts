@@ -1,6 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Observed } from '../../../../shared/model/lab.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../../../nodes/addresses.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import type { Lasts } from '../../../observe/lasting.ts';

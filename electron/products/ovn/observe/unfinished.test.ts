@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { label } from '../../../engines/labels.ts';
 import { LabNodes } from '../../../observe/lab-nodes.ts';
 import type { Observations } from '../../../observe/observer.ts';

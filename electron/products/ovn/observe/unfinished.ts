@@ -1,7 +1,7 @@
 import type { LogicalView, Millis, Warning } from '../../../../shared/model/lab.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { detachedAddresses } from '../../../nodes/addresses.ts';
 import type { ObservedLab } from '../../../observe/observed-lab.ts';
 import type { Observations } from '../../../observe/observer.ts';

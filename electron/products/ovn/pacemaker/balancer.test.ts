@@ -3,7 +3,7 @@ import { dockerLines } from '../../../engines/docker/lines.ts';
 import { database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../../engines/engine.ts';
+import type { Found, FoundNode } from '../../../engines/found.ts';
 import { label } from '../../../engines/labels.ts';
 import { ledger } from '../../../steps/ledger.ts';
 import type { Step } from '../../../steps/step.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 import {
   found,

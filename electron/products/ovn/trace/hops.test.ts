@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import { warningsOf } from '../../../../shared/network/trace.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { hopsOf } from './hops.ts';
 import { probeOf } from './probe.ts';
 import { sentWords } from './sent-words.ts';

@@ -1,7 +1,7 @@
 import { portsByName } from '../../../../shared/network/graph.ts';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { Hop } from '../../../../shared/network/trace.ts';
-import type { FoundNode } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { contains, endpointOf } from '../../../lib/ip.ts';
 import type { Probe } from './probe.ts';
 import type { Post } from './send-packet.ts';

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Engine, FoundNode } from '../../../engines/engine.ts';
+import type { Engine } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
 import { frameOf } from './frame.ts';
 import { awaitCommand, exits, sendCommand, type Marker, type Spot } from './packet-commands.ts';
 import type { Probe } from './probe.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import type { ExecResult } from '../../../engines/engine.ts';
+import type { ExecResult } from '../../../engines/node-access.ts';
 import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { lastLines } from '../../../recipes/causes.ts';
 import { programs, settingsFolder } from '../commands.ts';

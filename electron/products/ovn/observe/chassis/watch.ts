@@ -1,5 +1,5 @@
 import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
-import type { FoundNode } from '../../../../engines/engine.ts';
+import type { FoundNode } from '../../../../engines/found.ts';
 import { addressOn, detachedAddresses } from '../../../../nodes/addresses.ts';
 import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.ts';
 import { ChassisSource } from './source.ts';

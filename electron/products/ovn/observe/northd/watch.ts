@@ -1,7 +1,7 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../../../engines/engine.ts';
+import type { FoundNode } from '../../../../engines/found.ts';
 import { addressOn, detachedAddresses } from '../../../../nodes/addresses.ts';
 import type { NodeSources } from '../../../../observe/node-sources.ts';
 import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';

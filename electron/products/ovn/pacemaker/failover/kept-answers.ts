@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../../shared/errors.ts';
-import type { NodeAccess } from '../../../../engines/engine.ts';
+import type { NodeAccess } from '../../../../engines/node-access.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { readFile } from '../../../../nodes/read-file.ts';
 import type { Answer } from './ask.ts';

@@ -1,6 +1,6 @@
 import type { EntitiesView, Millis, Observed } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../../../engines/engine.ts';
+import type { FoundNode } from '../../../../engines/found.ts';
 import { auxiliaryRole } from '../../../../engines/labels.ts';
 import type { NodeSources } from '../../../../observe/node-sources.ts';
 import type { ObservedLab, OpenWatch, Watch } from '../../../../observe/observed-lab.ts';

@@ -1,7 +1,7 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { MemberView, Observed } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../../../engines/engine.ts';
+import type { FoundNode } from '../../../../engines/found.ts';
 import { detachedAddresses } from '../../../../nodes/addresses.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
 import { Leaderless } from '../../../../observe/leaderless.ts';

@@ -1,0 +1,92 @@
+import type { LinkState, Millis, NodeState } from '../../shared/model/lab.ts';
+
+export interface FoundNode {
+  readonly id: string;
+  readonly name: string;
+  readonly lab: string;
+  readonly node: string;
+  readonly state: NodeState;
+  readonly since: Millis | null;
+  readonly exitCode: number | null;
+  readonly createdAt: Millis;
+  readonly memoryMiB: number;
+  readonly labels: Readonly<Record<string, string>>;
+  /** `EngineTraits.timeoutFactor` of its engine, for those who watch the node. Default 1. */
+  readonly timeoutFactor?: number;
+  /** Only set while several engines are in use. */
+  readonly place?: PlaceInUse;
+  /** The member of a cluster that it runs on, e.g. `m2`. Missing if the engine is a single machine. */
+  readonly host?: string;
+  /** Its current networks and its address in each, also while it is stopped. */
+  readonly attached: readonly { readonly network: string; readonly address: string }[];
+}
+
+/** Where a lab runs. */
+export interface PlaceInUse {
+  /** `Place.name`, e.g. `podman`. */
+  readonly name: string;
+  /** `EngineTraits.cli`; null while its engine does not respond. */
+  readonly cli: string | null;
+}
+
+export interface FoundNetwork {
+  readonly id: string;
+  readonly name: string;
+  readonly lab: string;
+  readonly subnet: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Links that `setLink` made worse. Missing if there are none. */
+  readonly links?: readonly LinkState[];
+  /** See `FoundNode.place`. */
+  readonly place?: PlaceInUse;
+}
+
+/** The result of a listing. `missing` says why an engine could not be asked, since an unreachable engine is not an empty one. */
+export interface Found {
+  readonly nodes: readonly FoundNode[];
+  readonly networks: readonly FoundNetwork[];
+  readonly missing: readonly string[];
+}
+
+export interface EngineEvent {
+  readonly at: Millis;
+  readonly kind: 'node' | 'network';
+  /**
+   * `create` `start` `die` `kill` `stop` `pause` `unpause` `destroy` `oom` `connect` `disconnect`. The last two are events of the
+   * node (kind `node`) and also occur each time it starts and ends. `unreachable` and `reachable`: the host of a node was lost or is back.
+   * Podman reports no `stop`, and no `create` or `destroy` of networks.
+   */
+  readonly action: string;
+  readonly lab: string;
+  /** Short node name, or full network name. */
+  readonly name: string;
+  readonly id: string;
+  readonly exitCode: number | null;
+}
+
+/** An image that Quorate built. */
+export interface FoundImage {
+  /** E.g. `quorate/ovn:3f2a9c81`. */
+  readonly tag: string;
+  /** Names of all containers and snapshots based on it, running or not, also those that Quorate did not create. */
+  readonly usedBy: readonly string[];
+}
+
+export interface SnapshotId {
+  readonly lab: string;
+  /** Unique in its lab. */
+  readonly name: string;
+}
+
+/** An operation that moves data between a lab and a snapshot. */
+export type SnapshotWork = 'take' | 'restore';
+
+/** A snapshot as the engine holds it. */
+export interface FoundSnapshot extends SnapshotId {
+  /** The text passed to `snapshots.begin`; null if only parts of the snapshot are left. */
+  readonly record: string | null;
+  /** Saved nodes, with the disk space that each one uses. With `unmeasured`, their volumes use more than that. */
+  readonly saved: readonly { readonly node: string; readonly bytes: number; readonly unmeasured?: true }[];
+  /** The operation that has started and not finished. */
+  readonly underWay: SnapshotWork | null;
+}

@@ -1,0 +1,63 @@
+export interface ExecResult {
+  /** Exit code of the command; 124 or 137 with `timedOut` when it was killed at its deadline. */
+  readonly exitCode: number;
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly timedOut: boolean;
+}
+
+export interface ExecOptions {
+  /** Milliseconds; the command is killed in the node at this deadline. */
+  readonly timeout: number;
+  readonly signal?: AbortSignal;
+  readonly stdin?: string;
+  /** Called with each chunk of stdout and stderr as it arrives. */
+  readonly onOutput?: (text: string) => void;
+}
+
+/** A running command in a node, with its streams. */
+export interface Attached {
+  write(bytes: Uint8Array): void;
+  /** Closes stdin: the command sees end of file. */
+  endInput(): void;
+  /** Stdout, or with a tty everything the terminal prints. */
+  onData(listener: (bytes: Uint8Array) => void): void;
+  /** Stderr; never called with a tty. */
+  onError(listener: (bytes: Uint8Array) => void): void;
+  /** Called once. `exitCode` is null when the node died or the connection broke. */
+  onEnd(listener: (exitCode: number | null) => void): void;
+  /** Stops reading, which blocks the command once the buffers are full. */
+  pause(): void;
+  resume(): void;
+  resize(cols: number, rows: number): Promise<void>;
+  /** Ends the command in the node (SIGHUP, then SIGKILL) and closes the streams. */
+  kill(): Promise<void>;
+}
+
+export interface AttachOptions {
+  readonly tty: boolean;
+  readonly cols?: number;
+  readonly rows?: number;
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal;
+}
+
+/** The way into a node, by its id. Observers, terminals and logs need nothing else. */
+export interface NodeAccess {
+  /** Returns non-zero exit codes instead of throwing. @throws LabError 'node/not-running' */
+  exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult>;
+  attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached>;
+  /** Writes files owned by root. Not below `/run`, which is a tmpfs. */
+  copyInto(
+    id: string,
+    files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
+  ): Promise<void>;
+  /** Contents of one file; null if there is no such file. */
+  copyFrom(id: string, path: string): Promise<Uint8Array | null>;
+  /**
+   * The regular files directly in a folder, by name; null if nothing is at that path. Like `copyFrom`, it also works while the node is stopped.
+   * @throws LabError 'input/invalid' if it is a file or a link
+   */
+  copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
+  stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;
+}

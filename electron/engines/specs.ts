@@ -1,0 +1,84 @@
+import type { EngineNote } from '../../shared/model/engine.ts';
+
+/**
+ * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths (`docker/needs.ts`).
+ * - `net-admin`: create bridges, set addresses. `net-settings`: write `/proc/sys/net` of its own network.
+ * - `net-raw`: raw and packet sockets. `tun`: tun devices. `low-ports`: listen on ports below 1024.
+ * - `all-files`: change owners, and read and write files of other users. `file-modes`: change modes of other users' files.
+ * - `become-users`: run programs as other users. `other-users`: also send signals to them.
+ * - `shared-memory`: more `/dev/shm` than an engine gives by default.
+ * - `containers`: run containers inside the node. Root in such a node can take over the host.
+ * - `other-roots`: map root to a user of a container. LXC does that if it can write cgroups.
+ */
+export type Need =
+  | 'net-admin'
+  | 'net-raw'
+  | 'tun'
+  | 'net-settings'
+  | 'low-ports'
+  | 'all-files'
+  | 'become-users'
+  | 'other-users'
+  | 'file-modes'
+  | 'shared-memory'
+  | 'containers'
+  | 'other-roots';
+
+/** What Quorate expects of every engine: to grant each need of a node, and these. */
+export type Ability = Need | 'networks' | 'pause' | 'memory-limit' | 'process-limit';
+
+/** Something that an engine cannot do as it is set up. The same words are a note of its health, and the refusal. */
+export interface Lack extends EngineNote {
+  readonly abilities: readonly Ability[];
+}
+
+export interface NetworkSpec {
+  /** Full name, unique in the engine, e.g. `microovn-1-mgmt`. */
+  readonly name: string;
+  readonly lab: string;
+  /** `mgmt`, `underlay`. */
+  readonly role: string;
+  /** CIDR, e.g. `172.28.31.0/24`. */
+  readonly subnet: string;
+  /** Has no route to the outside. */
+  readonly internal: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+export interface NodeSpec {
+  /** Container name, unique in the engine, e.g. `microovn-1-node-1`. */
+  readonly name: string;
+  readonly lab: string;
+  /** Short name and host name, e.g. `node-1`. */
+  readonly node: string;
+  /** Host name, if it is different, e.g. `openattic01.yourdomain.com`. */
+  readonly hostname?: string;
+  /** Addresses of other hosts by name, for `/etc/hosts`. */
+  readonly hosts?: Readonly<Record<string, string>>;
+  readonly image: string;
+  /** In the order of the interfaces (eth0, eth1). Every address is static. */
+  readonly networks: readonly { readonly name: string; readonly address: string }[];
+  readonly needs: readonly Need[];
+  readonly memoryMiB: number;
+  readonly pids: number;
+  /** See `LabRequest.vm`. */
+  readonly vm?: true;
+  /** Folders that outlive the container, e.g. `/var/lib/lxd`, so that the node's image can be replaced and its data kept. */
+  readonly volumes?: readonly VolumeSpec[];
+  /**
+   * Reuses the volumes of this node's previous container with their data, and its `label.added`. Otherwise leftover volumes are
+   * deleted and created empty.
+   */
+  readonly takesOver?: boolean;
+  /** Name of a snapshot of this lab. The node starts from the disk and volumes saved there instead of from `image`. */
+  readonly snapshot?: string;
+  readonly environment: Readonly<Record<string, string>>;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+export interface VolumeSpec {
+  /** Full name, unique in the engine, e.g. `lxd-1-node-1-data`. */
+  readonly name: string;
+  /** Mount point in the node. */
+  readonly path: string;
+}
