@@ -21,7 +21,7 @@ export const genericWarnings: WarningCodes = {
   'node/not-a-member': 'A node runs, but is not a member of the cluster.',
   'node/out-of-memory': 'A node was killed because it used up its memory.',
   'node/removed': 'A node was removed from the cluster, and still has its old database.',
-  'proof/interrupted': 'A proof did not put the lab back. `quorate finish` does.',
+  'proof/interrupted': 'A proof did not put the lab back. Finishing the lab does.',
   'proof/running': 'Another Quorate process is proving the lab.',
   'replica/behind': 'The copy of a server does not keep up.',
   'replica/blocked': 'A server runs, but something keeps it from voting or taking over.',

@@ -30,7 +30,13 @@ export const corosync: Replication = {
 
 export const dqlite: Replication = {
   protocol: 'dqlite',
-  traits: { decides: 'majority', label: 'dqlite', words: { ...raftWords, id: 'Raft ID' }, assignsVotes: true },
+  traits: {
+    decides: 'majority',
+    label: 'dqlite',
+    words: { ...raftWords, id: 'Raft ID' },
+    assignsVotes: true,
+    forwardsWrites: true,
+  },
 };
 
 export const streaming: Replication = {

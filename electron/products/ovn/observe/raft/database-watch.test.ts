@@ -25,7 +25,8 @@ function watch(raft: FakeRaft): DatabaseWatch {
       surroundings: {
         nodeAt: (address) => `node-${/31\.1(\d)/.exec(address)?.[1]}`,
         nodeAnswers: () => true,
-        memberRole: () => null, isDiskFull: () => false,
+        memberRole: () => null,
+        isDiskFull: () => false,
       },
       onChange: () => {},
     },

@@ -104,16 +104,20 @@ it('a node that gets no server cannot take over, although Pacemaker would start 
 });
 
 describe('with fencing, which a simulation assumes to succeed', () => {
-  it.each(['fence-lacks', 'fence-broken'])('the active node cannot be lost if no device can fence it: %s', async (name) => {
-    const outlook = await outlookOf(name);
-    expect(expendable(outlook)).toEqual(['node-1', 'node-3']);
-    expect(warningsOf(outlook)).toMatchObject([
-      {
-        message: 'If node-2 fails, Pacemaker would wait for the fencing of node-2: fencing is on (stonith-enabled), but no fence device works.',
-        fix: 'pcs property set stonith-enabled=false',
-      },
-    ]);
-  });
+  it.each(['fence-lacks', 'fence-broken'])(
+    'the active node cannot be lost if no device can fence it: %s',
+    async (name) => {
+      const outlook = await outlookOf(name);
+      expect(expendable(outlook)).toEqual(['node-1', 'node-3']);
+      expect(warningsOf(outlook)).toMatchObject([
+        {
+          message:
+            'If node-2 fails, Pacemaker would wait for the fencing of node-2: fencing is on (stonith-enabled), but no fence device works.',
+          fix: 'pcs property set stonith-enabled=false',
+        },
+      ]);
+    },
+  );
 
   it('a device that works is no problem', async () => {
     const outlook = await outlookOf('fence-works');
