@@ -234,6 +234,7 @@ export class FakeEngine implements Engine, Engines {
 
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
     return this.onNode('copyFolderFrom', id, [path], (node) => {
+      if (node.files.has(path)) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
       const files = [...node.files].filter(([file]) => file.slice(0, file.lastIndexOf('/')) === path);
       return files.length === 0
         ? null
