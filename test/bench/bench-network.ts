@@ -55,8 +55,8 @@ export async function benchNetwork(): Promise<Result[]> {
     const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
     const least = await measured(scene, 1, async () => []);
     const large = await measured(scene, 10, timesOf);
-    // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports.
-    for (const shell of shells) await shell('ovn-appctl -t ovn-northd pause');
+    // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports. A paused northd would keep a core busy.
+    for (const shell of shells) await shell('sv -w 20 stop ovn-northd');
     const huge = await measured({ ...scene, settle: untilIdle }, 100, timesOf);
     const perPort = ({ heapKiB, ports }: typeof least) => [(heapKiB - least.heapKiB) / (ports - least.ports)];
     const memory = { name: 'heap of the page for each port, 4000 ports against 400', unit: 'KiB', bar: 1.3 };
