@@ -9,7 +9,7 @@ import type { Dialect } from '../dialect.ts';
 import { memberOn, serving } from '../members.ts';
 import { readCertificate } from '../observe/member-files.ts';
 import { killAndStart } from './daemon.ts';
-import { databaseOf } from './facts.ts';
+import { databaseOf, quorumIn } from './facts.ts';
 
 /** Repairs of the certificates with which members know each other. */
 export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
@@ -25,6 +25,7 @@ export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
         parameters: [],
       },
       plan: (lab) => trustSteps(dialect, lab),
+      hasNothingToDo: lacksMajority,
     },
     nodeAction({
       info: {
@@ -100,6 +101,9 @@ function runningMembers({ found, view }: ActionRequest): readonly string[] {
   return found.nodes.filter(({ node, state }) => state === 'running' && isMember(node)).map(({ node }) => node);
 }
 
+/** Daemons that are started again would then never become ready, whatever they trust. */
+const lacksMajority = (lab: ActionRequest): boolean => runningMembers(lab).length < (quorumIn(lab.view)?.needed ?? 0);
+
 function requireMember(lab: ActionRequest, node: string): void {
   if (!runningMembers(lab).includes(node))
     throw new LabError('input/invalid', `${node} is not a running member.`, { field: 'node' });
@@ -132,6 +136,11 @@ interface Trusted {
 function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const nodes = runningMembers(lab);
   if (nodes.length === 0) throw new LabError('node/not-running', 'No member is running.', { field: 'flow' });
+  if (lacksMajority(lab))
+    throw new LabError('input/invalid', 'Too few members are running for a majority.', {
+      field: 'flow',
+      fix: 'Start the other members first.',
+    });
   const trust = async (operator: Operator) => {
     const all = await Promise.all(
       nodes.map((node) => certificateOf(operator, dialect, node, memberOn(lab.view, node))),
