@@ -18,7 +18,11 @@ export function lxdFaults(dialect: Dialect): void {
   });
   /** Lets members look like ones with an older version. A daemon reads this when it starts, and then waits for their upgrade. */
   const outdate = ({ sh }: FaultLab, on: string, members: string) =>
-    sh(on, `${admin.join(' ')} sql global "UPDATE nodes SET api_extensions = api_extensions - 1 WHERE ${members}"`);
+    // Unlike the API, `sql` does not wait for another transaction.
+    sh(
+      on,
+      `for try in 1 2 3 4 5; do ${admin.join(' ')} sql global "UPDATE nodes SET api_extensions = api_extensions - 1 WHERE ${members}" && exit; sleep 1; done; exit 1`,
+    );
   const faults: readonly Fault[] = [
     { title: 'nothing is broken', strike: async () => [], canLose: 1 },
     {
