@@ -134,8 +134,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
       engine: (_input, push) => health.watch(push),
       images: (_input, push) => watchImages(images, recipes, (listener) => health.watch(listener), push),
       labs: (_input, push) => labs.watchList(push),
-      lab: ({ lab, allPorts }, push, end) =>
-        labs.watch(lab, allPorts ? push : (view) => push(withBoundPorts(view)), end),
+      lab: ({ lab, boundPortsOnly }, push, end) =>
+        labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end),
       network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       logs: (input, push, end) => watchLogs(parts, input, push, end),

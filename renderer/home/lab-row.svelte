@@ -41,7 +41,7 @@
       view = null;
       return;
     }
-    return shell.client.subscribe('lab', { lab: name }, (value) => (view = value));
+    return shell.client.subscribe('lab', { lab: name, boundPortsOnly: true }, (value) => (view = value));
   });
 
   const run = $derived(shell.stores.runs?.find((candidate) => candidate.lab === name));

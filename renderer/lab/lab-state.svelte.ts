@@ -83,6 +83,7 @@ export class LabState {
         this.name,
         (view) => this.#take(view),
         (error) => (this.#end = { error }),
+        { boundPortsOnly: true },
       ),
       this.client.subscribe('events', { lab: this.name }, (batch) => this.#record(batch)),
     ];

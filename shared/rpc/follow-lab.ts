@@ -13,12 +13,13 @@ export function followLab(
   lab: string,
   onView: (view: LabView) => void,
   onEnd: (error: WireError | null) => void,
+  options: { readonly boundPortsOnly?: boolean } = {},
 ): () => void {
   let isOpen = true;
   let stopLab = () => {};
   let stopList = () => {};
   const watch = () => {
-    stopLab = client.subscribe('lab', { lab }, onView, (error) => {
+    stopLab = client.subscribe('lab', { lab, ...options }, onView, (error) => {
       onEnd(error);
       if (isOpen) waitForNext();
     });

@@ -291,8 +291,8 @@ export const topicSchemas = {
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
   labs: v.strictObject({}),
-  /** The observers of a lab run while it is watched. Of the logical ports, its views only have the bound ones, unless `allPorts` is set. */
-  lab: v.strictObject({ lab: v.string(), allPorts: v.optional(v.boolean()) }),
+  /** The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports. */
+  lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()) }),
   /** The logical network of a lab with OVN, and again after each change. */
   network: labName,
   /** All events so far, then new ones, in batches. */

@@ -35,7 +35,7 @@ export class Recorder {
       this.#recording.add(view);
       if (isFirst && this.#recording.request !== null) onBegin();
     };
-    this.#unsubscribe = deps.client.subscribe('lab', { lab, allPorts: true }, take, onEnd);
+    this.#unsubscribe = deps.client.subscribe('lab', { lab }, take, onEnd);
   }
 
   /**
@@ -62,7 +62,7 @@ export class Recorder {
         // It can be called before `subscribe` returns.
         queueMicrotask(() => unsubscribe());
       };
-      const unsubscribe = this.deps.client.subscribe('lab', { lab: this.lab, allPorts: true }, take, () => resolve());
+      const unsubscribe = this.deps.client.subscribe('lab', { lab: this.lab }, take, () => resolve());
     });
   }
 
