@@ -197,7 +197,7 @@
   .moving .world {
     will-change: transform;
   }
-  /* Chromium makes that image at 100 % or more. The two opposite scales let it have the size that is on the screen. */
+  /* Chromium draws a moving layer at 100 % or more. With two opposite scales, its 100 % is the size on the screen. */
   .world,
   svg {
     transform-origin: 0 0;
