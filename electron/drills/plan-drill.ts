@@ -12,7 +12,7 @@ import { planFault, runIn } from './planned-fault.ts';
 import { Canary } from './canary.ts';
 import { DataPath } from './data-path.ts';
 import { Drill } from './drill.ts';
-import { followLab, foundNode, movingAddress, openSockets } from './reach.ts';
+import { passOnViews, foundNode, movingAddress, openSockets } from './reach.ts';
 import { leaderOf } from './roles.ts';
 import { chooseTarget, chooseWriter } from './targets.ts';
 
@@ -104,7 +104,7 @@ export function planDrill(
       id,
       now: Date.now,
       canary: (hooks) => new Canary({ ...hooks, drill: id, client, now: Date.now }),
-      watch: (onView, onGone) => followLab(deps, request.name, onView, onGone),
+      watch: (onView, onGone) => passOnViews(deps, request.name, onView, onGone),
       arrivals:
         moving === null
           ? null

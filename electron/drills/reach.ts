@@ -15,7 +15,7 @@ export function foundNode(lab: LabNow, node: string): FoundNode {
 }
 
 /** Passes on the views of a lab until the lab is gone. Returns a function that stops it. */
-export function followLab(
+export function passOnViews(
   deps: { readonly labs: Pick<ExecutionDeps['labs'], 'waitFor'> },
   lab: string,
   onView: (view: LabView) => void,

@@ -61,6 +61,11 @@ export class LiveRun {
     return this.#state === 'running' || this.#state === 'undoing';
   }
 
+  /** It has failed, and can be retried, kept or undone. */
+  get canResume(): boolean {
+    return this.plan.conducted === undefined && (this.#state === 'failed' || this.#state === 'kept');
+  }
+
   view(): RunView {
     this.#view ??= this.#build();
     return this.#view;
@@ -269,6 +274,7 @@ export class LiveRun {
       startedAt: this.startedAt,
       endedAt: this.#endedAt,
       steps: record.views(),
+      ...(this.plan.conducted === undefined ? {} : { addsSteps: true }),
       ...(this.#error === null ? {} : { error: record.maskError(toWireError(this.#error)) }),
       made: { containers: made('nodes'), networks: made('networks') },
       ...(this.#receipt === null ? {} : { receipt: this.#receipt }),

@@ -78,7 +78,11 @@ export class Runs {
    * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user has to decide about it
    */
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
-    return { runId: await this.#change('finish', lab, `Finish ${lab}`, (plans) => plans.finish(lab, from)) };
+    const runId = await this.#begin(lab, async (plans, deps) => {
+      await refuseDuringProof(deps.engine, lab, 'running');
+      return planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, () => plans.finish(lab, from));
+    });
+    return { runId };
   }
 
   /** The actions after the deploy of a lab, with their states. */
@@ -233,9 +237,9 @@ export class Runs {
   /** Starts a run whose plan depends on the nodes. @param title for the time until it is planned */
   #change(kind: RunKind, lab: string, title: string, plan: Prepare): Promise<string> {
     return this.#begin(lab, async (plans, deps) => {
-      await refuseDuringProof(deps.engine, lab, kind === 'finish' ? 'running' : undefined);
+      await refuseDuringProof(deps.engine, lab);
       const planned = await planWhenIdle(deps, { kind, lab, title }, () => plan(plans, deps));
-      if (kind !== 'finish') await forgetRestore(deps.engine, lab);
+      await forgetRestore(deps.engine, lab);
       return planned;
     });
   }
@@ -296,7 +300,7 @@ export class Runs {
   #failed(runId: string): LiveRun {
     const run = this.#run(runId);
     this.#refuseBusy(run.lab);
-    if (run.kind !== 'prove' && (run.state === 'failed' || run.state === 'kept')) return run;
+    if (run.canResume) return run;
     throw new LabError('input/invalid', `This run cannot be retried, kept or undone: its state is ${run.state}.`, {
       field: 'runId',
     });

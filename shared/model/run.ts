@@ -85,6 +85,8 @@ export interface RunView {
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;
   readonly steps: readonly StepView[];
+  /** Its next steps depend on results, so their number is not known. */
+  readonly addsSteps?: true;
   readonly error?: WireError;
   /** Number of objects that this run has created. Cancelling removes them. */
   readonly made: { readonly containers: number; readonly networks: number };

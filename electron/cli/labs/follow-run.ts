@@ -107,9 +107,7 @@ function progress(cli: Cli): Reporter {
   };
 }
 
-/** A proof does not know in advance how many steps it has. */
-const placeOf = ({ kind, steps }: RunView, at: number) =>
-  kind === 'prove' ? `${at + 1}` : `${at + 1}/${steps.length}`;
+const placeOf = ({ addsSteps, steps }: RunView, at: number) => (addsSteps ? `${at + 1}` : `${at + 1}/${steps.length}`);
 
 const signs: Readonly<Record<string, string>> = { done: '✓', failed: '✗', skipped: '–', cancelled: '✗', undone: '↶' };
 

@@ -6,7 +6,7 @@ import type { Verdict } from '../../../shared/verdict/judged.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { canaryPace } from '../../drills/canary-connections.ts';
 import { Changes } from '../../drills/changes.ts';
-import { followLab } from '../../drills/reach.ts';
+import { passOnViews } from '../../drills/reach.ts';
 import type { RunsDeps } from '../deps.ts';
 import { inspectTimeout } from '../read-lab.ts';
 
@@ -52,7 +52,7 @@ export async function steadyView(
     if (keyOf(view) !== keyOf(latest)) since = Date.now();
     latest = view;
   };
-  const stop = followLab({ labs }, lab, see, () => changes.end(destroyed(lab)));
+  const stop = passOnViews({ labs }, lab, see, () => changes.end(destroyed(lab)));
   const end = since + steadyLimit + steady;
   const isDecided = () => {
     const now = canWrite(atRest(latest), []);

@@ -4,7 +4,7 @@ import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import type { Happened, TrialResult } from '../../../shared/model/proof.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import { followLab, foundNode } from '../../drills/reach.ts';
+import { passOnViews, foundNode } from '../../drills/reach.ts';
 import type { Task } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { writersWithout } from './choose-nodes.ts';
@@ -53,7 +53,7 @@ export class Trial {
       this.#latest = view;
       if (this.isKilled) this.#lasting ??= lastingChange(this.#before, view);
     };
-    this.#unwatch = followLab(deps, lab.request.name, see, () => undefined);
+    this.#unwatch = passOnViews(deps, lab.request.name, see, () => undefined);
   }
 
   /** Null until it has ended, and if it could not be made. */
