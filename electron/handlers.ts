@@ -1,3 +1,4 @@
+import { LabError } from '../shared/errors.ts';
 import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
@@ -26,6 +27,8 @@ import type { Walkthroughs } from './walkthroughs/walkthroughs.ts';
 
 /** Milliseconds that `inspect` waits for sources that do not respond. */
 const inspectTimeout = 10_000;
+
+const noExperiments = () => Promise.reject(new LabError('input/invalid', 'Experiments cannot run yet.'));
 
 export interface HandlerParts {
   readonly engine: Engines;
@@ -100,6 +103,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
       'lab.drill': ({ lab, ...asked }) => runs.drill(lab, asked),
       'drill.repair': ({ runId }) => runs.repair(runId),
+      'experiment.list': async () => [],
+      'experiment.preview': noExperiments,
+      'lab.experiment': noExperiments,
+      'experiment.report': noExperiments,
       'proof.preview': ({ lab, nodes }) => runs.previewProof(lab, nodes),
       'lab.prove': ({ lab, ...asked }) => runs.prove(lab, asked),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
@@ -144,6 +151,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       history: ({ lab }, push) => parts.history.watch(lab, push),
       damaged: (_input, push) => parts.damaged.watch(push),
       drills: (_input, push) => kept.watch(push),
+      experiments: (_input, push) => (push([]), () => undefined),
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
       recording: ({ lab }, push) => walkthroughs.recorders.watch(lab, push),

@@ -1,5 +1,6 @@
 import type { DrillView } from './drill.ts';
 import type { WireError } from '../errors.ts';
+import type { ExperimentView } from './experiment.ts';
 import type { Millis } from './lab.ts';
 import type { ProofView } from './proof.ts';
 
@@ -47,6 +48,7 @@ export type RunKind =
   | 'remove-node'
   | 'flow'
   | 'drill'
+  | 'experiment'
   | 'prove'
   | 'take-snapshot'
   | 'restore-snapshot'
@@ -93,6 +95,8 @@ export interface RunView {
   readonly receipt?: Receipt;
   /** The state or result of a drill. */
   readonly drill?: DrillView;
+  /** The state or result of an experiment. */
+  readonly experiment?: ExperimentView;
   /** The state or result of a proof. */
   readonly proof?: ProofView;
 }

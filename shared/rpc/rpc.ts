@@ -5,6 +5,13 @@ import { drillInput, type StoredDrill } from '../model/drill.ts';
 import type { EngineHealth, PlaceInfo } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
 import type { LabEvent } from '../model/event.ts';
+import {
+  experimentSource,
+  type ExperimentCard,
+  type ExperimentPreview,
+  type ExperimentReport,
+  type StoredExperiment,
+} from '../model/experiment.ts';
 import type { LabHistory } from '../model/history.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../model/lab.ts';
 import type { LogicalFlows, LogicalNetwork } from '../network/network.ts';
@@ -116,6 +123,21 @@ export const callSchemas = {
   'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
   /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
   'drill.repair': runId,
+  /** The experiments that are part of Quorate. With `lab`, only those that fit it. */
+  'experiment.list': v.strictObject({ lab: v.optional(v.string()) }),
+  /** What an experiment would do in a lab, or its mistakes. Changes nothing. */
+  'experiment.preview': v.strictObject({ lab: v.string(), source: experimentSource }),
+  /**
+   * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. `force`: its actions may also erase
+   * data that is not the clients'.
+   */
+  'lab.experiment': v.strictObject({
+    lab: v.string(),
+    source: experimentSource,
+    force: v.optional(v.boolean(), false),
+  }),
+  /** The whole report of an experiment of the topic `experiments`. */
+  'experiment.report': v.strictObject({ id: v.string() }),
   /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
   'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes }),
   /** Kills one node after the other while a client writes, and puts the lab back. The run's `proof` has the result. */
@@ -234,6 +256,10 @@ interface Outputs {
   'lab.possibleActions': readonly string[];
   'lab.drill': { readonly runId: string };
   'drill.repair': { readonly runId: string };
+  'experiment.list': readonly ExperimentCard[];
+  'experiment.preview': ExperimentPreview;
+  'lab.experiment': { readonly runId: string };
+  'experiment.report': ExperimentReport;
   'proof.preview': ProofPreview;
   'lab.prove': { readonly runId: string };
   'snapshot.list': readonly Snapshot[];
@@ -308,6 +334,8 @@ export const topicSchemas = {
   damaged: v.strictObject({}),
   /** The results of this user's drills, newest first, including those from the command line. */
   drills: v.strictObject({}),
+  /** The same for experiments. */
+  experiments: v.strictObject({}),
   terminal: terminalId,
   /** The shipped walkthroughs and the user's own that were started, with the progress. */
   walkthroughs: v.strictObject({}),
@@ -332,6 +360,7 @@ interface TopicValues {
   history: LabHistory;
   damaged: readonly DamagedFile[];
   drills: readonly StoredDrill[];
+  experiments: readonly StoredExperiment[];
   terminal: TerminalInfo;
   walkthroughs: readonly WalkthroughCard[];
   walkthrough: WalkthroughView | null;

@@ -77,6 +77,7 @@ const cancelled: Readonly<Record<RunKind, string>> = {
   'remove-node': 'Cancelled; the node may be partly removed.',
   flow: 'Cancelled; the steps that can be undone were undone.',
   drill: "Cancelled; the broken node was brought back, and the canary's rows were removed.",
+  experiment: 'Cancelled; the faults were ended, and the rows of the clients were removed.',
   prove: 'Cancelled; the lab was put back.',
   'take-snapshot': 'Cancelled; no snapshot was taken.',
   'restore-snapshot': 'Cancelled; the lab is only partly restored. Run `quorate finish`, or restore it again.',

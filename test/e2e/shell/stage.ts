@@ -190,6 +190,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         history: always<'history'>({ entries: [] }),
         damaged: always<'damaged'>(scene.damaged ?? []),
         drills: always<'drills'>([]),
+        experiments: always<'experiments'>([]),
         events: always<'events'>(scene.events ?? []),
         network: silent,
         logs: silent,

@@ -1,0 +1,121 @@
+import type { ExperimentView } from '../model/experiment.ts';
+import { plotOf, type Plot, type PlotLane } from './plot.ts';
+import { clientTable, faultTable, findings, timeWords, verdictWords } from './report-words.ts';
+
+const plotWidth = 960;
+
+/** Lost writes are crosses and unknown ones rings, so that the plot can be read without its colours. */
+const style = `
+:root { color-scheme: light dark; --text: #1c2024; --quiet: #60646c; --line: #d9dbe0; --page: #fff;
+  --good: #18794e; --bad: #cd2b31; --warn: #a35200; --stale: #6550b9; --action: #0b68cb; }
+@media (prefers-color-scheme: dark) { :root { --text: #edeef0; --quiet: #b0b4ba; --line: #363a3f; --page: #18191b;
+  --good: #3dd68c; --bad: #ff8589; --warn: #ffb224; --stale: #baa7ff; --action: #70b8ff; } }
+body { font: 15px/1.5 system-ui, sans-serif; color: var(--text); background: var(--page); max-width: ${plotWidth}px;
+  margin: 32px auto; padding: 0 16px; overflow-wrap: anywhere; }
+h1 { font-size: 24px; margin: 0; } h2 { font-size: 16px; margin: 28px 0 8px; }
+.about { color: var(--quiet); margin: 4px 0; }
+.verdict { font-size: 20px; font-weight: 600; margin: 20px 0 8px; }
+.verdict.kept { color: var(--good); } .verdict.lost { color: var(--bad); } .verdict.unknown { color: var(--warn); }
+table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums; }
+th, td { text-align: right; padding: 4px 8px; border-bottom: 1px solid var(--line); }
+th { color: var(--quiet); font-weight: 500; } tr > :first-child { text-align: left; padding-left: 0; }
+svg { width: 100%; height: auto; font-size: 11px; } text { fill: var(--quiet); }
+text.name { fill: var(--text); } text.lane { fill: var(--text); font-weight: 600; } line { stroke: var(--line); }
+rect.fault { fill: var(--warn); opacity: 0.12; } rect.action { fill: var(--action); opacity: 0.16; }
+svg .acknowledged { fill: var(--good); } svg .refused { fill: var(--quiet); opacity: 0.5; }
+svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost { stroke: var(--bad); stroke-width: 1.4; }
+svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }`;
+
+/** The report as one page that needs no other file and runs no script. */
+export function reportHtml(view: ExperimentView): string {
+  const { lab, recipe, settings, seed, at, title, description, database, duration } = view;
+  const about = [
+    `${lab} (${[recipe, ...settings].join(', ')})`,
+    database,
+    ...(seed === undefined ? [] : [`seed ${seed}`]),
+    ...(at === null ? [] : [`${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`, timeWords(duration)]),
+  ];
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<title>${text(`${title} · ${lab}`)}</title>
+<style>${style}
+</style>
+</head>
+<body>
+<h1>${text(title)}</h1>
+<p class="about">${text(about.join(' · '))}</p>
+<p class="about">${text(description)}</p>
+<p class="verdict ${view.verdict ?? 'unknown'}">${text(verdictWords(view) ?? 'The writes were not checked')}</p>
+<ul>${[...findings(view), ...view.left].map((finding) => `<li>${text(finding)}</li>`).join('')}</ul>
+<h2>Latency of each write</h2>
+${svg(plotOf(view, plotWidth))}
+${legend()}
+<h2>Clients</h2>
+${table(clientTable(view))}
+<h2>Faults</h2>
+${table(faultTable(view))}
+</body>
+</html>
+`;
+}
+
+const text = (words: string) => words.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+
+function table([headings = [], ...rows]: readonly (readonly string[])[]): string {
+  const row = (cells: readonly string[], tag: string) =>
+    `<tr>${cells.map((cell) => `<${tag}>${text(cell)}</${tag}>`).join('')}</tr>`;
+  return `<table>\n${[row(headings, 'th'), ...rows.map((cells) => row(cells, 'td'))].join('\n')}\n</table>`;
+}
+
+function svg(plot: Plot): string {
+  const { width, height, bottom, faults } = plot;
+  const parts = [
+    ...faults.map(({ kind, x, y, width }) => box(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y)),
+    ...faults.map(({ title, label }) => `<text class="name" x="${label.x}" y="${label.y}">${text(title)}</text>`),
+    ...plot.lanes.flatMap((one) => lane(plot, one)),
+    ...plot.gaps.map(({ x, width }) => box('gap', x, bottom, width, 4)),
+    ...plot.ticks.map(({ x, y, label }) => `<text x="${x}" y="${y}" text-anchor="middle">${label}</text>`),
+  ];
+  const name = 'The latency of each write over time, for each client';
+  return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${name}">\n${parts.join('\n')}\n</svg>`;
+}
+
+function lane({ left, right }: Plot, { node, titleY, ticks, dots, stale }: PlotLane): readonly string[] {
+  return [
+    `<text class="lane" x="${left}" y="${titleY}">${text(node)}</text>`,
+    ...ticks.flatMap(({ y, label }) => [
+      `<line x1="${left}" x2="${right}" y1="${y}" y2="${y}"/>`,
+      `<text x="${left - 6}" y="${y + 4}" text-anchor="end">${label}</text>`,
+    ]),
+    dots.map(({ result, x, y }) => dot(result, x, y)).join(''),
+    stale.map(({ x, y, height }) => box('stale', x - 1, y, 2, height)).join(''),
+  ];
+}
+
+const box = (kind: string, x: number, y: number, width: number, height: number) =>
+  `<rect class="${kind}" x="${x}" y="${y}" width="${width}" height="${height}"/>`;
+
+function dot(result: string, x: number, y: number): string {
+  if (result === 'lost') return `<path class="lost" d="M${x} ${y}m-2.5-2.5l5 5m0-5l-5 5"/>`;
+  return `<circle class="${result}" cx="${x}" cy="${y}" r="${result === 'unknown' ? 2.5 : 1.8}"/>`;
+}
+
+function legend(): string {
+  const entries: readonly (readonly [string, (x: number) => string])[] = [
+    ['acknowledged', (x) => dot('acknowledged', x, 10)],
+    ['acknowledged and lost', (x) => dot('lost', x, 10)],
+    ['unknown', (x) => dot('unknown', x, 10)],
+    ['refused', (x) => dot('refused', x, 10)],
+    ['stale read', (x) => box('stale', x - 1, 6, 2, 7)],
+    ['no lasting write', (x) => box('gap', x - 6, 8, 12, 4)],
+  ];
+  const parts = entries.map(([label, mark], index) => {
+    const x = 58 + index * 152;
+    return `${mark(x)}<text x="${x + 10}" y="14">${label}</text>`;
+  });
+  return `<svg viewBox="0 0 ${plotWidth} 20" role="img" aria-label="Legend">${parts.join('')}</svg>`;
+}

@@ -1,0 +1,229 @@
+import * as v from 'valibot';
+import type { Problem } from '../walkthrough/walkthrough.ts';
+
+const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
+const orNull = v.nullable(v.number());
+
+/** Seeds are whole numbers from 0 to this. */
+export const maxSeed = 2 ** 32 - 1;
+
+/** Where the schedule of an experiment comes from. */
+export const experimentSource = v.union([
+  /** One that is part of Quorate, e.g. `split-brain`. */
+  v.strictObject({ shipped: v.pipe(v.string(), v.maxLength(200)) }),
+  /** A file of the user. `content` is in Base64, because the backend finds out the encoding of the text. */
+  v.strictObject({ content: v.pipe(v.string(), v.maxLength(1_048_576)), fileName: v.string() }),
+  /** Faults that are drawn at random. The same seed gives the same schedule for the same nodes. */
+  v.strictObject({ seed: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(maxSeed)) }),
+]);
+export type ExperimentSource = v.InferOutput<typeof experimentSource>;
+
+export interface ExperimentAsked {
+  readonly source: ExperimentSource;
+  /** Whether an action may erase data that the test clients did not write. */
+  readonly force: boolean;
+}
+
+/** An experiment that is part of Quorate. */
+export interface ExperimentCard {
+  readonly name: string;
+  readonly title: string;
+  readonly description: string;
+}
+
+/** What an experiment would do in a lab. */
+export interface ExperimentPreview extends ExperimentCard {
+  /** The schedule in words, e.g. `Isolate the leader`, `Wait 10 s`. */
+  readonly steps: readonly string[];
+  /** The sum of its waits, in ms. */
+  readonly waits: number;
+  /** Whether it can make one node's data replace another's. Only then does `force` matter. */
+  readonly mayErase: boolean;
+  /** All mistakes of the file, also those that depend on the lab. It can only be started without any. */
+  readonly problems: readonly Problem[];
+}
+
+/**
+ * What the client of a write was told. `refused`: it was not sent, or the server said no. `unknown`: there was no answer in time, so it can
+ * exist or not.
+ */
+export const writeResults = ['acknowledged', 'refused', 'unknown'] as const;
+export type WriteResult = (typeof writeResults)[number];
+
+// All times below are milliseconds since `at`, and `node` is the node of a client.
+
+const faultSpan = v.object({
+  /** `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe, e.g. a promotion. */
+  kind: v.picklist(['links', 'node', 'action']),
+  /** E.g. `Isolate node-1`. */
+  title: v.string(),
+  nodes: list(v.string()),
+  /** When its first command was started, and when its last one had returned. It took effect in between. Null until then. */
+  from: v.number(),
+  inPlace: orNull,
+  /** When it was ended. Null while it lasts. */
+  to: orNull,
+});
+export type FaultSpan = v.InferOutput<typeof faultSpan>;
+
+const counts = {
+  acknowledged: v.number(),
+  refused: v.number(),
+  unknown: v.number(),
+  /** Acknowledged, and missing at the end. Null until that was checked, or if it could not be. */
+  lost: orNull,
+};
+
+const clientSummary = v.object({
+  node: v.string(),
+  /** The address that it uses, e.g. `tcp:172.28.31.11:6641`. */
+  server: v.string(),
+  ...counts,
+  /** Of its acknowledged writes, in ms. Null if there were none. */
+  latency: v.nullable(v.object({ median: v.number(), p99: v.number(), max: v.number() })),
+  /** The message of its last write that was not acknowledged. */
+  why: v.nullable(v.string()),
+  /** Numbers of reads that were answered, and that were not. */
+  reads: v.number(),
+  failedReads: v.number(),
+  /** Reads that lacked a lasting write which was acknowledged before they began. Null like `lost`. */
+  staleReads: orNull,
+  /** The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was stale. */
+  maxAge: orNull,
+});
+export type ClientSummary = v.InferOutput<typeof clientSummary>;
+
+const writePoint = v.object({
+  node: v.string(),
+  ms: v.number(),
+  took: v.number(),
+  result: v.picklist([...writeResults, 'lost']),
+});
+export type WritePoint = v.InferOutput<typeof writePoint>;
+
+const span = { from: v.number(), to: v.number() };
+
+/** `kept`: no acknowledged write was lost. `unknown`: none was acknowledged, or the final read failed. */
+const verdict = v.picklist(['kept', 'lost', 'unknown']);
+export type ExperimentVerdict = v.InferOutput<typeof verdict>;
+
+const subject = {
+  id: v.pipe(v.string(), v.regex(/^[a-z0-9]+$/)),
+  lab: v.string(),
+  recipe: v.string(),
+  /** The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`. */
+  settings: list(v.string()),
+  name: v.string(),
+  title: v.string(),
+  seed: v.exactOptional(v.number()),
+};
+
+/** The state or the result of an experiment. */
+export const experimentView = v.object({
+  ...subject,
+  description: v.string(),
+  /** Title of the database that is written to. */
+  database: v.string(),
+  /** When the clients began to write, in milliseconds since 1970. Null before that. */
+  at: orNull,
+  /** How long they have written. */
+  duration: v.number(),
+  /** Null until the writes were checked. */
+  verdict: v.nullable(verdict),
+  /** Why the verdict is `unknown`. */
+  why: v.nullable(v.string()),
+  /** False if the schedule has not run to its end: not yet, or because it was cancelled or a step failed. */
+  complete: v.boolean(),
+  faults: list(faultSpan),
+  writes: v.object({
+    ...counts,
+    /** How many of the unknown and of the refused writes exist. Null like `lost`. */
+    unknownPresent: orNull,
+    refusedPresent: orNull,
+  }),
+  /** The lost writes, in runs without a lasting write between them: their numbers, and when the first and the last were acknowledged. */
+  lost: list(v.object({ node: v.string(), count: v.number(), first: v.number(), last: v.number(), ...span })),
+  /** The times of more than a second in which no client had a write acknowledged that was not lost later. */
+  gaps: list(v.object(span)),
+  clients: list(clientSummary),
+  /** The nodes whose servers were read at the end. */
+  readFrom: list(v.string()),
+  /** For the plot. In long experiments, each stands for its close neighbours with the same result, and is the slowest of them. */
+  points: list(writePoint),
+  /** The stale reads, thinned out in the same way. */
+  stale: list(v.object({ node: v.string(), ms: v.number(), age: v.number() })),
+  /** What could not be put back or removed, a sentence for each. */
+  left: list(v.string()),
+});
+export type ExperimentView = v.InferOutput<typeof experimentView>;
+
+const clientHistory = v.object({
+  node: v.string(),
+  /** In the order of their numbers, which begin with 1. */
+  writes: list(v.object({ n: v.number(), ms: v.number(), took: v.number(), result: v.picklist(writeResults) })),
+  /** `has`: for each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the read failed. */
+  reads: list(
+    v.object({
+      ms: v.number(),
+      took: v.number(),
+      has: v.nullable(v.record(v.string(), list(v.pipe(v.strictTuple([v.number(), v.number()]), v.readonly())))),
+    }),
+  ),
+});
+export type ClientHistory = v.InferOutput<typeof clientHistory>;
+
+/** An experiment that has ended, with every operation. Printed by `quorate experiment --json`. */
+export const experimentReport = v.object({ ...experimentView.entries, history: list(clientHistory) });
+export type ExperimentReport = v.InferOutput<typeof experimentReport>;
+
+/** The figures of an experiment that are compared with others. The lab may not exist any more. */
+export const storedExperiment = v.object({
+  ...subject,
+  at: v.number(),
+  duration: v.number(),
+  verdict,
+  complete: v.boolean(),
+  ...counts,
+  staleReads: orNull,
+  maxAge: orNull,
+  /** The sum of the gaps, and the longest one. */
+  withoutWrites: v.number(),
+  longestGap: v.number(),
+  /** The median latency of the client with most acknowledged writes. */
+  latency: orNull,
+});
+export type StoredExperiment = v.InferOutput<typeof storedExperiment>;
+
+/** How many experiments are stored. The oldest are removed first. */
+export const maxStoredExperiments = 60;
+
+/** The figures of an experiment. Null if it has no verdict. */
+export function experimentFigures(view: ExperimentView): StoredExperiment | null {
+  const { id, lab, recipe, settings, name, title, seed, at, duration, verdict, complete, writes, clients } = view;
+  if (at === null || verdict === null) return null;
+  const { acknowledged, refused, unknown, lost } = writes;
+  const gaps = view.gaps.map(({ from, to }) => to - from);
+  const ages = clients.flatMap(({ maxAge }) => maxAge ?? []);
+  return {
+    id,
+    lab,
+    recipe,
+    settings,
+    name,
+    title,
+    ...(seed === undefined ? {} : { seed }),
+    at,
+    duration,
+    verdict,
+    complete,
+    acknowledged,
+    refused,
+    unknown,
+    lost,
+    staleReads: lost === null ? null : clients.reduce((sum, { staleReads }) => sum + (staleReads ?? 0), 0),
+    maxAge: ages.length === 0 ? null : Math.max(...ages),
+    withoutWrites: gaps.reduce((sum, gap) => sum + gap, 0),
+    longestGap: Math.max(0, ...gaps),
+    latency: clients.toSorted((a, b) => b.acknowledged - a.acknowledged)[0]?.latency?.median ?? null,
+  };
+}
