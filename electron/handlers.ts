@@ -7,7 +7,7 @@ import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
 import type { EnginePlaces } from './engines/routing/engine-places.ts';
-import type { Images } from './images/images.ts';
+import { netImage, type Images } from './images/images.ts';
 import { watchImages } from './recipes/node-images.ts';
 import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './lib/all-errors.ts';
@@ -92,7 +92,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
       'lab.act': ({ lab, action }) => actions.onLab(lab, action),
       'node.act': ({ lab, node, action }) => actions.onNode(lab, node, action),
-      'link.set': (link) => actions.setLink(link),
+      'link.set': async ({ lab, ...link }, signal) => void (await actions.setLinks({ lab, links: [link] }, signal)),
+      'links.set': (input, signal) => actions.setLinks(input, signal),
+      'links.partition': (input, signal) => actions.partition(input, signal),
+      'links.heal': ({ lab }, signal) => actions.heal(lab, signal),
       'network.inspect': ({ lab }) => networks.inspect(lab),
       'network.past': async ({ lab, at }) => labs.network(lab, at),
       'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),
@@ -140,6 +143,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
     topics: {
       engine: (_input, push) => health.watch(push),
       images: (_input, push) => watchImages(images, recipes, (listener) => health.watch(listener), push),
+      netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly }, push, end) =>
         labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end),

@@ -9,7 +9,7 @@ const rows = [
   ['state', 'secrets', 'files', 'rpc'],
   ['engines', 'setup'],
   ['nodes', 'images', 'terminals'],
-  ['observe', 'steps'],
+  ['observe', 'steps', 'links'],
   ['recipes'],
   ['labs', 'requests', 'drills'],
   ['logs', 'runs'],

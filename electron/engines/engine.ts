@@ -1,5 +1,4 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
-import type { LinkState } from '../../shared/model/lab.ts';
 import type {
   EngineEvent,
   Found,
@@ -10,6 +9,7 @@ import type {
   SnapshotId,
   SnapshotWork,
 } from './found.ts';
+import type { EngineLinks, EngineSidecars } from './links.ts';
 import type { NodeAccess } from './node-access.ts';
 import type { NetworkSpec, NodeSpec } from './specs.ts';
 import type { EngineTraits } from './traits.ts';
@@ -60,8 +60,6 @@ export interface EngineNetworks {
   remove(name: string): Promise<void>;
   /** Subnets of all the engine's networks, also those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
-  /** Delays, loses or cuts what one node sends to another. Only virtual machines have this. */
-  setLink?(network: string, link: LinkState): Promise<void>;
 }
 
 /** The life of nodes, from outside. */
@@ -125,6 +123,8 @@ export interface Engine extends LabListing, NodeAccess {
   readonly images: EngineImages;
   readonly networks: EngineNetworks;
   readonly nodes: EngineNodes;
+  readonly links: EngineLinks;
+  readonly sidecars: EngineSidecars;
   readonly volumes: EngineVolumes;
   readonly snapshots: EngineSnapshots;
   close(): void;

@@ -35,7 +35,7 @@ export interface FoundNetwork {
   readonly lab: string;
   readonly subnet: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Links that `setLink` made worse. Missing if there are none. */
+  /** The faults of `EngineLinks` that act now. Missing if there are none. */
   readonly links?: readonly LinkState[];
   /** See `FoundNode.place`. */
   readonly place?: PlaceInUse;

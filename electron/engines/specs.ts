@@ -1,4 +1,5 @@
 import type { EngineNote } from '../../shared/model/engine.ts';
+import type { FoundNode } from './found.ts';
 
 /**
  * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths (`docker/needs.ts`).
@@ -81,4 +82,16 @@ export interface VolumeSpec {
   readonly name: string;
   /** Mount point in the node. */
   readonly path: string;
+}
+
+/** A container in the network namespace of a node. */
+export interface SidecarSpec {
+  readonly node: Pick<FoundNode, 'id' | 'name' | 'lab' | 'node'>;
+  /** What it is for, e.g. `capture`. Its name is that of the node, this, and a random part. */
+  readonly purpose: string;
+  /** Tag of the image `net`. */
+  readonly image: string;
+  readonly command: readonly string[];
+  readonly needs: readonly Extract<Need, 'net-admin' | 'net-raw' | 'tun'>[];
+  readonly labels?: Readonly<Record<string, string>>;
 }

@@ -40,6 +40,8 @@ export interface EngineTraits {
   readonly script: ScriptLines;
   /** How many times as long as in containers on this computer work can take. Limits are multiplied by this. Default 1. */
   readonly timeoutFactor?: number;
+  /** Whether `Engine.sidecars` can run any. */
+  readonly hasSidecars?: true;
   /** What users should know while nodes start, e.g. `emulated: slow`. */
   readonly note?: string;
   /** What it cannot do as it is set up. Calls that need one of these are refused, and limits are left out. */

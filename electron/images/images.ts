@@ -15,6 +15,9 @@ import { SharedWork } from '../lib/shared-work.ts';
 /** Tags of images that this class builds. */
 const builtTag = /^quorate\/[a-z0-9-]+:[0-9a-f]{8}$/;
 
+/** The image of sidecars, with nftables, iproute2, tcpdump and Perl. It is built when it is first needed. */
+export const netImage = 'net';
+
 export interface ImagesOptions {
   readonly engine: Engine;
   /** Folder with a build context for each image: `resources/images`. */
@@ -37,6 +40,9 @@ export class Images {
   private readonly building: string[] = [];
   /** Why the last attempt to build an image failed. Only for the image whose own build failed, not for its children. */
   private readonly failures = new Map<string, WireError>();
+  /** The last line of each image that a caller of `ensure` waits for. */
+  private readonly lines = new Map<string, string>();
+  private readonly lineListeners = new Set<() => void>();
   private readonly listeners = new Set<() => void>();
 
   constructor(options: ImagesOptions) {
@@ -111,7 +117,29 @@ export class Images {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const tag = await this.tag(name);
     if (await engine.images.has(tag)) return tag;
-    return this.order.first(await this.lineage(name), () => this.join(name, engine, onLine, signal));
+    const show = (line: string) => {
+      onLine(line);
+      this.showLine(name, line);
+    };
+    try {
+      this.showLine(name, `Build ${tag}`);
+      return await this.order.first(await this.lineage(name), () => this.join(name, engine, show, signal));
+    } finally {
+      this.showLine(name, null);
+    }
+  }
+
+  /** Calls the listener now and with each line while `ensure` builds this image, and with null while it does not. Returns a function that ends this. */
+  watchLine(name: string, onLine: (line: string | null) => void): () => void {
+    let last = this.lines.get(name) ?? null;
+    const listener = () => {
+      const line = this.lines.get(name) ?? null;
+      if (line !== last) onLine(line);
+      last = line;
+    };
+    this.lineListeners.add(listener);
+    onLine(last);
+    return () => this.lineListeners.delete(listener);
   }
 
   /**
@@ -231,6 +259,12 @@ export class Images {
       this.building.splice(this.building.indexOf(name), 1);
       this.changed();
     }
+  }
+
+  private showLine(name: string, line: string | null): void {
+    if (line === null) this.lines.delete(name);
+    else this.lines.set(name, line);
+    for (const listener of this.lineListeners) listener();
   }
 
   private changed(): void {

@@ -1,10 +1,11 @@
 import type { DatabaseView } from './database.ts';
 import type { Advice } from '../verdict/remedy.ts';
+import type { LinkState } from './link.ts';
 import type { LabRequest } from './request.ts';
 import type { WarningCode } from './warning-codes.ts';
 import type { Millis, Observed } from './observed.ts';
 
-export type { Millis, Observed };
+export type { LinkState, Millis, Observed };
 
 /**
  * The state of a node according to the engine. `gone`: it does not exist any more. `unreachable`: the engine
@@ -77,20 +78,8 @@ export interface NetworkView {
   readonly title: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
-  /** Links that were made worse. Missing if there are none. */
+  /** The faults of links that act now. Missing if there are none. */
   readonly links?: readonly LinkState[];
-}
-
-/** What happens to everything that one node sends to another in a network. */
-export interface LinkState {
-  /** Short name of the sender. */
-  readonly from: string;
-  /** The receiver. */
-  readonly to: string;
-  /** Added to each frame. */
-  readonly delayMs: number;
-  /** Percentage of the frames that are lost. 100 cuts the link. */
-  readonly loss: number;
 }
 
 /** A tunnel between two nodes. */

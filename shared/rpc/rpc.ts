@@ -16,6 +16,7 @@ import type { LabHistory } from '../model/history.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../model/lab.ts';
 import type { LogicalFlows, LogicalNetwork } from '../network/network.ts';
 import { traceInput, type Trace } from '../network/trace.ts';
+import { linkInput, linkSeconds, partitionInput, type LinksChanged } from '../model/link.ts';
 import type { LogBatch } from '../model/logs.ts';
 import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
@@ -89,18 +90,23 @@ export const callSchemas = {
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
   'lab.act': v.strictObject({ lab: v.string(), action: v.picklist(['stop', 'start']) }),
   'node.act': v.strictObject({ lab: v.string(), node: v.string(), action: v.picklist(nodeActions) }),
-  /**
-   * Delays or loses what one node sends to another, in one network (`NetworkView.role`) or in all. 0 and 0 repair the link. Only virtual machines
-   * have this.
-   */
-  'link.set': v.strictObject({
+  /** `links.set` for one direction. */
+  'link.set': v.strictObject({ lab: v.string(), ...linkInput.entries }),
+  /** Sets or repairs many links at once, and returns when all act. The first fault can build an image: see the topic `netImage`. */
+  'links.set': v.strictObject({
     lab: v.string(),
-    from: v.string(),
-    to: v.string(),
-    network: v.optional(v.string()),
-    delayMs: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(60_000)),
-    loss: v.pipe(v.number(), v.minValue(0), v.maxValue(100)),
+    links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
+    seconds: linkSeconds,
   }),
+  /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
+  'links.partition': v.strictObject({
+    lab: v.string(),
+    partition: partitionInput,
+    network: v.optional(v.string()),
+    seconds: linkSeconds,
+  }),
+  /** Ends all faults of links. */
+  'links.heal': labName,
   /** The logical network of a lab with OVN, after its databases have responded. */
   'network.inspect': labName,
   /** The network as it was at a moment of the backend's clock. Null if it was not recorded. */
@@ -245,6 +251,9 @@ interface Outputs {
   'lab.act': void;
   'node.act': void;
   'link.set': void;
+  'links.set': LinksChanged;
+  'links.partition': LinksChanged;
+  'links.heal': LinksChanged;
   'network.inspect': LogicalNetwork;
   'network.past': LogicalNetwork | null;
   'network.flows': LogicalFlows;
@@ -316,6 +325,8 @@ export const topicSchemas = {
   engine: v.strictObject({}),
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
+  /** The last line of the build of the image that faults of links and captures need; null while it is not being built. */
+  netImage: v.strictObject({}),
   labs: v.strictObject({}),
   /** The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports. */
   lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()) }),
@@ -350,6 +361,7 @@ export const topicSchemas = {
 interface TopicValues {
   engine: EngineHealth;
   images: Readonly<Record<string, ImageState | WireError>>;
+  netImage: string | null;
   labs: readonly LabSummary[];
   lab: LabView;
   network: LogicalNetwork;

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
+import { noLinks, noSidecars } from '../links.ts';
 import type { Ability, Lack } from '../specs.ts';
 import type { EngineTraits } from '../traits.ts';
 import type { DockerAddress } from './address.ts';
@@ -99,6 +100,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       connect: (id, network, address) => connect(api, id, network, address),
       disconnect: (id, network) => disconnect(api, id, network),
     },
+    links: noLinks('Only links between virtual machines can be changed.'),
+    sidecars: noSidecars('These nodes'),
     volumes: { list: (lab) => volumes(api, lab), remove: (name) => removeVolume(api, name) },
     snapshots: {
       begin: (snapshot, record) => beginSnapshot(api, snapshot, record),

@@ -2,6 +2,7 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine, EngineImages } from '../engine.ts';
+import { noLinks, noSidecars } from '../links.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attach } from '../commands/attach.ts';
 import { exec } from '../commands/exec.ts';
@@ -76,6 +77,8 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       remove: (name) => removeNetwork(api, name, attachedNodes),
       subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
     },
+    links: noLinks('Links between nodes on an Incus cluster cannot be changed.'),
+    sidecars: noSidecars('Nodes on an Incus cluster'),
     nodes: {
       create: (spec, signal) => maker.create(spec, signal),
       start: (id) => nodes.start(id).then(() => sessions.booted(id)),

@@ -1,5 +1,4 @@
 import pLimit from 'p-limit';
-import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { Found } from '../found.ts';
 import type { EngineWatch } from './engine-watch.ts';
@@ -86,14 +85,6 @@ export class ConnectedEngine {
           if (this.place !== null) await this.kept?.expectLab(this.place.name);
           return now().networks.create(spec, signal);
         },
-        setLink: async (network, link) => {
-          const { networks } = now();
-          if (networks.setLink !== undefined) return networks.setLink(network, link);
-          throw new LabError('input/invalid', 'Only links between virtual machines can be changed.', {
-            field: 'lab',
-            fix: 'Deploy the lab with `--on vm`',
-          });
-        },
       }),
       nodes: forward(() => now().nodes, {
         create: (spec, signal) => inTurn(() => now().nodes.create(spec, signal)),
@@ -101,6 +92,8 @@ export class ConnectedEngine {
         stop: (id, graceSeconds) => inTurn(() => now().nodes.stop(id, graceSeconds)),
         remove: (id, options) => inTurn(() => now().nodes.remove(id, options)),
       }),
+      links: forward(() => now().links),
+      sidecars: forward(() => now().sidecars),
       volumes: forward(() => now().volumes),
       snapshots: forward(() => now().snapshots),
       close: () => void watch.close(),

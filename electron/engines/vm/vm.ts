@@ -11,12 +11,14 @@ import { createDockerEngine } from '../docker/docker.ts';
 import type { Engine, EngineImages } from '../engine.ts';
 import type { FoundImage } from '../found.ts';
 import type { Host } from '../../lib/host.ts';
+import { noSidecars } from '../links.ts';
 import { hostsWithoutDns } from '../node-names.ts';
 import { savedImage } from '../snapshot-names.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { imageFolder, socketName, vmFolders, type VmFolders } from './folders.ts';
 import { ensureImageDisk } from './image-disk.ts';
 import { ensureKit } from './kit.ts';
+import { switchLinks } from './links.ts';
 import { ensureOwner } from './owner-process.ts';
 import { lookForQemu } from './health.ts';
 
@@ -90,11 +92,9 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
         await tryKvm(signal);
         return machines.networks.create(spec, signal);
       },
-      setLink: async (name, link) => {
-        const path = `/networks/${encodeURIComponent(name)}/links`;
-        await api.json({ method: 'POST', path, body: link, what: `change a link of the network ${name}` });
-      },
     },
+    links: switchLinks(api),
+    sidecars: noSidecars('Virtual machines'),
     nodes: {
       ...machines.nodes,
       create: async ({ snapshot, ...wanted }, signal) => {

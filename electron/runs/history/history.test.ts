@@ -26,7 +26,11 @@ beforeEach(async () => {
   toy = new ToyRuns();
   history = new History(folder);
   toy.onRun = (run) => keepRun(history, toy.engine, run);
-  actions = new KeptActions({ engine: toy.engine, labs: { find: (lab) => toy.engine.list(lab) } }, history);
+  const labs = {
+    find: (lab: string) => toy.engine.list(lab),
+    inspect: () => Promise.reject(new Error('Not observed.')),
+  };
+  actions = new KeptActions({ engine: toy.engine, labs, images: { ensure: () => Promise.resolve('net') } }, history);
 });
 afterEach(async () => {
   await written();

@@ -1,19 +1,18 @@
-import { randomUUID } from 'node:crypto';
-import { toWireError } from '../../../shared/errors.ts';
-import type { HistoryEntry, HistoryRow } from '../../../shared/model/history.ts';
+import type { LinksChanged } from '../../../shared/model/link.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
 import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { actOnLab, actOnNode, type NodeActionDeps } from '../../engines/node-actions.ts';
 import type { Engines } from '../../engines/engine.ts';
-import { setLink } from '../../engines/set-link.ts';
+import { healLinks, partitionLab, setLinks, type LinkDeps, type LinkOptions } from '../../links/change-links.ts';
 import type { History } from './history.ts';
+import { KeptEntry } from './kept-entry.ts';
 
 /** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
 export class KeptActions {
   constructor(
-    private readonly deps: { readonly engine: Engines; readonly labs: NodeActionDeps['labs'] },
+    private readonly deps: { readonly engine: Engines } & Omit<LinkDeps, 'engine'>,
     private readonly history: Pick<History, 'keep'>,
   ) {}
 
@@ -27,39 +26,44 @@ export class KeptActions {
     return this.#act(lab, `${nodeVerbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
   }
 
-  /** See {@link setLink}. */
-  async setLink(link: CallInput<'link.set'>): Promise<void> {
-    const { lab, from, to, network, delayMs, loss } = link;
-    const where = network === undefined ? '' : ` in ${network}`;
-    const entry = begun(`Set the link from ${from} to ${to}${where}: ${delayMs} ms delay, ${loss}% loss`);
-    await setLink(this.deps, link);
-    this.history.keep(lab, { ...entry, state: 'done', endedAt: Date.now() });
+  /** See {@link setLinks}. */
+  setLinks(input: CallInput<'links.set'>, signal: AbortSignal): Promise<LinksChanged> {
+    return this.#changeLinks(input.lab, signal, (deps, options) => setLinks(deps, input, options));
+  }
+
+  /** See {@link partitionLab}. */
+  partition(input: CallInput<'links.partition'>, signal: AbortSignal): Promise<LinksChanged> {
+    return this.#changeLinks(input.lab, signal, (deps, options) => partitionLab(deps, input, options));
+  }
+
+  /** See {@link healLinks}. */
+  heal(lab: string, signal: AbortSignal): Promise<LinksChanged> {
+    return this.#changeLinks(lab, signal, (deps, options) => healLinks(deps, lab, options));
+  }
+
+  async #changeLinks(
+    lab: string,
+    signal: AbortSignal,
+    work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
+  ): Promise<LinksChanged> {
+    const { labs, images } = this.deps;
+    const deps = { engine: await this.deps.engine.of(lab), labs, images };
+    const entry = new KeptEntry('', (next) => this.history.keep(lab, next));
+    const onCommand = (line: string, done: Promise<unknown>) => entry.add([line], done);
+    return entry.until(work(deps, { signal, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
   async #act(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {
     const { engine, labs } = this.deps;
     const found = await labs.find(lab);
     const { traits, nodes, snapshots } = await engine.of(lab);
-    let entry = begun(title);
-    const change = (next: Partial<HistoryEntry>) => {
-      entry = { ...entry, ...next };
-      if (entry.rows.length > 0) this.history.keep(lab, entry);
-    };
+    const entry = new KeptEntry(title, (next) => this.history.keep(lab, next));
     /** Makes one call of the engine, with the line that does the same. */
-    const call = async (action: NodeAction, id: string, calling: Promise<void>, network = '', address = '') => {
+    const call = (action: NodeAction, id: string, calling: Promise<void>, network = '', address = '') => {
       const name = found.nodes.find((node) => node.id === id)?.name ?? id;
-      const lines = [
-        ...nodeLines(traits.lines.actions, action, name, [{ network, address, connected: action === 'cut' }]),
-      ];
-      const row: HistoryRow = { on: 'engine', lines, state: 'running', startedAt: Date.now(), endedAt: null };
-      const end = (state: HistoryRow['state']) =>
-        change({ rows: entry.rows.map((one) => (one === row ? { ...row, state, endedAt: Date.now() } : one)) });
-      change({ rows: [...entry.rows, row] });
-      await calling.catch((thrown: unknown) => {
-        end('failed');
-        throw thrown;
-      });
-      end('done');
+      const ends = [{ network, address, connected: action === 'cut' }];
+      entry.add(nodeLines(traits.lines.actions, action, name, ends), calling);
+      return calling;
     };
     const noting: NodeActionDeps['engine']['nodes'] = {
       start: (id) => call('start', id, nodes.start(id)),
@@ -70,17 +74,6 @@ export class KeptActions {
       connect: (id, network, address) => call('restore', id, nodes.connect(id, network, address), network, address),
       disconnect: (id, network) => call('cut', id, nodes.disconnect(id, network), network),
     };
-    try {
-      await work({ engine: { nodes: noting, snapshots }, labs: { find: () => Promise.resolve(found) } });
-      change({ state: 'done', endedAt: Date.now() });
-    } catch (thrown) {
-      change({ state: 'failed', endedAt: Date.now(), error: toWireError(thrown).message });
-      throw thrown;
-    }
+    await entry.until(work({ engine: { nodes: noting, snapshots }, labs: { find: () => Promise.resolve(found) } }));
   }
-}
-
-function begun(title: string): HistoryEntry {
-  const id = `action-${randomUUID().slice(0, 8)}`;
-  return { id, kind: 'action', title, state: 'running', startedAt: Date.now(), endedAt: null, rows: [] };
 }

@@ -177,6 +177,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
       topics: {
         engine: always<'engine'>(scene.engine ?? ready),
         images: always<'images'>({}),
+        netImage: always<'netImage'>(null),
         labs: always<'labs'>(scene.labs ?? []),
         runs: always<'runs'>((scene.runs ?? []).filter(({ state }) => state === 'running' || state === 'failed')),
         run: (input, push, end) => {

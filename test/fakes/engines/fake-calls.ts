@@ -8,6 +8,9 @@ export type FakeCall =
   | `${'has' | 'pull' | 'import' | 'build' | 'remove'}Image`
   | `${'create' | 'remove'}${'Network' | 'Node'}`
   | `${'begin' | 'remove' | 'note'}Snapshot`
+  | `${'run' | 'remove'}Sidecar`
+  | 'sidecars'
+  | 'changeLinks'
   | 'listImages'
   | 'subnets'
   | 'volumes'

@@ -9,6 +9,7 @@ import type {
   EngineVolumes,
 } from '../../../electron/engines/engine.ts';
 import type { EngineEvent, Found, FoundNode } from '../../../electron/engines/found.ts';
+import type { EngineLinks, EngineSidecars } from '../../../electron/engines/links.ts';
 import type { Attached, AttachOptions, ExecOptions, ExecResult } from '../../../electron/engines/node-access.ts';
 import type { EngineTraits } from '../../../electron/engines/traits.ts';
 import { LabError } from '../../../shared/errors.ts';
@@ -32,7 +33,7 @@ export class FakeEngine implements Engine, Engines {
   readonly traits: EngineTraits;
   /** Returns the results of commands. The default is exit code 0 without output. */
   onExec: (exec: FakeExec) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
-  /** Controls attached commands. */
+  /** Controls attached commands, and those of sidecars. */
   onAttach: (program: FakeProgram) => void = () => undefined;
   usage = { cpuPercent: 1.5, memoryMiB: 64 };
 
@@ -43,6 +44,7 @@ export class FakeEngine implements Engine, Engines {
   private readonly store = new FakeImages(() => this.storedNodes.all);
   private readonly storedVolumes = new FakeVolumes();
   private readonly storedSnapshots = new FakeSnapshots();
+  private readonly runningSidecars = new Map<string, FakeProcess>();
   private count = 0;
 
   /** @param idPrefix distinguishes the ids of several engines */
@@ -53,7 +55,7 @@ export class FakeEngine implements Engine, Engines {
   ) {
     const { cli = 'docker', lacks } = traits;
     const lines = dockerLines(cli, lacks);
-    this.traits = { kind: 'fake', cli, lines, script: lines, ...traits };
+    this.traits = { kind: 'fake', cli, lines, script: lines, hasSidecars: true, ...traits };
     this.sentEvents = new FakeEvents(now);
     this.storedNodes = new FakeNodes(this.sentEvents, now);
     this.storedNetworks = new FakeNetworks(this.sentEvents, () => this.newId());
@@ -161,6 +163,7 @@ export class FakeEngine implements Engine, Engines {
       this.recorded.run('removeNode', [this.nameOf(id)], () => {
         const node = this.storedNodes.find(id);
         if (node === undefined) return;
+        for (const sidecar of this.runningSidecars.values()) if (sidecar.node.id === id) sidecar.exit(137);
         this.storedVolumes.leave(node, keepVolumes);
         this.storedNodes.remove(node);
       }),
@@ -171,6 +174,38 @@ export class FakeEngine implements Engine, Engines {
       }),
     disconnect: (id, network) =>
       this.onNode('disconnect', id, [network], (node) => this.storedNodes.disconnect(node, network)),
+  };
+
+  readonly links: EngineLinks = {
+    change: (lab, edit, { signal, onCommand }) =>
+      this.recorded.run('changeLinks', [lab], () => {
+        alive(signal);
+        const before = this.storedNetworks.links(lab);
+        this.storedNetworks.setLinks(lab, edit(before));
+        const after = this.storedNetworks.links(lab);
+        if (JSON.stringify(after) !== JSON.stringify(before)) onCommand(`fake links ${lab}`, Promise.resolve());
+        return after;
+      }),
+  };
+
+  readonly sidecars: EngineSidecars = {
+    run: ({ node, purpose, command }, signal) =>
+      this.recorded.run('runSidecar', [node.name, ...command], () => {
+        alive(signal);
+        const own = this.storedNodes.need(node.id);
+        if (own.found.state !== 'running' && own.found.state !== 'paused') throw notRunning(own);
+        const name = `${node.name}-${purpose}-${this.newId().slice(-6)}`;
+        const process = new FakeProcess(own.found, command, { tty: false, signal });
+        this.runningSidecars.set(name, process);
+        signal.addEventListener('abort', () => void process.kill(), { once: true });
+        this.onAttach(process);
+        return process;
+      }),
+    list: (lab) =>
+      this.recorded.run('sidecars', [lab], () =>
+        [...this.runningSidecars].filter(([, one]) => one.node.lab === lab && !one.hasExited).map(([name]) => name),
+      ),
+    remove: (name) => this.recorded.run('removeSidecar', [name], () => this.runningSidecars.get(name)?.exit(137)),
   };
 
   readonly volumes: EngineVolumes = {

@@ -2,6 +2,8 @@ import type { FoundNetwork } from '../../../electron/engines/found.ts';
 import type { NetworkSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import { LabError } from '../../../shared/errors.ts';
+import { labLinks } from '../../../shared/links/reach.ts';
+import type { LabLink } from '../../../shared/model/link.ts';
 import type { FakeEvents } from './fake-events.ts';
 import { conflict, type FakeNode } from './fake-node.ts';
 import { overlaps } from './overlaps.ts';
@@ -49,6 +51,25 @@ export class FakeNetworks {
     }
     this.networks.delete(name);
     this.events.send({ kind: 'network', action: 'destroy', lab: network.lab, name, id: network.id });
+  }
+
+  /** The faults of a lab. */
+  links(lab: string): readonly LabLink[] {
+    const own = this.all.filter((network) => network.lab === lab);
+    return labLinks({ networks: own.map((network) => ({ ...network, role: network.labels[label.role] ?? '' })) });
+  }
+
+  /** Replaces the faults of a lab. */
+  setLinks(lab: string, all: readonly LabLink[]): void {
+    for (const { links: before = [], ...network } of this.all.filter((one) => one.lab === lab)) {
+      const { name, id, labels } = network;
+      const links = all
+        .filter((link) => link.network === labels[label.role])
+        .map(({ network: _role, ...link }) => link);
+      if (JSON.stringify(links) === JSON.stringify(before)) continue;
+      this.networks.set(name, links.length === 0 ? network : { ...network, links });
+      this.events.send({ kind: 'network', action: 'links', lab, name, id });
+    }
   }
 
   /** @throws LabError 'engine/not-found' */

@@ -36,6 +36,10 @@ export class FakeProcess implements Attached, FakeProgram {
     readonly options: AttachOptions,
   ) {}
 
+  get hasExited(): boolean {
+    return this.exited !== null;
+  }
+
   write(bytes: Uint8Array): void {
     if (this.exited === null) for (const listener of this.listeners.input) listener(bytes);
   }

@@ -1,0 +1,47 @@
+import type { LabView } from '../model/lab.ts';
+import type { LabLink } from '../model/link.ts';
+import { isNormal, isWholeCut } from './reach.ts';
+
+/**
+ * The faults after these were asked for. A fault replaces that of the same direction, network and port, except that one with an end leaves
+ * a lasting one in place. A normal link without a port also repairs all ports.
+ */
+export function withLinks(before: readonly LabLink[], wanted: readonly LabLink[]): LabLink[] {
+  const keyOf = ({ network, from, to }: LabLink) => JSON.stringify([network, from, to]);
+  const directions = new Map<string, readonly LabLink[]>();
+  for (const link of before) directions.set(keyOf(link), [...(directions.get(keyOf(link)) ?? []), link]);
+  for (const link of wanted) {
+    const kept = (directions.get(keyOf(link)) ?? []).filter((old) => !replaces(link, old));
+    directions.set(keyOf(link), isNormal(link) ? kept : [...kept, link]);
+  }
+  return [...directions.values()].flat();
+}
+
+function replaces(link: LabLink, old: LabLink): boolean {
+  if (isNormal(link)) return link.port === undefined || link.port === old.port;
+  return link.port === old.port && (link.until === undefined || old.until !== undefined);
+}
+
+/**
+ * The faults after a partition. It replaces the earlier cuts in its networks, so that the lab has exactly this shape. One with an end leaves
+ * lasting cuts in place.
+ */
+export function withPartition(before: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
+  const networks = new Set(cuts.map(({ network }) => network));
+  const isLasting = cuts.every(({ until }) => until === undefined);
+  const isReplaced = (old: LabLink) =>
+    isWholeCut(old) && networks.has(old.network) && (isLasting || old.until !== undefined);
+  return withLinks(
+    before.filter((old) => !isReplaced(old)),
+    cuts,
+  );
+}
+
+/** A view with exactly these faults, e.g. for a forecast. */
+export function viewWithLinks(view: LabView, all: readonly LabLink[]): LabView {
+  const networks = view.networks.map(({ links: _before, ...network }) => {
+    const links = all.filter((link) => link.network === network.role).map(({ network: _role, ...link }) => link);
+    return links.length === 0 ? network : { ...network, links };
+  });
+  return { ...view, networks };
+}

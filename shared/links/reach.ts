@@ -1,0 +1,76 @@
+import type { NetworkView } from '../model/lab.ts';
+import type { LabLink, LinkState } from '../model/link.ts';
+
+/** A kind of packets. Without a `network`, a link counts as cut if it is cut in any; without a `port`, faults of single ports do not count. */
+export interface Traffic {
+  /** `NetworkView.role`. */
+  readonly network?: string | undefined;
+  readonly port?: number | undefined;
+}
+
+/** What packets suffer in one direction, of all faults together. */
+export interface Quality {
+  readonly delayMs: number;
+  readonly jitterMs: number;
+  /** Percent. */
+  readonly loss: number;
+  /** Null without a limit. */
+  readonly rateKbit: number | null;
+}
+
+/** The faults in all networks of a lab. */
+export const labLinks = (view: { readonly networks: readonly Pick<NetworkView, 'role' | 'links'>[] }): LabLink[] =>
+  view.networks.flatMap(({ role, links = [] }) => links.map((link) => ({ ...link, network: role })));
+
+/** Whether it changes nothing. Asking for such a link repairs it. */
+export const isNormal = (link: { delayMs: number; loss: number; rateKbit?: number | undefined }): boolean =>
+  link.delayMs === 0 && link.loss === 0 && link.rateKbit === undefined;
+
+/** Whether nothing passes, on any port. */
+export const isWholeCut = ({ loss, port }: LinkState): boolean => loss === 100 && port === undefined;
+
+/** The faults that apply to what `from` sends to `to`. */
+export function faultsOf(links: readonly LabLink[], from: string, to: string, traffic: Traffic = {}): LabLink[] {
+  return links.filter(
+    (link) =>
+      link.from === from &&
+      link.to === to &&
+      (traffic.network === undefined || link.network === traffic.network) &&
+      (link.port === undefined || link.port === traffic.port),
+  );
+}
+
+/** The sum of faults that apply to the same packets, so of one network. */
+export function qualityOf(faults: readonly LinkState[]): Quality {
+  const rates = faults.flatMap(({ rateKbit }) => rateKbit ?? []);
+  return {
+    delayMs: faults.reduce((sum, { delayMs }) => sum + delayMs, 0),
+    jitterMs: faults.reduce((sum, { jitterMs = 0 }) => sum + jitterMs, 0),
+    loss: faults.reduce((lost, { loss }) => (loss === 100 ? 100 : lost + ((100 - lost) * loss) / 100), 0),
+    rateKbit: rates.length === 0 ? null : Math.min(...rates),
+  };
+}
+
+/** Whether packets of `from` can arrive at `to`, if only some or late. Says nothing about the state of the nodes. */
+export const reaches = (links: readonly LabLink[], from: string, to: string, traffic: Traffic = {}): boolean =>
+  faultsOf(links, from, to, traffic).every(({ loss }) => loss < 100);
+
+/** Whether packets pass in both directions, as a connection needs. True for a node and itself. */
+export const canTalk = (links: readonly LabLink[], a: string, b: string, traffic: Traffic = {}): boolean =>
+  reaches(links, a, b, traffic) && reaches(links, b, a, traffic);
+
+/**
+ * The groups of nodes between which no connection is possible, in the order of `nodes`. Within a group, two nodes may only be connected
+ * through others, as in a bridge or a ring. One group if there is no partition.
+ */
+export function sidesOf(links: readonly LabLink[], nodes: readonly string[], traffic: Traffic = {}): string[][] {
+  const cuts = links.filter(({ loss }) => loss === 100);
+  const sides: string[][] = [];
+  for (const first of nodes) {
+    if (sides.some((side) => side.includes(first))) continue;
+    const side = new Set([first]);
+    for (const one of side) for (const other of nodes) if (canTalk(cuts, one, other, traffic)) side.add(other);
+    sides.push(nodes.filter((node) => side.has(node)));
+  }
+  return sides;
+}
