@@ -81,7 +81,7 @@ export function lxdFaults(dialect: Dialect): void {
         await sh(node, `pkill -KILL -x ${daemon}`);
         return [node];
       },
-      canLose: 0,
+      canLose: 1,
       warning: 'replica/blocked',
     },
     {

@@ -97,15 +97,15 @@ test('a server that counts in Raft but is not in the table of members is a lefto
   expect(assessed(servers, { rows: null }).kinds[2]).toBe('voter voter');
 });
 
-test('the vote of a member that waits for the upgrade of others does not count, although its database responds', () => {
+test('the vote of a member that waits for the upgrade of others counts, although it serves no requests', () => {
   const servers = [server(1, three), server(2, three), server(3, three, { serves: false })];
   const rows = rowsOf(three).map((row, i) => ({ ...row, schema: i === 2 ? 77 : 73, api_extensions: 450 }));
   expect(assessed(servers, { rows })).toMatchObject({
     state: 'quorum',
     voters: 3,
-    answering: 2,
-    canLose: 0,
-    impaired: ['node-3 waits for the upgrade of node-1 and node-2'],
+    answering: 3,
+    canLose: 1,
+    impaired: [],
   });
 });
 

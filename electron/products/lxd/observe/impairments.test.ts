@@ -211,15 +211,16 @@ describe('an upgrade', () => {
       nodeAt,
     });
 
-  test('leaves no vote to spare while its first member waits, and says for which nodes', () => {
+  test('costs no vote while its first member waits, and says for which nodes', () => {
     const one = look({ product: 'Incus', members: blocked(1), upgrade: upgraded(3) });
     expect(blocked(1).map(({ status }) => status)).toEqual(['Blocked', 'Blocked', 'Online']);
-    expect(one).toMatchObject({
-      state: 'quorum',
-      canLose: 0,
-      detail: 'node-3 waits for the upgrade of node-1 and node-2',
-    });
+    expect(one).toMatchObject({ state: 'quorum', answering: 3, canLose: 1 });
+    expect(one.impairments.get('node-3')?.message).toBe('node-3 waits for the upgrade of node-1 and node-2');
     expect(one.impairments.get('node-1')?.fix).toBe('`quorate do a upgrade node-1`');
+  });
+
+  test('makes clients depend on the last member with the older version', () => {
+    expect(look({ upgrade: upgraded(2, 3) })).toMatchObject({ answering: 3, text: 'Can lose only node-2 or node-3' });
   });
 
   test('is what the cluster waits for if all running members wait for a stopped one', () => {

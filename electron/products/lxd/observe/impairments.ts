@@ -55,16 +55,19 @@ export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Membe
     if (fault !== null && !isUpgrade) return [[replica.node, fault] as const];
     if (!replica.answers && !isUpgrade) return [];
     const member = memberOn(replica.node);
-    const other =
-      (isCurrent && member !== undefined ? ofMember(facts, replica.node, member, leader) : null) ??
-      ofConnection(facts, replica, leader) ??
-      ofFollower(facts, replica, leader);
+    const listedAs = isCurrent && member !== undefined ? ofMember(facts, replica.node, member, leader) : null;
+    const broken = ofConnection(facts, replica, leader) ?? ofFollower(facts, replica, leader);
+    const other = listedAs ?? broken;
     // The daemon of an older version stops when it finds a newer one, so this is no network problem.
     const isBehind = (other !== null || isUpgrade) && facts.upgrade?.behind.includes(replica.node) === true;
     const why = ofUpgrade(facts, replica.node, isBehind) ?? other;
-    return why === null ? [] : [[replica.node, why] as const];
+    if (why === null) return [];
+    const follows = broken === null && leader !== null && (replica.node === leader || replica.leader === leader);
+    if (!follows || isUpgrade || why.waitsFor === undefined || listedAs?.cause === 'offline')
+      return [[replica.node, why] as const];
+    return [[replica.node, { ...why, effect: isBehind ? 'none' : 'clients' }] as const];
   });
-  return new Map(found);
+  return new Map<string, MemberFault>(found);
 }
 
 /** A member that waits for the upgrade of others serves no requests. Incus calls those others Blocked. */
@@ -159,12 +162,14 @@ export function withImpairments(
       const fault = faults.get(replica.node);
       if (fault === undefined) return replica;
       const { effect, ...impaired } = fault;
+      if (serves && effect === 'none') return replica;
+      if (serves && effect === 'clients') return { ...replica, refusesClients: impaired.message };
       return counts(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
     }),
   });
   const { answering, needed, voting, leader, state } = quorumOf(impair((_node, _cause, effect) => effect === 'now'));
   if (!serves || (state !== 'quorum' && state !== 'no-leader')) return impair(() => true);
-  const voters = voting.filter((node) => faults.has(node));
+  const voters = voting.filter((node) => faults.has(node) && !keepsVote(faults.get(node)));
   const leaderLast = [...voters.filter((node) => node !== leader), ...voters.filter((node) => node === leader)];
   const kept = new Set(leaderLast.slice(answering - needed));
   return impair((node, cause, effect) => {
@@ -173,3 +178,5 @@ export function withImpairments(
     return !kept.has(node) && !(node === leader && effect === 'later');
   });
 }
+
+const keepsVote = (fault?: MemberFault): boolean => fault?.effect === 'clients' || fault?.effect === 'none';

@@ -16,8 +16,11 @@ import { startError } from './log-errors.ts';
 
 /** An impairment, and how sure its effect is. Without `effect`, it is a symptom that a working cluster can refute. */
 export interface MemberFault extends Impairment {
-  /** `now`: the server takes no part in commits. `later`: it does until its next connection or file. */
-  readonly effect?: 'now' | 'later';
+  /**
+   * `now`: the server takes no part in commits. `later`: it does until its next connection or file. While another member serves requests,
+   * `clients`: it votes, but serves none itself, and `none`: it does both.
+   */
+  readonly effect?: 'now' | 'later' | 'clients' | 'none';
 }
 
 export interface FaultFacts extends CauseFacts {
