@@ -162,3 +162,19 @@ describe('a nested watch', () => {
     expect(views).toHaveLength(1);
   });
 });
+
+it('gives one view for many answers that contain nothing new, and none if a change comes first', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const labs: Parameters<OpenWatch>[0][] = [];
+  const { observer, views } = watch(observeWith((lab) => (labs.push(lab), { current: () => nothing })));
+  observer.nodes([found('n1')]);
+  for (let answer = 0; answer < 10; answer++) labs[0]?.confirmed();
+  expect(views).toHaveLength(1);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(views).toHaveLength(2);
+  labs[0]?.confirmed();
+  labs[0]?.changed();
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(views).toHaveLength(3);
+});

@@ -2,12 +2,16 @@ import type { Millis } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { FoundNode } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
+import { nodeTimers } from '../lib/node-timers.ts';
 import { LabSockets } from '../nodes/lab-sockets.ts';
 import type { NodeSockets } from '../nodes/node-sockets.ts';
 import { LabNodes } from './lab-nodes.ts';
 import { Lasting, type Lasts } from './lasting.ts';
 import { NodeSources, watchedNodes, type WatchedNode } from './node-sources.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
+
+/** Milliseconds by which a view may lag behind answers that contain nothing new. */
+const confirmLag = 1500;
 
 /** Something that lives as long as a lab is observed. It only has the members that it needs. */
 export interface Part {
@@ -61,6 +65,8 @@ export interface ObservedLab {
   readonly sockets: (id: string) => NodeSockets;
   /** Reports that a view would be different now. */
   readonly changed: () => void;
+  /** Reports an answer that equals the last one. Only ages change, so many of these share one view. */
+  readonly confirmed: () => void;
   /** Includes a part in the life cycle. Parts are called in the order in which they were added, the watch last. */
   add<P extends Part>(part: P): P;
   /**
@@ -109,6 +115,7 @@ class LifeCycle implements ObservedLab {
   /** No change is reported before the first list of nodes, and while parts follow a list. */
   #isQuiet = true;
   #closed = false;
+  #stopConfirm: (() => void) | null = null;
 
   constructor(
     private readonly context: ObserveContext,
@@ -125,9 +132,15 @@ class LifeCycle implements ObservedLab {
   readonly sockets = (id: string): NodeSockets => this.shared.of(id);
 
   readonly changed = (): void => {
+    this.#stopConfirm?.();
+    this.#stopConfirm = null;
     if (this.#isQuiet || this.#closed) return;
     for (const part of this.#parts) part.react?.();
     this.context.onChange();
+  };
+
+  readonly confirmed = (): void => {
+    if (!this.#closed) this.#stopConfirm ??= nodeTimers.after(confirmLag, this.changed);
   };
 
   add<P extends Part>(part: P): P {
@@ -194,6 +207,7 @@ class LifeCycle implements ObservedLab {
 
   close(): void {
     this.#closed = true;
+    this.#stopConfirm?.();
     for (const part of this.#parts) part.close?.();
   }
 }

@@ -2,9 +2,13 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Millis, Observed } from '../../../../shared/model/lab.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 
-/** Milliseconds: between two questions, for a response, and after a failure until another node is asked. */
+/** Milliseconds without an event, a change or a failure, after which a cluster is calm. */
+const calmAfter = 15_000;
+
+/** Milliseconds: between two questions, the same in a calm cluster, for a response, and after a failure until another node is asked. */
 export interface Pace {
   readonly every: number;
+  readonly calm: number;
   readonly answer: number;
   readonly retry: number;
 }
@@ -33,6 +37,7 @@ export class ClusterQuery<N, T> {
   #error: string | null = null;
   /** The last question got no response. */
   #hasMissed = false;
+  #newsAt: Millis = 0;
   #stopTimer: () => void = () => {};
   #closed = false;
 
@@ -59,6 +64,7 @@ export class ClusterQuery<N, T> {
 
   /** Asks now. If a response is still pending, it may be older than the reason for this call, so it asks once more afterwards. */
   now(): void {
+    this.#newsAt = this.options.now();
     if (this.#isAsking) this.#askAgain = true;
     else void this.#ask();
   }
@@ -84,6 +90,8 @@ export class ClusterQuery<N, T> {
     try {
       const value = await ask(node, pace.answer);
       const hasChanged = JSON.stringify(value) !== JSON.stringify(this.#value);
+      if (hasChanged || this.#hasMissed) this.#newsAt = now();
+      if (now() - this.#newsAt >= calmAfter) next = pace.calm;
       this.#value = value;
       this.#observedAt = now();
       this.#failed = null;

@@ -43,7 +43,7 @@ export class ClusterSource {
       onChange,
       nodes: members,
       source: `GET /1.0/cluster/members`,
-      pace: { every: 1000, answer: 2000, retry: 1000 },
+      pace: { every: 1000, calm: 4000, answer: 2000, retry: 1000 },
       ask: async (node, timeout) =>
         readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeout })),
     });
@@ -55,7 +55,7 @@ export class ClusterSource {
       onChange,
       nodes: steadyMembers,
       source: `${sources.admin} sql global`,
-      pace: { every: 2000, answer: 3000, retry: 2000 },
+      pace: { every: 2000, calm: 6000, answer: 3000, retry: 2000 },
       ask: async (node, timeout) => {
         const answer = await query(node, { path: '/internal/sql', body: globalQuery, timeout });
         const rows = globalRows(readResults(answer));

@@ -1,7 +1,7 @@
 import type { Millis } from '../../../../shared/model/lab.ts';
 import { ClusterQuery } from './cluster-query.ts';
 
-const pace = { every: 3000, answer: 4000, retry: 1000 };
+const pace = { every: 3000, calm: 3000, answer: 4000, retry: 1000 };
 
 export interface StuckOptions<N> {
   readonly now: () => Millis;

@@ -39,6 +39,12 @@ export interface ListedServer {
   readonly lastMessage: number | null;
 }
 
+/** Whether two differ in nothing but their times. */
+export const isSameStatus = (a: ClusterStatus, b: ClusterStatus): boolean => withoutTimes(a) === withoutTimes(b);
+
+const withoutTimes = (status: ClusterStatus): string =>
+  JSON.stringify({ ...status, ledFor: 0, servers: status.servers.map((server) => ({ ...server, lastMessage: 0 })) });
+
 const serverLine = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
 
 /**

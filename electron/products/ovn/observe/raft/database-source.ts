@@ -3,7 +3,7 @@ import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { readClusterStatus, type ClusterStatus } from './cluster-status.ts';
+import { isSameStatus, readClusterStatus, type ClusterStatus } from './cluster-status.ts';
 import { DatabaseServer, firstAnswer, type ServerOptions } from '../ovsdb/database-server.ts';
 import type { Monitors } from '../ovsdb/monitors.ts';
 import { ServerFiles } from '../ovsdb/server-files.ts';
@@ -13,8 +13,11 @@ export interface SourceOptions extends Pick<ServerOptions, 'sockets' | 'node' | 
   readonly onChange: (what: SourceChange) => void;
 }
 
-/** `row`: the server pushed another role, or started or stopped responding. `status`: `cluster/status` has another role. `facts`: anything else. */
-export type SourceChange = 'row' | 'status' | 'facts';
+/**
+ * `row`: the server pushed another role, or started or stopped responding. `status`: `cluster/status` has another role. `same`: only its times
+ * differ. `facts`: anything else.
+ */
+export type SourceChange = 'row' | 'status' | 'facts' | 'same';
 
 const statusTimeout = 2000;
 /** Milliseconds after which a status is out of date. */
@@ -202,6 +205,7 @@ export class DatabaseSource {
         (this.#statusAt === null ? firstAnswer : statusTimeout) * this.options.sockets.timeoutFactor,
       );
       const before = this.#status;
+      const wasCurrent = this.#statusAt !== null && this.status !== null;
       this.#status = readClusterStatus(typeof answer === 'string' ? answer : '');
       this.#statusAt = this.options.now();
       this.#left = false;
@@ -209,7 +213,7 @@ export class DatabaseSource {
       // The row that belongs to this status arrives in a moment, over the other socket.
       if (row.leads !== (this.#status.role === 'leader')) return;
       const moved = term !== before?.term || role !== before.role || leader !== before.leader;
-      this.options.onChange(moved ? 'status' : 'facts');
+      this.options.onChange(moved ? 'status' : wasCurrent && isSameStatus(before, this.#status) ? 'same' : 'facts');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       if (error.code !== 'source/unreadable' || !error.message.includes('unknown cluster')) return;

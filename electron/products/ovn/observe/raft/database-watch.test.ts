@@ -16,7 +16,7 @@ const nodes: readonly WatchedNode[] = [1, 2, 3].map((number) => ({
   detached: [],
 }));
 
-function watch(raft: FakeRaft): DatabaseWatch {
+function watch(raft: FakeRaft, onChange = () => {}): DatabaseWatch {
   const made = new DatabaseWatch(
     { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' },
     {
@@ -28,7 +28,8 @@ function watch(raft: FakeRaft): DatabaseWatch {
         memberRole: () => null,
         isDiskFull: () => false,
       },
-      onChange: () => {},
+      onChange,
+      onConfirm: () => {},
     },
   );
   made.nodes(nodes);
@@ -86,5 +87,19 @@ test('a healthy database gets few questions, and none of them twice', async () =
   const perMinute = Object.fromEntries(raft.requests);
   expect(perMinute['cluster/status']).toBeLessThanOrEqual(110);
   expect(perMinute['echo']).toBeLessThanOrEqual(90);
+  watched.close();
+});
+
+test('answers that repeat the last one are no change, but a silent follower is', async () => {
+  const raft = new FakeRaft(100);
+  const onChange = vi.fn();
+  const watched = watch(raft, onChange);
+  await vi.advanceTimersByTimeAsync(10_000);
+  onChange.mockClear();
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(onChange).not.toHaveBeenCalled();
+  raft.cut(2);
+  await vi.advanceTimersByTimeAsync(2000);
+  expect(onChange).toHaveBeenCalled();
   watched.close();
 });

@@ -46,6 +46,8 @@ export class DatabaseWatch {
       readonly now: () => Millis;
       readonly surroundings: Surroundings;
       readonly onChange: () => void;
+      /** See `ObservedLab.confirmed`. */
+      readonly onConfirm: () => void;
     },
   ) {
     const { sockets, now } = options;
@@ -116,8 +118,11 @@ export class DatabaseWatch {
 
   #changed(what: SourceChange): void {
     this.#view = null;
+    const wasCalm = this.#leaderView.isCalm;
     this.#readLeader();
-    if (what !== 'facts') this.#followElection();
+    if (what === 'same' && wasCalm && this.#leaderView.isCalm && this.#electingSince === null)
+      return this.options.onConfirm();
+    if (what === 'row' || what === 'status') this.#followElection();
     if (what === 'row') for (const source of this.sources) void source.ask();
     this.options.onChange();
   }

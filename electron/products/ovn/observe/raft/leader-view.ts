@@ -79,6 +79,11 @@ export class LeaderView {
     return reported?.problem === 'unreachable' && answeredAt < reported.since;
   }
 
+  /** The leader reports no problem, not even a new one. */
+  get isCalm(): boolean {
+    return this.#reported.size === 0;
+  }
+
   /** A problem is new and may pass. */
   get isUnconfirmed(): boolean {
     return [...this.#reported.values()].some((reported) => !this.#isConfirmed(reported));

@@ -7,8 +7,8 @@ import { connectionsOf } from '../raft/peer-connections.ts';
 import { readSyncStatus, type SyncStatus } from './status.ts';
 
 export interface SyncSourceOptions extends Pick<ServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
-  /** `role`: another role or source, or it started or stopped responding. `facts`: anything else. */
-  readonly onChange: (what: 'role' | 'facts') => void;
+  /** `role`: another role or source, or it started or stopped responding. `same`: an answer like the last one. */
+  readonly onChange: (what: 'role' | 'same') => void;
 }
 
 /** Milliseconds between two questions. This is less than `probe.idle`, so that no server needs an `echo` in addition. */
@@ -188,7 +188,7 @@ export class SyncSource {
       this.#connected = connected;
       this.#statusAt = now();
       const moved = isFirst || JSON.stringify(before) !== JSON.stringify([status, connected]);
-      onChange(moved ? 'role' : 'facts');
+      onChange(moved ? 'role' : 'same');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
     }

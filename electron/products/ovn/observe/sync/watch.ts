@@ -25,6 +25,8 @@ export interface SyncWatchOptions {
   readonly promotedBy?: string;
   readonly isDiskFull: (node: string, database: OvnDatabase) => boolean;
   readonly onChange: () => void;
+  /** See `ObservedLab.confirmed`. */
+  readonly onConfirm: () => void;
 }
 
 /** Milliseconds between two questions to each server: while all is well, for `hurryFor` after a problem started, and later. */
@@ -132,7 +134,7 @@ export class SyncWatch {
     return this.#contents.of(node)?.rows ?? null;
   }
 
-  #changed(what: 'role' | 'facts'): void {
+  #changed(what: 'role' | 'facts' | 'same'): void {
     if (this.#closed) return;
     this.#view = null;
     this.#checkWrites();
@@ -142,7 +144,8 @@ export class SyncWatch {
       // If one server has a new role, others may have one too.
       for (const source of this.sources) void source.ask();
     }
-    this.options.onChange();
+    if (what === 'same' && !this.#hasProblem) this.options.onConfirm();
+    else this.options.onChange();
   }
 
   /** All servers are asked often while there is a problem. */

@@ -58,6 +58,7 @@ const open = () =>
     now: () => Date.now(),
     onChange: () => {},
     onMembers: () => members++,
+    onConfirm: () => {},
   }));
 
 beforeEach(() => {

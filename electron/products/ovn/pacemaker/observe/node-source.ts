@@ -29,6 +29,8 @@ const gap = { times: 2, least: 250, most: 750 };
 export interface NodeSourceOptions extends SourceOptions {
   /** The node reports a different membership. The others should then be asked too, because a node that hangs reports nothing. */
   readonly onMembers: () => void;
+  /** See `ObservedLab.confirmed`. */
+  readonly onConfirm: () => void;
 }
 
 /** Socket of `cluster-state` in the node image. */
@@ -200,7 +202,7 @@ export class NodeSource extends PolledSource {
       else if (this.answers && !this.underWay) {
         this.heard();
         this.pollLater();
-        this.options.onChange();
+        this.options.onConfirm();
       }
     });
     watch.onClose(() => {

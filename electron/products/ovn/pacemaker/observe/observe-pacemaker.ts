@@ -50,7 +50,7 @@ class PacemakerWatch implements Watch {
   ) {
     this.#sources = lab.sources((options) => {
       const onMembers = () => this.#sources.all.forEach((source) => source.node !== options.node && source.news());
-      return new NodeSource({ ...options, onMembers });
+      return new NodeSource({ ...options, onMembers, onConfirm: lab.confirmed });
     });
     this.#managed = lab.nest(sources.managed);
     this.#forecaster = lab.add(new Forecaster(lab, sources.resource));
