@@ -2,11 +2,19 @@ import { LabError } from '../../shared/errors.ts';
 import type { Task } from '../steps/step.ts';
 import type { Canary } from './canary.ts';
 import type { Changes } from './changes.ts';
+import type { NodeClients } from './clients/node-clients.ts';
 import { writesContinue } from './measure.ts';
 import type { WrittenRows } from './written-rows.ts';
 
 /** Time limit in ms for each thing that has to work before anything is broken. */
 const limit = 20_000;
+
+interface Writers {
+  readonly canary: Canary;
+  readonly clients: NodeClients;
+  readonly rows: WrittenRows;
+  readonly changes: Changes;
+}
 
 /**
  * Starts the writes, and returns right after an acknowledged one, so that the last good write is as close to the
@@ -16,7 +24,7 @@ const limit = 20_000;
  */
 export async function startWrites(
   task: Task,
-  { canary, rows, changes }: { readonly canary: Canary; readonly rows: WrittenRows; readonly changes: Changes },
+  { canary, clients, rows, changes }: Writers,
   isObserved: () => boolean,
 ): Promise<void> {
   const startedAt = changes.now();
@@ -24,6 +32,7 @@ export async function startWrites(
     `The canary's writes do not succeed: ${canary.attempts.findLast(({ ok }) => ok === false)?.why ?? 'no response'}`;
   await repeat(task, changes, () => rows.begin());
   canary.write();
+  clients.start({ reads: false });
   await changes.until(task, limit, failure, () => {
     task.note(`${rows.counts(null).acknowledged} writes acknowledged`);
     return isObserved() && writesContinue(canary.attempts, startedAt);

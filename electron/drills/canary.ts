@@ -11,6 +11,8 @@ export interface CanaryOptions {
   /** Id of the drill. It is in each of its rows. */
   readonly drill: string;
   readonly client: TestClient;
+  /** The series of the drill's other clients. It marks and removes them with its own. */
+  readonly others?: readonly string[];
   readonly now: () => Millis;
   /** Called after each response, failure, and change of a server. */
   readonly onChange: () => void;
@@ -60,7 +62,7 @@ export class Canary {
 
   /** Connects to all servers. {@link write} starts the writes. */
   open(): void {
-    this.options.client.cleanUpIfKilled?.(seriesOf(this.options.drill));
+    this.options.client.cleanUpIfKilled?.(this.#seriesOf(this.options.drill));
     this.#connections.connect();
     this.#timer = setInterval(() => this.#tick(), canaryPace);
   }
@@ -99,11 +101,17 @@ export class Canary {
 
   /** Removes the rows of these drills. @throws LabError of the last server that was tried */
   async remove(drills: readonly string[]): Promise<void> {
-    if (drills.length > 0) await this.#send((connection) => connection.cleanUp(drills.flatMap(seriesOf)));
+    if (drills.length > 0)
+      await this.#send((connection) => connection.cleanUp(drills.flatMap((drill) => this.#seriesOf(drill))));
   }
 
   async mark(): Promise<void> {
-    await this.#send((connection) => connection.mark(this.options.drill));
+    for (const series of [this.options.drill, ...(this.options.others ?? [])])
+      await this.#send((connection) => connection.mark(series));
+  }
+
+  #seriesOf(drill: string): readonly string[] {
+    return [drill, probeOf(drill), ...(drill === this.options.drill ? (this.options.others ?? []) : [])];
   }
 
   #tick(): void {
@@ -217,4 +225,3 @@ export class Canary {
 
 /** The id of a row that a drill only writes to be sure that it reads from a server that accepts writes. */
 const probeOf = (drill: string) => `${drill}.look`;
-const seriesOf = (drill: string) => [drill, probeOf(drill)];

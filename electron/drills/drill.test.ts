@@ -69,6 +69,34 @@ test('writes to the new leader immediately while a paused one still holds its co
   expect(canary.ticks.filter(({ ok }) => ok === false).every(({ took }) => took === 2000)).toBe(true);
 });
 
+test('reports the writes that a cut-off server acknowledges to the client on its own node as lost', async () => {
+  const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
+  const [active, backup] = [servers.of('node-1'), servers.of('node-2')];
+  backup.readOnly = true;
+  const asked = { fault: 'cut', clients: ['node-1', 'node-2'] } as const;
+  const { drill, task, see, breakNode } = openDrill(servers, pairView(1), asked);
+  breakNode.mockImplementation(() => Promise.resolve(active.cutOff()));
+  await finish(drill.baseline(task));
+  await finish(drill.breakNode(task));
+  const measuring = drill.measure(task);
+  see(pairView(null));
+  await pass(3000);
+  backup.readOnly = false;
+  see(pairView(2));
+  await finish(measuring);
+  await finish(drill.readBack(task));
+  const { writes, clients } = drill.view();
+  expect(writes.lost?.length).toBeGreaterThan(15);
+  expect(writes.lost?.filter(({ node, ms }) => node !== 'node-1' || ms < 0)).toEqual([]);
+  expect(clients).toMatchObject([
+    { node: 'node-1', refused: 0, lost: writes.lost?.length },
+    { node: 'node-2', unknown: 0, lost: 0 },
+  ]);
+  await finish(drill.remove(task));
+  expect(backup.rows).toEqual([]);
+  drill.end();
+});
+
 test('reports each acknowledged write that the promoted copy never received as lost', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   const [active, backup] = [servers.of('node-1'), servers.of('node-2')];

@@ -17,8 +17,9 @@ import { WrittenRows } from './written-rows.ts';
 const limits = { settle: 60_000, calm: 5000 } as const;
 
 /**
- * One drill: a canary writes, a node is broken, and the effects are measured. The steps of a run call its
- * methods in order.
+ * One drill: clients write, a node is broken, and the effects are measured. The canary follows the leader, and so times the failover. The
+ * clients on the nodes stay with their servers, and so find the writes that a cut-off server acknowledges. The steps of a run call its methods
+ * in order.
  */
 export class Drill {
   readonly #canary: Canary;
@@ -39,9 +40,17 @@ export class Drill {
   ) {
     this.#changes = new Changes(deps.now, canaryPace);
     this.#failover = new Failover(subject);
-    this.#canary = deps.canary({ onChange: () => this.#changed(), onServer: this.#failover.onServer });
+    this.#canary = deps.canary({
+      onChange: () => this.#changed(),
+      onServer: this.#failover.onServer,
+      others: deps.clients.series,
+    });
     const { lab, database } = subject;
-    this.#rows = new WrittenRows(this.#canary, this.#changes, { drill: deps.id, lab, database: database.title });
+    this.#rows = new WrittenRows(this.#canary, deps.clients, this.#changes, {
+      drill: deps.id,
+      lab,
+      database: database.title,
+    });
   }
 
   view(): DrillView {
@@ -62,6 +71,7 @@ export class Drill {
       ...(this.#stoppedAt === null ? {} : { stoppedAt: this.#stoppedAt }),
       laps: laps === null ? [] : lapsWithWrites(laps.all, attempts, at ?? 0),
       writes: this.#rows.counts(at),
+      clients: this.#rows.clientCounts(),
       reads: this.#canary.reads,
       canary: { from, every: canaryPace, ticks: ticksOf(attempts, at ?? attempts[0]?.sentAt ?? 0) },
       path: this.#path?.view(at) ?? null,
@@ -82,7 +92,7 @@ export class Drill {
     );
     this.#canary.open();
     this.#path = deps.path?.(() => this.#changes.notify()) ?? null;
-    const parts = { canary: this.#canary, rows: this.#rows, changes: this.#changes };
+    const parts = { canary: this.#canary, clients: deps.clients, rows: this.#rows, changes: this.#changes };
     await startWrites(task, parts, () => this.#failover.isObserved);
   }
 
@@ -215,6 +225,7 @@ export class Drill {
     for (const stop of this.#stops.splice(0)) stop();
     this.#path?.close();
     this.#canary.close();
+    this.deps.clients.close();
     this.deps.release();
   }
 

@@ -1,5 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Canary } from './canary.ts';
+import { ownerOf } from './clients/node-clients.ts';
+
+type Rows = Pick<Canary, 'rows' | 'remove'>;
 
 /** How long to watch whether another drill still writes, in ms. */
 const watchTime = 500;
@@ -9,7 +12,7 @@ const watchTime = 500;
  * running in another process.
  * @throws LabError 'lab/busy' in that case; the error of the last server that was tried
  */
-export async function removeLeftovers(canary: Canary, lab: string): Promise<void> {
+export async function removeLeftovers(canary: Rows, lab: string): Promise<void> {
   const before = await canary.rows();
   if (before.size === 0) return;
   await new Promise((resolve) => setTimeout(resolve, watchTime));
@@ -23,10 +26,10 @@ export async function removeLeftovers(canary: Canary, lab: string): Promise<void
  * Checks for another drill again, because two drills can start at the same time.
  * @throws LabError 'lab/busy'; the error of the last server that was tried
  */
-export async function refuseOthers(canary: Canary, drill: string, lab: string): Promise<void> {
-  const others = [...(await canary.rows()).keys()].filter((other) => other !== drill);
+export async function refuseOthers(canary: Rows, drill: string, lab: string): Promise<void> {
+  const others = [...(await canary.rows()).keys()].filter((series) => ownerOf(series) !== drill);
   if (others.length > 0) throw otherDrill(lab);
 }
 
 const otherDrill = (lab: string) =>
-  new LabError('lab/busy', `Another drill is running in ${lab}.`, { fix: 'Wait until it has ended.' });
+  new LabError('lab/busy', `Another drill or experiment is running in ${lab}.`, { fix: 'Wait until it has ended.' });

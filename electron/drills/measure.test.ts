@@ -1,14 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  writesContinue,
-  longestGap,
-  lostWrites,
-  ticksOf,
-  unacknowledged,
-  wasInterrupted,
-  writesOf,
-  type Attempt,
-} from './measure.ts';
+import { writesContinue, longestGap, ticksOf, wasInterrupted, type Attempt } from './measure.ts';
 
 const fault = 1000;
 /** Attempts from strings: `sent>ended+` succeeded, `sent>ended-` failed, `sent?` is still waiting. */
@@ -59,7 +50,6 @@ test('does not take a write that was acknowledged during the fault for the first
   expect(longestGap(attempts(...struck), fault)).toEqual({ last: 810, first: 1020, length: 210 });
   const failing = [...struck, '1400>1400-'];
   expect(longestGap(attempts(...failing, '1600?'), fault)).toEqual({ last: 1020, first: null, length: null });
-  expect(writesOf(attempts(...failing), fault, null, null).longestGap).toBeNull();
   expect(longestGap(attempts(...failing, '1600>1610+'), fault)).toEqual({ last: 1020, first: 1610, length: 590 });
   // An old write that fails after writes work again does not open the gap.
   expect(longestGap(attempts(...failing, '1500>1700-', '1600>1610+'), fault).first).toBe(1610);
@@ -80,28 +70,8 @@ test('writes work again after five in a row, if no earlier one is still waiting'
   expect(writesContinue(attempts(...five), 2100)).toBe(false);
 });
 
-test('reports missing rows of acknowledged writes as lost, but not those of other writes', () => {
-  const all = attempts('800>810+', '990>1400+', '1100>1100-', '1300?', '1500>1510+');
-  expect(lostWrites(all, new Set([1, 3]), fault)).toEqual([
-    { n: 2, ms: 400 },
-    { n: 5, ms: 510 },
-  ]);
-  expect(unacknowledged(all, new Set([1, 3, 4]))).toBe(2);
-  expect(lostWrites(all, new Set([1, 2, 5]), fault)).toEqual([]);
-});
-
-test('counts the writes, and gives their times relative to the fault', () => {
+test('gives the times of the writes relative to the fault', () => {
   const all = attempts('800>810+', '1100>1120-', '1300?', '1500>1510+');
-  expect(writesOf(all, fault, new Set([1, 2]), [{ n: 4, ms: 510 }])).toEqual({
-    attempted: 4,
-    acknowledged: 2,
-    failed: 1,
-    lost: [{ n: 4, ms: 510 }],
-    unacknowledged: 1,
-    longestGap: 700,
-    why: 'why 2',
-  });
-  expect(writesOf(all, null, null, null)).toMatchObject({ lost: null, unacknowledged: null, longestGap: null });
   expect(ticksOf(all, fault)).toEqual([
     { ms: -200, took: 10, ok: true },
     { ms: 100, took: 20, ok: false },

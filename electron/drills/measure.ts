@@ -1,4 +1,5 @@
-import type { DrillView, LostWrite, Tick } from '../../shared/model/drill.ts';
+import type { Tick } from '../../shared/model/drill.ts';
+import type { ClientHistory } from '../../shared/model/experiment.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import { canaryPace } from './canary-connections.ts';
 
@@ -70,22 +71,6 @@ export function writesContinue(attempts: readonly Attempt[], since: Millis): boo
   return attempts.every(({ n, ok }) => n >= from || ok !== null);
 }
 
-/** Acknowledged writes whose rows were not found. */
-export function lostWrites(
-  attempts: readonly Attempt[],
-  found: ReadonlySet<number>,
-  faultAt: Millis,
-): readonly LostWrite[] {
-  return attempts
-    .filter(({ n, ok }) => ok === true && !found.has(n))
-    .map(({ n, endedAt }) => ({ n, ms: (endedAt ?? 0) - faultAt }));
-}
-
-/** The number of rows whose write was not acknowledged. */
-export function unacknowledged(attempts: readonly Attempt[], found: ReadonlySet<number>): number {
-  return attempts.filter(({ n, ok }) => ok !== true && found.has(n)).length;
-}
-
 export function ticksOf(attempts: readonly Attempt[], faultAt: Millis): readonly Tick[] {
   return attempts.map(({ sentAt, endedAt, ok }) => ({
     ms: sentAt - faultAt,
@@ -94,21 +79,12 @@ export function ticksOf(attempts: readonly Attempt[], faultAt: Millis): readonly
   }));
 }
 
-/** The counts of {@link DrillView}; the lost writes are null until they were checked. */
-export function writesOf(
-  attempts: readonly Attempt[],
-  faultAt: Millis | null,
-  found: ReadonlySet<number> | null,
-  lost: readonly LostWrite[] | null,
-): DrillView['writes'] {
-  const failed = attempts.filter(({ ok }) => ok === false);
-  return {
-    attempted: attempts.length,
-    acknowledged: attempts.filter(({ ok }) => ok === true).length,
-    failed: failed.length,
-    lost,
-    unacknowledged: found === null ? null : unacknowledged(attempts, found),
-    longestGap: faultAt === null ? null : longestGap(attempts, faultAt).length,
-    why: failed.at(-1)?.why ?? null,
-  };
+/** The writes of the canary in the form that the checker reads. It does not tell refused from unknown ones. */
+export function asWrites(attempts: readonly Attempt[], faultAt: Millis): ClientHistory['writes'] {
+  return attempts.map(({ n, sentAt, endedAt, ok }) => ({
+    n,
+    ms: sentAt - faultAt,
+    took: (endedAt ?? sentAt) - sentAt,
+    result: ok === true ? 'acknowledged' : 'unknown',
+  }));
 }

@@ -10,11 +10,12 @@ import type { DrillRequest, Lab, Recipe } from '../recipes/recipe.ts';
 import { watchAddress } from './address-watch.ts';
 import { planFault, runIn } from './planned-fault.ts';
 import { Canary } from './canary.ts';
+import { NodeClients } from './clients/node-clients.ts';
 import { DataPath } from './data-path.ts';
 import { Drill } from './drill.ts';
 import { passOnViews, foundNode, movingAddress, openSockets } from './reach.ts';
 import { leaderOf } from './roles.ts';
-import { chooseTarget, chooseWriter } from './targets.ts';
+import { chooseTarget, chooseWriter, runningAmong } from './targets.ts';
 
 export interface DrillPlanDeps {
   readonly engine: Engine;
@@ -76,13 +77,9 @@ export function planDrill(
   // because it can be the only active one of the others.
   const promoting: NodeCommand[] = [];
   const rejoining = (typed: readonly NodeCommand[]) => canary.rejoin?.(drillRequest, typed) ?? [];
-  const client = canary.client({
-    request,
-    subnets: lab.subnets,
-    nodes: drillRequest.nodes,
-    node: from,
-    sockets: sockets.of(from),
-  });
+  const clientOn = (node: string) =>
+    canary.client({ request, subnets: lab.subnets, nodes: drillRequest.nodes, node, sockets: sockets.of(node) });
+  const client = clientOn(from);
   const endpoints = workloads?.ping(view, target, from) ?? null;
   const moving = movingAddress(view, client.remotes);
   const type = (command: NodeCommand) => runIn(deps.engine, foundNode(lab, command.node), command);
@@ -104,6 +101,7 @@ export function planDrill(
       id,
       now: Date.now,
       canary: (hooks) => new Canary({ ...hooks, drill: id, client, now: Date.now }),
+      clients: new NodeClients(id, runningAmong(drillRequest.nodes, view), clientOn, Date.now),
       watch: (onView, onGone) => passOnViews(deps, request.name, onView, onGone),
       arrivals:
         moving === null

@@ -3,6 +3,7 @@ import type { LabView, Millis } from '../../shared/model/lab.ts';
 import type { Move } from '../recipes/workloads.ts';
 import type { PlannedFault } from './planned-fault.ts';
 import type { Canary, CanaryOptions } from './canary.ts';
+import type { NodeClients } from './clients/node-clients.ts';
 import type { DataPath } from './data-path.ts';
 
 /** The lab and the node of a drill. */
@@ -31,7 +32,9 @@ export interface DrillSubject {
 }
 
 export interface DrillDeps {
-  readonly canary: (hooks: Pick<CanaryOptions, 'onChange' | 'onServer'>) => Canary;
+  readonly canary: (hooks: Pick<CanaryOptions, 'onChange' | 'onServer' | 'others'>) => Canary;
+  /** One on every node with a copy, also on the broken one. */
+  readonly clients: NodeClients;
   readonly id: string;
   readonly now: () => Millis;
   /** Passes on each view of the lab, and reports if the lab is gone. Returns a function that stops it. */

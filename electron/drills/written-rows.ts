@@ -1,30 +1,33 @@
-import type { DrillView, LostWrite } from '../../shared/model/drill.ts';
+import { acknowledgedIn, type DrillView, type LostWrite } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { Task } from '../steps/step.ts';
 import type { Canary } from './canary.ts';
 import type { Changes } from './changes.ts';
+import { countWrites, lostAmong, type FinalRead } from './clients/check-history.ts';
+import type { NodeClients } from './clients/node-clients.ts';
 import { refuseOthers, removeLeftovers } from './leftovers.ts';
-import { lostWrites, writesOf } from './measure.ts';
+import { asWrites, longestGap } from './measure.ts';
 
 /** Time limit for finding the rows, and for removing them, in ms. */
 const limit = 20_000;
 
 /**
- * The rows that a canary writes into the lab's database. The first one is the mark. They are checked after the
+ * The rows that the canary and the clients on the nodes write into the lab's database. The first ones are the marks. They are checked after the
  * last write, and removed at the end.
  */
 export class WrittenRows {
   #marked = false;
   /** Whether writing the mark has begun, and not succeeded. */
   #isUncertain = false;
-  #found: ReadonlySet<number> | null = null;
+  #found: { readonly canary: ReadonlySet<number>; readonly clients: FinalRead } | null = null;
   #lost: readonly LostWrite[] | null = null;
   #checkedAt: Millis | null = null;
   #left: string | null = null;
 
   constructor(
     private readonly canary: Canary,
+    private readonly clients: NodeClients,
     private readonly changes: Changes,
     /** The id of the drill, the name of its lab, and the title of the database. */
     private readonly names: { readonly drill: string; readonly lab: string; readonly database: string },
@@ -37,8 +40,28 @@ export class WrittenRows {
 
   /** @param faultAt null before the fault */
   counts(faultAt: Millis | null): DrillView['writes'] {
-    const counts = writesOf(this.canary.attempts, faultAt, this.#found, this.#lost);
-    return this.#checkedAt === null ? counts : { ...counts, checkedAt: this.#checkedAt };
+    const { attempts } = this.canary;
+    const { acknowledged, unknownPresent } = countWrites(asWrites(attempts, 0), this.#found?.canary ?? null);
+    const failed = attempts.filter(({ ok }) => ok === false);
+    return {
+      attempted: attempts.length,
+      acknowledged,
+      failed: failed.length,
+      lost: this.#lost,
+      unacknowledged: unknownPresent,
+      longestGap: faultAt === null ? null : longestGap(attempts, faultAt).length,
+      why: failed.at(-1)?.why ?? null,
+      ...(this.#checkedAt === null ? {} : { checkedAt: this.#checkedAt }),
+    };
+  }
+
+  /** The same for the client on each node. */
+  clientCounts(): NonNullable<DrillView['clients']> {
+    return this.clients.history(0).map(({ node, writes }) => {
+      const { acknowledged, refused, unknown } = countWrites(writes, null);
+      const lost = this.#lost && this.#lost.filter((write) => write.node === node).length;
+      return { node, acknowledged, refused, unknown, lost };
+    });
   }
 
   /**
@@ -64,7 +87,7 @@ export class WrittenRows {
    * @throws LabError 'cancelled'
    */
   async readBack(task: Task, faultAt: Millis): Promise<void> {
-    this.canary.stop();
+    this.#stop();
     const noteUnchecked = (why: string) => task.note(`Writes not checked: ${why}`);
     try {
       // A waiting write can still be acknowledged.
@@ -72,18 +95,20 @@ export class WrittenRows {
         task,
         limit,
         () => 'Some writes have no response yet.',
-        () => this.canary.attempts.every(({ ok }) => ok !== null),
+        () => this.canary.attempts.every(({ ok }) => ok !== null) && !this.clients.areWaiting,
       );
-      const found = (await this.changes.retry(task, limit, () => this.canary.rows())).get(this.names.drill);
+      const rows = await this.changes.retry(task, limit, () => this.canary.rows());
+      const canary = rows.get(this.names.drill);
       // The mark must still exist: only this drill removes it, and a copy without it gets it with the next write.
-      if (found === undefined) return noteUnchecked('the rows were removed, maybe by another drill.');
-      this.#found = found;
+      if (canary === undefined) return noteUnchecked('the rows were removed, maybe by another drill.');
+      this.#found = { canary, clients: this.clients.found(rows) };
       this.#checkedAt = this.changes.now();
       // A write that was lost once stays lost, even if a returning copy has it.
-      const lost = new Map((this.#lost ?? []).map((write) => [write.n, write]));
-      for (const write of lostWrites(this.canary.attempts, found, faultAt)) lost.set(write.n, write);
-      this.#lost = [...lost.values()].toSorted((a, b) => a.n - b.n);
-      task.note(`${this.counts(faultAt).acknowledged} acknowledged, ${this.#lost.length} lost`);
+      const all = [...(this.#lost ?? []), ...this.#missing(canary, this.#found.clients, faultAt)];
+      const lost = new Map(all.map((write) => [`${write.node} ${write.n}`, write]));
+      this.#lost = [...lost.values()].toSorted((a, b) => a.ms - b.ms || a.n - b.n);
+      const acknowledged = acknowledgedIn({ writes: this.counts(faultAt), clients: this.clientCounts() });
+      task.note(`${acknowledged} acknowledged, ${this.#lost.length} lost`);
     } catch (error) {
       if (task.signal.aborted || !(error instanceof LabError)) throw error;
       noteUnchecked(error.message);
@@ -92,12 +117,19 @@ export class WrittenRows {
 
   /** Removes the rows. If that fails, {@link left} has the reason. */
   async remove(task: Pick<Task, 'signal'>): Promise<void> {
-    this.canary.stop();
+    this.#stop();
     // A slow server can commit a mark that it has not acknowledged. If this fails, too, the next drill removes it.
     if (this.#isUncertain) await Promise.allSettled([this.canary.remove([this.names.drill])]);
     this.#isUncertain = false;
     if (!this.#marked) return;
     try {
+      // A write that has seen its mark can be committed after the removal.
+      await this.changes.until(
+        task,
+        limit,
+        () => 'Some writes have no response yet.',
+        () => !this.clients.areWaiting,
+      );
       await this.changes.retry(task, limit, () => this.canary.remove([this.names.drill]));
       this.#marked = false;
       this.#left = null;
@@ -106,5 +138,21 @@ export class WrittenRows {
       if (this.changes.ended) return;
       this.#left = `The canary's rows are still in ${this.names.database}: ${toWireError(error).message}`;
     }
+  }
+
+  #stop(): void {
+    this.canary.stop();
+    this.clients.stop();
+  }
+
+  #missing(canary: ReadonlySet<number>, clients: FinalRead, faultAt: Millis): readonly LostWrite[] {
+    const missing = (writes: Parameters<typeof lostAmong>[0], found: ReadonlySet<number> = new Set()) =>
+      lostAmong(writes, found).map(({ n, ms, took }) => ({ n, ms: ms + took }));
+    return [
+      ...missing(asWrites(this.canary.attempts, faultAt), canary),
+      ...this.clients
+        .history(faultAt)
+        .flatMap(({ node, writes }) => missing(writes, clients.get(node)).map((write) => ({ ...write, node }))),
+    ];
   }
 }

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { ClientSummary } from './experiment.ts';
 import type { Millis } from './lab.ts';
 
 /**
@@ -70,6 +71,8 @@ export interface LostWrite {
   readonly n: number;
   /** When it was acknowledged, in milliseconds after the fault. */
   readonly ms: number;
+  /** The node of its client (`DrillView.clients`). Missing if the canary wrote it. */
+  readonly node?: string;
 }
 
 /** Whether a server has the canary's last acknowledged row. `stale`: it responds, but does not have it. */
@@ -117,6 +120,7 @@ export interface DrillView {
   readonly stoppedAt?: Millis;
   /** In chronological order. */
   readonly laps: readonly Lap[];
+  /** Those of the canary. Only `lost` is about all clients. */
   readonly writes: {
     readonly attempted: number;
     readonly acknowledged: number;
@@ -136,6 +140,8 @@ export interface DrillView {
     /** Why the last failed write failed. */
     readonly why: string | null;
   };
+  /** The client on each node, which only uses the server there. Missing in results of earlier versions. */
+  readonly clients?: readonly Pick<ClientSummary, 'node' | 'acknowledged' | 'refused' | 'unknown' | 'lost'>[];
   readonly reads: readonly ReadState[];
   readonly canary: {
     /** The node that it writes from. */
@@ -162,6 +168,11 @@ export interface DrillView {
  */
 export function returnsActive({ fault, restored, remedy }: Pick<DrillView, 'fault' | 'restored' | 'remedy'>): boolean {
   return fault !== 'process' && !restored && remedy.some(({ on }) => on !== 'engine');
+}
+
+/** How many writes of all clients were acknowledged. */
+export function acknowledgedIn({ writes, clients = [] }: Pick<DrillView, 'writes' | 'clients'>): number {
+  return clients.reduce((sum, { acknowledged }) => sum + acknowledged, writes.acknowledged);
 }
 
 /** Finds an event by its id. */

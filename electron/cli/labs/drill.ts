@@ -67,7 +67,6 @@ export function drillLines(drill: DrillView): readonly string[] {
   const role = target.led ? `leads ${database}` : `does not lead ${database}`;
   const when = at === null ? '' : `, ${new Date(at).toISOString()}`;
   const over = way === undefined ? '' : ` over ${way}`;
-  const lost = writes.lost;
   return [
     `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${over}`,
     ...laps.map(({ ms, title }) => `${seconds(ms).padStart(9)}  ${title}`),
@@ -75,11 +74,7 @@ export function drillLines(drill: DrillView): readonly string[] {
     `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${
       writes.longestGap === null ? '' : `; longest time without an acknowledged write: ${seconds(writes.longestGap)}`
     }`,
-    lost === null
-      ? 'It is unknown whether acknowledged writes were lost, because they could not be checked.'
-      : lost.length === 0
-        ? 'No acknowledged write was lost.'
-        : `${lost.length} acknowledged ${lost.length === 1 ? 'write was' : 'writes were'} lost: ${lost.map(({ n, ms }) => `${n} (${seconds(ms)})`).join(', ')}`,
+    ...lostLines(drill),
     ...(writes.unacknowledged === null || writes.unacknowledged === 0
       ? []
       : [
@@ -94,6 +89,20 @@ export function drillLines(drill: DrillView): readonly string[] {
     ...(outcome === 'limit' && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
     ...(left === null ? [] : [`${left} The next drill removes them.`]),
   ];
+}
+
+/** The canary's lost writes are few, so each is named. A client beyond a cut can lose hundreds. */
+function lostLines({ writes: { lost }, clients = [] }: DrillView): readonly string[] {
+  if (lost === null) return ['It is unknown whether acknowledged writes were lost, because they could not be checked.'];
+  if (lost.length === 0) return ['No acknowledged write was lost.'];
+  const named = lost.flatMap(({ node, n, ms }) => (node === undefined ? [`${n} (${seconds(ms)})`] : []));
+  const ofClients = clients.flatMap(({ node, acknowledged }) => {
+    const times = lost.flatMap((write) => (write.node === node ? [seconds(write.ms)] : []));
+    const when = times.length === 1 ? `at ${times[0]}` : `between ${times[0]} and ${times.at(-1)}`;
+    return times.length === 0 ? [] : [`${times.length} of ${acknowledged} from the client on ${node}, ${when}`];
+  });
+  const all = [...(named.length === 0 ? [] : [named.join(', ')]), ...ofClients];
+  return [`${lost.length} acknowledged ${lost.length === 1 ? 'write was' : 'writes were'} lost: ${all.join('; ')}`];
 }
 
 function outcomeLine({ outcome }: DrillView): string {

@@ -19,6 +19,9 @@ const table = 'quorate_canary';
 /** SQLSTATE of a table that does not exist (PostgreSQL 17 documentation, appendix A). */
 const noTable = '42P01';
 
+/** SQLSTATEs of a session that is ended from outside, e.g. by a shutdown while its commit waits for a standby. The commit can still count. */
+const endsSession = /^(?:57P|08)/;
+
 /**
  * Clients know all servers, and standbys refuse their writes.
  * @param name of the clients' role and database
@@ -59,7 +62,10 @@ async function greet(session: PostgresClient, events: ConnectionEvents): Promise
 
 function connectionOf(session: PostgresClient): Connection {
   const query = (statement: string, ...values: readonly unknown[]) =>
-    session.query(statement, values, clientTimeouts.request);
+    session.query(statement, values, clientTimeouts.request).catch((error: unknown) => {
+      if (!(error instanceof LabError) || !endsSession.test(error.detail ?? '')) throw error;
+      throw new LabError('source/silent', error.message, { cause: error });
+    });
   /** A table that does not exist has no rows. */
   const onRows = (statement: string, ...values: readonly unknown[]) =>
     query(statement, ...values).catch((error: unknown) => {

@@ -1,4 +1,4 @@
-import { lapOf, type DrillView, type ReadState, type Tick } from '../../../shared/model/drill.ts';
+import { acknowledgedIn, lapOf, type DrillView, type ReadState, type Tick } from '../../../shared/model/drill.ts';
 import type { MarkKind } from '../../parts/kinds.ts';
 import { took } from '../../lib/format.ts';
 import type { Fact } from '../side/facts.svelte';
@@ -91,7 +91,7 @@ export function resultFacts(drill: DrillView): { title: string; note: string; fa
     facts: [
       { name: words.reads, value: readsText(drill.reads), plain: true },
       { name: words.writes, value: writesText(drill).text, plain: true },
-      { name: words.lost, value: lostText(writes), plain: true, ...after(writes.checkedAt) },
+      { name: words.lost, value: lostText(drill), plain: true, ...after(writes.checkedAt) },
       ...((writes.unacknowledged ?? 0) > 0
         ? [{ name: '', value: words.unacknowledged(writes.unacknowledged ?? 0), plain: true }]
         : []),
@@ -129,7 +129,8 @@ export function writesText(drill: DrillView): { readonly text: string; readonly 
   return { text: words.failing(at + first.ms), fails: true };
 }
 
-function lostText({ lost, acknowledged }: DrillView['writes']): string {
+function lostText(drill: DrillView): string {
+  const [{ lost }, acknowledged] = [drill.writes, acknowledgedIn(drill)];
   if (lost === null) return words.notLooked;
   return lost.length === 0 ? words.noneLost(acknowledged) : words.someLost(lost.length, acknowledged);
 }

@@ -4,6 +4,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../shared/replicas.ts';
 import type { Task } from '../../../electron/steps/step.ts';
 import { Canary } from '../../../electron/drills/canary.ts';
+import { NodeClients } from '../../../electron/drills/clients/node-clients.ts';
 import { Drill } from '../../../electron/drills/drill.ts';
 import { workloads } from '../../../electron/products/ovn/client/workloads.ts';
 import type { TestServers } from './servers.ts';
@@ -46,7 +47,7 @@ export const viewOf = (databases: LabView['databases'], down: readonly string[] 
 export function openDrill(
   servers: TestServers,
   before: LabView,
-  asked: { fault?: Fault; target?: string; limit?: number } = {},
+  asked: { fault?: Fault; target?: string; limit?: number; clients?: readonly string[] } = {},
   holder?: () => string,
 ) {
   const { fault = 'kill', target = 'node-1', limit = 60 } = asked;
@@ -81,6 +82,7 @@ export function openDrill(
       id: 'd1',
       now: Date.now,
       canary: (hooks) => new Canary({ ...hooks, drill: 'd1', client: servers.client(holder), now: Date.now }),
+      clients: new NodeClients('d1', asked.clients ?? [], (node) => servers.client(holder, node), Date.now),
       watch: (onView, onGone) => {
         end = onGone;
         sendView = (view) => {

@@ -31,14 +31,18 @@ export class TestServers {
     return server;
   }
 
-  /** A client that knows all servers. @param holder returns the server with a moving address, which is then the only one it knows */
-  client(holder?: () => string): TestClient {
+  /**
+   * A client that knows all servers.
+   * @param holder returns the server with a moving address, which is then the only one it knows
+   * @param from its node
+   */
+  client(holder?: () => string, from?: string): TestClient {
     return {
       remotes:
         holder === undefined
           ? this.all.map(({ name }) => ({ address: name, node: name }))
           : [{ address: 'tcp:10.0.0.100:6641', node: null }],
-      connect: ({ address }, events) => connectOvsdb(address, this.of(holder?.() ?? address).connect(), events),
+      connect: ({ address }, events) => connectOvsdb(address, this.of(holder?.() ?? address).connect(from), events),
     };
   }
 
@@ -60,6 +64,7 @@ class TestServer {
   readOnly = false;
   /** Does not exchange rows with other servers. */
   alone = false;
+  #isCutOff = false;
   #clients = new Set<{ send(message: Json): void; end(reason: string): void }>();
 
   constructor(
@@ -97,7 +102,14 @@ class TestServer {
       client.send({ method: 'update2', params: [['quorate', '_Server'], updates], id: null });
   }
 
-  connect(): TextStream {
+  /** From now on, only clients on its own node reach it. */
+  cutOff(): void {
+    this.alone = true;
+    this.#isCutOff = true;
+  }
+
+  /** @param from the node of the client */
+  connect(from?: string): TextStream {
     let onText: (text: string) => void = () => {};
     const onClose: ((reason: string) => void)[] = [];
     let ended = false;
@@ -116,7 +128,7 @@ class TestServer {
       write: (text) => {
         const { id, method, params } = JSON.parse(text) as { id: number; method: string; params: Json[] };
         const answer = () => client.send({ id, result: this.#answer(method, params), error: null });
-        if (this.silent || this.#gone) return;
+        if (this.silent || this.#gone || (this.#isCutOff && from !== this.name)) return;
         if (this.#held !== null && method === 'transact') this.#held.push(answer);
         else answer();
       },
