@@ -56,6 +56,14 @@ describe('a proof', () => {
     expect(table(await prove('node-2'))).toEqual(['node-2 true no-writes too-much']);
   });
 
+  it('does not count writes that only work on the node of the new leader', async () => {
+    lab.answer = (down, from) => (down.length > 0 && from === 'node-3' ? 'silent' : 'works');
+    const run = await prove('node-1');
+    expect(table(run)).toEqual(['node-1 true no-writes too-much']);
+    expect(run.proof?.trials[0]?.why).toMatch(/^Only a client on node-2 itself can write\. From node-3: /);
+    expect(await left()).toEqual(untouched);
+  });
+
   it('finds lost writes, and restores the snapshot then', async () => {
     const before = await ids();
     lab.answer = (down) => {

@@ -148,15 +148,18 @@ export class Trial {
     const outage = wasWell ? null : this.#otherOutage();
     const works = Date.now() - workedAt < times.steady;
     writer.stop();
-    const lost = works ? await writer.lost(this.#writtenAt, { signal, limit: times.rows * this.#factor }) : null;
-    const [happened, why] = outcome(lost, outage, writer.why);
+    const patience = (predicted ? times.promised : times.unpromised) * this.#factor;
+    const failure = works ? await this.#failureOverNetwork(writer, signal, patience) : writer.why;
+    const reading = { signal, limit: times.rows * this.#factor };
+    const lost = failure === null ? await writer.lost(this.#writtenAt, reading) : null;
+    const [happened, why] = outcome(lost, outage, failure ?? writer.why);
     if (happened === 'lost-writes') this.#lasting ??= 'acknowledged writes were lost';
     this.#result = {
       node: this.node,
       ...prediction,
       happened,
       judgement: judge(prediction, happened),
-      secondsWithoutWrites: gap,
+      secondsWithoutWrites: works && failure !== null ? secondsWithoutWrites([], killedAt, Date.now()) : gap,
       from: writer.node,
       why,
     };
@@ -178,6 +181,28 @@ export class Trial {
   close(): void {
     this.#unwatch();
     for (const writer of this.#writers) writer.close();
+  }
+
+  /**
+   * If the client's own node has become the leader, its writes do not use the network. A client on a follower has to confirm them.
+   * @returns why none can; null if one can, or if there is no follower
+   */
+  async #failureOverNetwork({ node }: Writer, signal: AbortSignal, limit: number): Promise<string | null> {
+    const { database } = this.lab.canary;
+    const written = this.#latest.databases.find(({ id }) => id === database);
+    const { leader = null, voting = [] } = written === undefined ? {} : quorumOf(written);
+    if (leader !== node) return null;
+    const followers = writersWithout(this.#latest, database, [this.node, node]).filter((one) => voting.includes(one));
+    let failure: string | null = null;
+    for (const from of followers.slice(0, mostWriters)) {
+      const witness = new Writer(this.deps.engine, this.lab, from);
+      this.#writers.unshift(witness);
+      const works = await witness.start({ signal, limit });
+      witness.stop();
+      if (works) return null;
+      failure ??= `Only a client on ${node} itself can write. From ${from}: ${witness.why}`;
+    }
+    return failure;
   }
 
   /** The headline if it is red for something that the test client would not notice. If it contradicts the client, the client is right. */

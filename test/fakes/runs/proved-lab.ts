@@ -1,7 +1,7 @@
 import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
 import { recipeOf } from '../../../electron/recipes/recipe-of.ts';
-import type { Connection, TestClient } from '../../../electron/recipes/test-client.ts';
+import type { ClientNode, Connection, TestClient } from '../../../electron/recipes/test-client.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
 import { LabError } from '../../../shared/errors.ts';
@@ -15,7 +15,7 @@ export class ProvedLab {
   /** The numbers of the writes, by series. */
   readonly rows = new Map<string, Set<number>>();
   /** What becomes of a request while these nodes are down. By default, it works while two are up. */
-  answer: (down: readonly string[]) => 'works' | 'refused' | 'silent' = (down) =>
+  answer: (down: readonly string[], from: string) => 'works' | 'refused' | 'silent' = (down) =>
     down.length > 1 ? 'silent' : 'works';
   /** Changes what is observed. */
   observe: (view: LabView) => LabView = (view) => view;
@@ -70,7 +70,7 @@ export class ProvedLab {
     const tag = async (name: string) => `quorate/${name}:1`;
     const canary = {
       database: 'nb',
-      client: () => this.#client(),
+      client: ({ node }: ClientNode) => this.#client(node),
       killServer: (node: string) => ({ node, words: [] }),
     };
     const own = new Map([['ovn-raft', { ...recipeOf(recipes, 'ovn-raft'), canary }]]);
@@ -89,10 +89,10 @@ export class ProvedLab {
     return this.observe(labView({ name: 'a', nodes: 3, fate, leaders: { cluster: leader, nb: leader, sb: leader } }));
   }
 
-  #client(): TestClient {
+  #client(from: string): TestClient {
     const { rows } = this;
     const ask = async <T>(work: () => T): Promise<T> => {
-      const answer = this.answer(await this.#down());
+      const answer = this.answer(await this.#down(), from);
       if (answer === 'works') return work();
       throw answer === 'refused'
         ? new LabError('source/unreadable', 'read-only')
