@@ -179,3 +179,8 @@ describe('a leftover in Raft', () => {
     expect(refusal('remove-raft-node', { set: { address: '--help' } }).field).toBe('settings.address');
   });
 });
+
+it('does not repair the trust store without a majority, which could not commit it', () => {
+  const { message } = refusal('trust-members', { roles: ['voter', 'dead', 'dead'] });
+  expect(message).toBe('Too few members are running for a majority.');
+});

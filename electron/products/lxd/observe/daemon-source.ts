@@ -16,11 +16,21 @@ import type { LxdSources } from './sources.ts';
 /**
  * Milliseconds.
  * - `ask`: between two questions.
+ * - `askSteady`: the same while it serves requests and its dqlite server follows a leader. That server is asked far more often.
  * - `askAlone`: the same without a dqlite server, which would notice earlier that the daemon hangs. With `answerAlone` this is less than 2 s.
  * - `first`: for the first response. Plans are made from it, and a busy machine must not look like a daemon that hangs.
  * - `answer`, `answerAlone`: for every other response.
  */
-const pace = { ask: 1000, askAlone: 500, first: 10_000, answer: 2000, answerAlone: 1400, file: 1000, command: 5000 };
+const pace = {
+  ask: 1000,
+  askSteady: 2500,
+  askAlone: 500,
+  first: 10_000,
+  answer: 2000,
+  answerAlone: 1400,
+  file: 1000,
+  command: 5000,
+};
 /** Milliseconds after the start of a node in which its daemon may not listen yet. */
 const starting = 5000;
 
@@ -170,7 +180,8 @@ export class DaemonSource extends PolledSource {
   }
 
   protected pause(): number {
-    return this.self === null ? pace.askAlone : pace.ask;
+    if (this.self === null) return pace.askAlone;
+    return this.serves && this.dqlite?.steady === true ? pace.askSteady : pace.ask;
   }
 
   #present(): void {
