@@ -3,6 +3,7 @@ import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { RecipeCard, TopicValue } from '../shared/rpc/rpc.ts';
+import type { Captures } from './captures/captures.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
@@ -43,6 +44,7 @@ export interface HandlerParts {
   readonly labs: Labs;
   readonly runs: Runs;
   readonly terminals: Terminals;
+  readonly captures: Captures;
   readonly kept: Pick<DrillHistory, 'watch'>;
   readonly history: Pick<History, 'keep' | 'watch'>;
   readonly damaged: DamagedFiles;
@@ -51,7 +53,7 @@ export interface HandlerParts {
 
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
-  const { health, places, images, recipes, labs, runs, terminals, kept, walkthroughs } = parts;
+  const { health, places, images, recipes, labs, runs, terminals, captures, kept, walkthroughs } = parts;
   const actions = new KeptActions(parts, parts.history);
   const networks = new Networks(parts);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
@@ -100,6 +102,12 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'network.past': async ({ lab, at }) => labs.network(lab, at),
       'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),
       'network.trace': ({ lab, ...asked }, signal) => networks.trace(lab, asked, signal),
+      'capture.start': ({ lab, ...asked }, signal) => captures.start(lab, asked, signal),
+      'capture.stop': ({ lab }) => captures.stop(lab),
+      'capture.discard': ({ lab }) => captures.discard(lab),
+      'capture.packets': async ({ id, from, count }) => captures.need(id).rows(from, count),
+      'capture.sequence': async ({ id, service, ...shown }) => captures.need(id).sequence(service, shown),
+      'capture.file': async ({ id, from }) => captures.need(id).file(from),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       'lab.flow': ({ lab, ...asked }) => runs.flow(lab, asked),
@@ -150,6 +158,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       logs: (input, push, end) => watchLogs(parts, input, push, end),
+      capture: ({ lab }, push) => captures.watch(lab, push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => parts.history.watch(lab, push),

@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import { Captures } from './captures/captures.ts';
+import { openCapture, type OpenCapture } from './captures/open-capture.ts';
 import { drillsFile, DrillHistory } from './drills/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
 import { EnginePlaces } from './engines/routing/engine-places.ts';
@@ -45,7 +47,9 @@ export interface Workbench {
   readonly handlers: Handlers;
   /** The engines that are available now; calls throw `engine/unreachable` while there is none. */
   readonly engine: Engines;
-  /** Ends shells, observers and the search for an engine. Labs stay as they are. */
+  /** For a capture whose packets are passed on as they come. */
+  readonly openCapture: OpenCapture;
+  /** Ends shells, captures, observers and the search for an engine. Labs stay as they are. */
   close(): Promise<void>;
 }
 
@@ -75,6 +79,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const history = new History(join(stateFolder(thisHost()), 'history'));
   const onRun = (run: LiveRun) => keepRun(history, engine, run);
   const runs = new Runs({ engine, labs, images, recipes, closeTerminals, holdTerminals, saveDrill, onRun });
+  const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
+  const captures = new Captures(open);
   const health = {
     look: () => places.look(),
     watch: (onHealth: Parameters<EnginePlaces['onChange']>[0]) => {
@@ -107,6 +113,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     labs,
     runs,
     terminals,
+    captures,
     kept: drills,
     history,
     damaged: new DamagedFiles(stateFolder(thisHost())),
@@ -115,11 +122,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   return {
     handlers,
     engine,
+    openCapture: open,
     close: async () => {
       closing.abort();
       await making;
       await walkthroughs.close();
       await terminals.dispose();
+      await captures.close();
       await history.written();
       labs.close();
       await places.close();

@@ -12,7 +12,7 @@ const rows = [
   ['observe', 'steps', 'links'],
   ['recipes'],
   ['labs', 'requests', 'drills'],
-  ['logs', 'runs'],
+  ['logs', 'captures', 'runs'],
   ['walkthroughs'],
   ['products'],
   ['.'],

@@ -1,9 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
+import { Decoder } from '../electron/captures/decode/decoder.ts';
+import { TcpStream } from '../electron/captures/decode/tcp-stream.ts';
 import { Demux } from '../electron/engines/commands/demux.ts';
 import { frameOf, FrameReader } from '../electron/engines/commands/frames.ts';
 import { decodeText } from '../electron/files/decode-text.ts';
+import { pcapHeader, PcapReader, pcapRecords } from '../electron/lib/pcap.ts';
+import { JsonRpcReader } from '../electron/products/ovn/traffic/json-rpc.ts';
+import { ovnRaftPorts } from '../electron/products/ovn/traffic/ports.ts';
 import { readShowStat } from '../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
 import { readClusterStatus } from '../electron/products/ovn/observe/raft/cluster-status.ts';
 import { readCrmMon } from '../electron/products/ovn/pacemaker/observe/crm-mon.ts';
@@ -14,6 +19,7 @@ import { checkFile } from '../electron/check-file.ts';
 import { readLabFile } from '../electron/requests/lab-file.ts';
 import { readWalkthrough } from '../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { JsonStream } from '../shared/ovsdb/json-stream.ts';
+import { nodeAt, packetOf, tcpFrame, udpFrame } from './fakes/captures/frames.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
 
 /** Tests parsers with generated input. The seed makes every run the same; fast-check prints the smallest input that fails. */
@@ -246,5 +252,102 @@ describe('the outputs of programs', () => {
       }
     };
     fc.assert(fc.property(anyText, check), runs);
+  });
+});
+
+describe('captures', () => {
+  const bytes = (maxLength: number) => fc.uint8Array({ maxLength, size: 'max' }).map((array) => Buffer.from(array));
+
+  it('pcap that is cut anywhere gives the frames that were written', () => {
+    const frame = fc.record({ micros: fc.integer({ min: 0, max: 2 ** 51 }), length: fc.nat(), bytes: bytes(40) });
+    const check = (frames: Parameters<typeof pcapRecords>[0], at: readonly number[]) => {
+      const reader = new PcapReader();
+      const file = Buffer.concat([pcapHeader(), pcapRecords(frames)]);
+      expect(cut(file, at).flatMap((piece) => reader.push(piece))).toEqual(frames);
+    };
+    fc.assert(fc.property(fc.array(frame), places, check), runs);
+  });
+
+  it('other bytes only cause the error for them', () => {
+    const check = (hasHeader: boolean, rest: Buffer) => {
+      try {
+        new PcapReader().push(Buffer.concat([hasHeader ? pcapHeader() : Buffer.alloc(0), rest]));
+      } catch (error) {
+        expect(error).toMatchObject({ code: 'source/unreadable' });
+      }
+    };
+    fc.assert(fc.property(fc.boolean(), bytes(80), check), runs);
+  });
+
+  it('TCP gives its bytes once and in order, however its segments are repeated, overlap, or wrap around', () => {
+    const firstSeq = fc.oneof(fc.nat(2 ** 32 - 1), fc.integer({ min: 2 ** 32 - 100, max: 2 ** 32 - 1 }));
+    const check = (
+      whole: Buffer,
+      first: number,
+      sendings: readonly (readonly number[])[],
+      order: readonly number[],
+    ) => {
+      const segments = sendings
+        .flatMap((at) => cut(whole, at))
+        .map((payload, index) => ({ payload, turn: order[index % order.length] ?? 0 }))
+        .toSorted((a, b) => a.turn - b.turn);
+      const stream = new TcpStream<null>(first);
+      const seqOf = (payload: Buffer) => (first + payload.byteOffset - whole.byteOffset) >>> 0;
+      const pieces = segments.flatMap(({ payload }) => stream.push(seqOf(payload), payload, null));
+      expect(Buffer.concat(pieces.map((piece) => piece.bytes))).toEqual(whole);
+    };
+    const sendings = fc.array(places, { minLength: 1, maxLength: 3 });
+    fc.assert(fc.property(bytes(200), firstSeq, sendings, fc.array(fc.nat(), { minLength: 9 }), check), runs);
+  });
+
+  it('a stream of OVSDB that begins anywhere gives all whole messages after that, and no others', () => {
+    const decoy = fc.constantFrom({ id: 1 }, { result: 'OK', error: null }, '{"id":', '}"{');
+    const params = fc.array(fc.oneof(decoy, fc.jsonValue()), { maxLength: 3 });
+    const keys = fc.shuffledSubarray(['id', 'method', 'params'] as const, { minLength: 3 });
+    const check = (
+      sent: readonly (readonly [unknown[], readonly string[]])[],
+      begin: number,
+      at: readonly number[],
+    ) => {
+      const texts = sent.map(([values, order], index) => {
+        const fields: Readonly<Record<string, unknown>> = { id: null, method: String(index), params: values };
+        return Buffer.from(JSON.stringify(Object.fromEntries(order.map((key) => [key, fields[key]]))));
+      });
+      const skipped = begin % (texts[0]?.length ?? 1);
+      const reader = new JsonRpcReader(({ method }) => ({ name: method, text: '', kind: 'other' }));
+      const read = cut(Buffer.concat(texts).subarray(skipped), at).flatMap((piece) => reader.push(piece));
+      expect(read.map(({ name }) => Number(name))).toEqual([...sent.keys()].slice(skipped === 0 ? 0 : 1));
+    };
+    fc.assert(fc.property(fc.array(fc.tuple(params, keys), { maxLength: 5 }), fc.nat(), places, check), runs);
+  });
+
+  it('every frame gets a row without control characters, also if it is damaged', () => {
+    const method = fc.constantFrom(
+      'append_request',
+      'append_reply',
+      'vote_request',
+      'vote_reply',
+      'transact',
+      '\u001b',
+    );
+    const fields = fc.dictionary(fc.constantFrom('term', 'log', 'vote', 'result', 'comment', 'op'), fc.jsonValue());
+    const message = fc.record({ id: fc.jsonValue(), method, params: fc.array(fc.oneof(fields, fc.jsonValue())) });
+    const geneve = (rest: Buffer) =>
+      udpFrame([1, 9], [2, 6081], Buffer.concat([Buffer.from([2, 0, 0x65, 0x58]), rest]));
+    const ofType = (type: number, rest: Buffer) =>
+      Buffer.concat([Buffer.alloc(12), Buffer.from([type >> 8, type]), rest]);
+    const frame = fc.oneof(
+      fc
+        .tuple(fc.constantFrom(6641, 6643), message)
+        .map(([port, one]) => tcpFrame([1, 9], [2, port], { seq: 0, payload: JSON.stringify(one) })),
+      bytes(80).map(geneve),
+      fc.tuple(fc.constantFrom(0x0800, 0x0806, 0x86dd, 0x8100), bytes(80)).map((parts) => ofType(...parts)),
+    );
+    const check = (whole: Buffer, length: number | null) => {
+      const decoder = new Decoder({ nodeAt, ports: ovnRaftPorts });
+      const { row } = decoder.push(packetOf(whole.subarray(0, length ?? whole.length)));
+      expect(`${row.service} ${row.text}`).toMatch(/^\w[ -~→]*$/);
+    };
+    fc.assert(fc.property(frame, fc.option(fc.nat(70), { freq: 2 }), check), { ...runs, numRuns: 1000 });
   });
 });

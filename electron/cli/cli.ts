@@ -1,6 +1,7 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
+import type { OpenCapture } from '../captures/open-capture.ts';
 import type { LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
@@ -10,6 +11,8 @@ export interface Cli {
   readonly client: Client;
   /** For streams that pass a command's bytes through: `exec` and `shell`. */
   readonly engine: LabListing & NodeAccess;
+  /** The same for `capture`, whose reader can be slow. */
+  readonly openCapture: OpenCapture;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   /** For progress, questions and errors. Only results go to stdout. */

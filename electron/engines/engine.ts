@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type {
   EngineEvent,
@@ -60,6 +61,11 @@ export interface EngineNetworks {
   remove(name: string): Promise<void>;
   /** Subnets of all the engine's networks, also those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
+  /**
+   * The frames from and to a node, before faults of links act, until the stream is destroyed. It has the format of `commands/demux.ts`: pcap as
+   * stdout, and as stderr the running total of `N packets dropped by switch`. Only virtual machines have this.
+   */
+  tap?(network: string, node: string): Promise<Readable | undefined>;
 }
 
 /** The life of nodes, from outside. */

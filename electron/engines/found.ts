@@ -19,6 +19,8 @@ export interface FoundNode {
   readonly host?: string;
   /** Its current networks and its address in each, also while it is stopped. */
   readonly attached: readonly { readonly network: string; readonly address: string }[];
+  /** The Ethernet address of its interface in each network. Only containers that run have this. */
+  readonly macs?: Readonly<Record<string, string>>;
 }
 
 /** Where a lab runs. */

@@ -6,6 +6,7 @@ import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Found } from '../engines/found.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
+import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
 import type { ClientNode, TestClient } from './test-client.ts';
 import type { Workloads } from './workloads.ts';
@@ -48,6 +49,8 @@ export interface Recipe {
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */
   readonly logs?: readonly LogFile[];
+  /** What its ports mean in captures. Sequence diagrams begin with the first one that has messages. */
+  ports?(request: LabRequest): readonly KnownPort[];
   /** Matches the names of the product's programs. Walkthroughs tell commands from sentences by them. */
   readonly programs?: RegExp;
   /** Present if blocks of SQL in walkthroughs can run. */

@@ -3,6 +3,7 @@ import { LabTasks } from '../lib/lab-tasks.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { BreakList } from './breaking/break-list.svelte.ts';
 import { NodeTasks } from './breaking/node-tasks.svelte.ts';
+import { CaptureState } from './capture/capture-state.svelte.ts';
 import { DockState } from './dock/dock-state.svelte.ts';
 import { LogsState } from './dock/logs-state.svelte.ts';
 import { TerminalOptions } from './dock/terminal-options.svelte.ts';
@@ -21,6 +22,7 @@ import { PointMenus } from './point-menus.svelte.ts';
 
 /** Everything that acts on the lab of a screen, connected with each other. */
 export class LabParts {
+  readonly captures: CaptureState;
   readonly dock: DockState;
   readonly labTasks: LabTasks;
   readonly made: Made;
@@ -48,7 +50,11 @@ export class LabParts {
     step: (way: -1 | 1) => void,
   ) {
     const options = new TerminalOptions(localStorage, navigator.platform);
-    this.dock = new DockState(shell, lab, sessionStorage, options, (event) => this.keys.takes(event));
+    this.captures = new CaptureState(shell, lab, () => {
+      lab.resize({ dockShown: true });
+      this.dock.show('capture');
+    });
+    this.dock = new DockState(shell, lab, this.captures, sessionStorage, options, (event) => this.keys.takes(event));
     this.labTasks = new LabTasks(shell);
     this.made = new Made(lab);
     this.network = new NetworkState(lab, this.dock);
@@ -59,6 +65,7 @@ export class LabParts {
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),
+      openCapture: (node) => this.captures.open({ nodes: [node] }),
       openNodeActions: (node) => this.menus.openNodeActions(node),
       hasActions: (node) => this.flows.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),

@@ -10,6 +10,8 @@
   import Pane from '../walkthrough/pane.svelte';
   import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
   import PointMenu from './breaking/point-menu.svelte';
+  import CaptureDialog from './capture/capture-dialog.svelte';
+  import { setCapture } from './capture/capture-state.svelte.ts';
   import Dock from './dock/dock.svelte';
   import CompareDialog from './drill/compare-dialog.svelte';
   import DrillPanel from './drill/drill-panel.svelte';
@@ -54,6 +56,7 @@
   made.follow();
   setNetwork(parts.network);
   setLogs(parts.logs);
+  setCapture(parts.captures);
 
   const menu = $derived(menus.open);
   /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
@@ -90,6 +93,7 @@
   });
   $effect(() => drills.watch());
   $effect(flows.watch);
+  $effect(parts.captures.watch);
   $effect(parts.network.watch);
   $effect(parts.network.followRecorder);
   $effect(parts.repairs.watch);
@@ -106,6 +110,7 @@
       () => [
         ...labActions(lab, dock, tasks, flows, parts),
         ...parts.network.actions(),
+        ...parts.captures.actions(),
         ...drills.actions(),
         ...parts.proofs.actions(),
         ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
@@ -185,6 +190,7 @@
   {#if flows.asked !== null}
     {#key flows.asked}<ActionDialog asked={flows.asked} tasks={flows} />{/key}
   {/if}
+  {#if parts.captures.asked !== null}<CaptureDialog asked={parts.captures.asked} />{/if}
   {#if drills.compares}<CompareDialog {drills} />{/if}
   <PointMenu
     at={menu?.at ?? null}

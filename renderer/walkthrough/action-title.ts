@@ -1,5 +1,6 @@
 import { assertNever } from '../../shared/errors.ts';
 import { actionTitle as recipeActionTitle } from '../../shared/text/action-title.ts';
+import { capturePlace } from '../../shared/text/capture-words.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
@@ -25,6 +26,8 @@ export function actionTitle(action: LabAction, names: ActionNames): string {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
       return text.flow(recipeActionTitle({ title: names.flow(action.flow) ?? action.flow }, action.node), settings);
     }
+    case 'capture':
+      return text.capture(capturePlace(action.request));
     case 'drill':
       return text.drill(action.asked);
     case 'deploy':

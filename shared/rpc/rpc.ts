@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { captureInput, type CaptureState, type PacketRow, type Sequence } from '../model/capture.ts';
 import type { CheckedFile } from '../model/checked-file.ts';
 import type { DamagedFile } from '../model/damaged-file.ts';
 import { drillInput, type StoredDrill } from '../model/drill.ts';
@@ -43,6 +44,8 @@ const walkthroughName = { name: v.pipe(v.string(), v.maxLength(4096)) };
 /** A step of the walkthrough of a lab, by its index. */
 const walkthroughStep = v.strictObject({ lab: v.string(), step: v.pipe(v.number(), v.integer(), v.minValue(0)) });
 const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string() });
+const index = v.pipe(v.number(), v.integer(), v.minValue(0));
+const rowCount = v.pipe(index, v.maxValue(2000));
 const size = {
   cols: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(1000)),
   rows: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(500)),
@@ -114,6 +117,23 @@ export const callSchemas = {
   /** The logical flows of the switch or router with this id. */
   'network.flows': v.strictObject({ lab: v.string(), id: v.string() }),
   'network.trace': v.strictObject({ lab: v.string(), ...traceInput }),
+  /** Returns when it listens. It replaces the lab's last capture then, and goes on without its caller. */
+  'capture.start': v.strictObject({ lab: v.string(), ...captureInput }),
+  /** Its packets are kept. */
+  'capture.stop': labName,
+  'capture.discard': labName,
+  /** `id` is that of a `CaptureView`. */
+  'capture.packets': v.strictObject({ id: v.string(), from: index, count: rowCount }),
+  /** Without `from`, the last rows. */
+  'capture.sequence': v.strictObject({
+    id: v.string(),
+    service: v.string(),
+    folds: v.boolean(),
+    from: v.optional(index),
+    count: rowCount,
+  }),
+  /** A part of the pcap file: first that `from` 0, then that from `next`. */
+  'capture.file': v.strictObject({ id: v.string(), from: index }),
   'member.add': labName,
   'member.remove': v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) }),
   /** Runs an action of the recipe (`RecipeInfo.flows`). */
@@ -258,6 +278,12 @@ interface Outputs {
   'network.past': LogicalNetwork | null;
   'network.flows': LogicalFlows;
   'network.trace': Trace;
+  'capture.start': void;
+  'capture.stop': void;
+  'capture.discard': void;
+  'capture.packets': readonly PacketRow[];
+  'capture.sequence': Sequence;
+  'capture.file': { readonly base64: string; readonly next: number | null };
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
   'lab.flow': { readonly runId: string };
@@ -336,6 +362,8 @@ export const topicSchemas = {
   events: labName,
   /** The end of the logs of all nodes or of one, then new lines, in batches. `long`: more of each file. */
   logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
+  /** The packet capture of a lab, without its packets. */
+  capture: labName,
   run: runId,
   /** Runs that are running or waiting for the user. */
   runs: v.strictObject({}),
@@ -367,6 +395,7 @@ interface TopicValues {
   network: LogicalNetwork;
   events: readonly LabEvent[];
   logs: LogBatch;
+  capture: CaptureState;
   run: RunView;
   runs: readonly RunView[];
   history: LabHistory;

@@ -1,3 +1,4 @@
+import type { CaptureRequest } from '../model/capture.ts';
 import type { DrillAsked } from '../model/drill.ts';
 import type { LabRequest, RequestInput } from '../model/request.ts';
 import type { NodeAction } from '../model/node-action.ts';
@@ -112,6 +113,8 @@ export type LabAction =
       readonly settings: Readonly<Record<string, string>>;
     }
   | { readonly verb: 'drill'; readonly asked: DrillAsked }
+  /** Starts the capture of the app, and does not wait for its end. */
+  | { readonly verb: 'capture'; readonly request: CaptureRequest }
   /** Replaces the lab by a new one with the same name. */
   | { readonly verb: 'deploy'; readonly needs: LabNeeds };
 

@@ -105,6 +105,18 @@ export const guides: Readonly<Record<string, Guide>> = {
     ],
     examples: { 'member add demo': 'one more node', 'member remove demo node-2': 'one less' },
   },
+  capture: {
+    notes: [
+      'Without `-w`, a terminal gets a list and a pipe gets pcap. Packets of several nodes are merged by time, and each appears once. With `--json`, each line is one packet, with `number`, `micros` (since 1970), `network`, `from`, `to`, `service`, `bytes` and `text`.',
+      'The exit code is 0 at a limit and after Ctrl-C, 1 if the nodes have stopped or the capture has failed, and 2 for a filter that tcpdump refuses.',
+    ],
+    examples: {
+      'capture demo node-1': 'a live list',
+      "capture demo all 'tcp port 6643' -w raft.pcap": 'an election, from every side',
+      'capture demo node-1,node-2 --link --network underlay': 'a tunnel',
+      'capture demo node-1 | wireshark -k -i -': 'live in Wireshark',
+    },
+  },
   trace: {
     notes: [
       'Without `--tcp` or `--udp` the packet is a ping. The exit code is 0 if it is delivered, and 1 if not. With `--send`, the real packet must arrive, too.',

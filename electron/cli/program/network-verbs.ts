@@ -1,9 +1,27 @@
 import { Option, type Command } from 'commander';
+import type { CaptureOptions } from '../capture/capture-request.ts';
 import type { TraceOptions } from '../labs/network.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 
-/** Adds `quorate trace` and `quorate graph`. */
+/** Adds `quorate capture`, `quorate trace` and `quorate graph`. */
 export function addNetworkVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
+  program
+    .command('capture')
+    .description('capture packets: as a live list, into a pcap file, or for Wireshark')
+    .argument('<lab>')
+    .argument('<node>', 'a node, several with commas, or `all`')
+    .argument('[filter...]', 'as for tcpdump, e.g. `tcp port 6643`')
+    .option('-w, --write <file>', 'write pcap to this file, or with `-` to stdout')
+    .option('--list', 'print a line for each packet, also into a pipe or beside `-w`')
+    .option('--link', 'only packets between these nodes')
+    .option('--network <role>', 'only this network of the lab, e.g. mgmt or underlay')
+    .option('--for <duration>', 'stop after this time, e.g. 30s or 2h (default: 10m)')
+    .option('--max-size <size>', 'stop at this size of the pcap, e.g. 500kB or 2GB (default: 100MB)')
+    .option('-c, --count <packets>', 'stop after this many packets')
+    .addOption(json())
+    .action((lab: string, nodes: string, filter: string[], options: Options<CaptureOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.capture(cli, { lab, nodes, filter }, options)),
+    );
   program
     .command('trace')
     .description('follow a packet through the switches and routers of OVN')

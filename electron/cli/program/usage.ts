@@ -16,6 +16,7 @@ const synonyms: readonly (readonly [words: string, meant: string])[] = [
   ['backup checkpoint rollback revert', 'snapshot'],
   ['scale grow join', 'member add'],
   ['ping traceroute path', 'trace'],
+  ['tcpdump sniff pcap wireshark', 'capture'],
   ['topology network', 'graph'],
   ['unpause', 'resume'],
   ['promote failover action', 'do'],

@@ -14,7 +14,9 @@ interface ContainerAnswer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Cr
   readonly State: Pick<ContainerInspectInfo['State'], 'Status' | 'ExitCode' | 'StartedAt' | 'FinishedAt'>;
   readonly Config: Pick<ContainerInspectInfo['Config'], 'Labels'>;
   readonly HostConfig: Pick<ContainerInspectInfo['HostConfig'], 'Memory'>;
-  readonly NetworkSettings: { readonly Networks: Record<string, Pick<NetworkInfo, 'IPAddress' | 'IPAMConfig'>> };
+  readonly NetworkSettings: {
+    readonly Networks: Record<string, Pick<NetworkInfo, 'IPAddress' | 'IPAMConfig' | 'MacAddress'>>;
+  };
 }
 
 /** Nodes in any state and networks, of one lab or of all. An engine that fails is named in `missing`. */
@@ -73,6 +75,9 @@ function readNode(answer: ContainerAnswer): FoundNode | null {
   const name = answer.Name.replace(/^\//, '');
   const addresses = labelledAddresses(labels);
   const networks = Object.entries(answer.NetworkSettings.Networks ?? {});
+  const macs = networks.flatMap(([network, endpoint]) =>
+    endpoint?.MacAddress ? [[network, endpoint.MacAddress] as const] : [],
+  );
   const since = { created: answer.Created, running: answer.State.StartedAt, stopped: answer.State.FinishedAt };
   return {
     id: answer.Id,
@@ -93,6 +98,7 @@ function readNode(answer: ContainerAnswer): FoundNode | null {
         address: endpoint?.IPAMConfig?.IPv4Address || endpoint?.IPAddress || addresses[network] || '',
       }))
       .sort((a, b) => compareNames(a.network, b.network)),
+    ...(macs.length === 0 ? {} : { macs: Object.fromEntries(macs) }),
   };
 }
 

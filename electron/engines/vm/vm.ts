@@ -87,6 +87,10 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
     },
     networks: {
       ...machines.networks,
+      tap: (name, node) => {
+        const path = `/networks/${encodeURIComponent(name)}/frames`;
+        return api.stream({ method: 'GET', path, query: { node }, what: `capture in the network ${name}` });
+      },
       // The first part of every lab, so that its nodes start with the right traits.
       create: async (spec, signal) => {
         await tryKvm(signal);

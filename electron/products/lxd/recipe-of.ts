@@ -13,6 +13,7 @@ import { addSteps, removeSteps } from './resize.ts';
 import { checkSettings, settingsFrom } from './settings.ts';
 import { apiClient } from './test-client.ts';
 import { logOf } from './logs.ts';
+import { apiPort } from './commands.ts';
 
 /** The recipe for LXD or Incus. They have the same plans with different names. */
 export function recipeOf(dialect: Dialect): Recipe {
@@ -21,6 +22,7 @@ export function recipeOf(dialect: Dialect): Recipe {
     programs: /^(?:lx[cd]|incus)$/,
     image: dialect.kind,
     logs: [logOf(dialect.kind)],
+    ports: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
     upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
     check: (request) => checkSettings(dialect, request),
     settingsFrom: (text) => settingsFrom(dialect, text),

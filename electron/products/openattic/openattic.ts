@@ -64,6 +64,10 @@ export const openattic = defineRecipe({
   image: 'openattic',
   sql: psql,
   logs: [serverLog, agentLog],
+  ports: () => [
+    { transport: 'TCP', port: 5432, name: 'PostgreSQL' },
+    { transport: 'TCP', port: 8080, name: 'Agent API' },
+  ],
   networks: () => networks,
   deploy: deploySteps,
   formsCluster: forms,

@@ -69,6 +69,7 @@ export const postgres = defineRecipe({
   programs: /^(?:psql|pg_\w+)$/,
   sql: psql,
   logs: [serverLog],
+  ports: () => [{ transport: 'TCP', port: 5432, name: 'PostgreSQL' }],
   networks: () => networks,
   deploy: deploySteps,
   formsCluster: forms,

@@ -36,6 +36,8 @@ export async function performAction(
     }
     case 'deploy':
       return replaceLab(client, lab, action.needs, signal, onRun);
+    case 'capture':
+      return client.call('capture.start', { lab, ...action.request }, signal);
     case 'drill':
       return done(await client.call('lab.drill', { lab, ...action.asked }));
     default:

@@ -3,6 +3,7 @@ import CirclePlay from '@lucide/svelte/icons/play';
 import OctagonX from '@lucide/svelte/icons/octagon-x';
 import Pause from '@lucide/svelte/icons/pause';
 import Plug from '@lucide/svelte/icons/plug';
+import Radar from '@lucide/svelte/icons/radar';
 import RotateCw from '@lucide/svelte/icons/rotate-cw';
 import Square from '@lucide/svelte/icons/square';
 import SquareTerminal from '@lucide/svelte/icons/square-terminal';
@@ -16,6 +17,7 @@ import type { NodeView } from '../../../shared/model/lab.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuItem } from '../../parts/menu.svelte';
+import { captureWords } from '../capture/words.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { actionsFor, addition, isHarm, removal } from './expect.ts';
@@ -37,6 +39,7 @@ const words = labWords.break;
 interface NodeDoors {
   openShell(node: string): void;
   openLogs(node: string): void;
+  openCapture(node: string): void;
   /** The menu of the recipe's actions on a node. */
   openNodeActions(node: string): void;
   hasActions(node: string): boolean;
@@ -161,11 +164,13 @@ export class NodeTasks {
         ...this.#actionItem(seen, action),
         lines: typedLines(this.lab.nodeLines, live, seen, action),
       }));
+    const capture = { id: 'capture', title: captureWords.item, icon: Radar, run: () => this.doors.openCapture(node) };
     const breaks = { id: 'break', title: words.item, icon: Zap, keys: 'B', run: () => this.doors.openBreak(node) };
     const changes = [...repairs, ...(actions.some((action) => action !== 'restart' && isHarm(action)) ? [breaks] : [])];
     return [
       { id: 'shell', title: words.shell, icon: SquareTerminal, keys: 'Enter', run: () => this.doors.openShell(node) },
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.doors.openLogs(node) },
+      ...(seen.state === 'running' || seen.state === 'paused' ? [capture] : []),
       ...this.#recipeItem(seen),
       ...changes.map((item, index) => ({ ...item, separator: index === 0 })),
       ...this.#removeItem(seen),

@@ -2,6 +2,7 @@ import { SvelteMap } from 'svelte/reactivity';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import { openLink } from '../../lib/open-link.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
+import type { CaptureState } from '../capture/capture-state.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { keepStored, readStored } from '../stored.ts';
 import { terminalTheme } from './colours.ts';
@@ -16,7 +17,7 @@ import {
   tabIds,
   tabsSchema,
   toggleSplit,
-  withTrace,
+  withOptional,
   type Tabs,
 } from './tabs.ts';
 import type { TerminalChoices, TerminalOptions } from './terminal-options.svelte.ts';
@@ -37,13 +38,15 @@ export class DockState {
   constructor(
     private readonly shell: Shell,
     lab: Pick<LabState, 'client' | 'name' | 'recipe'>,
+    captures: Pick<CaptureState, 'capture'>,
     private readonly storage: Storage,
     readonly options: TerminalOptions,
     private readonly onKey: (event: KeyboardEvent) => boolean,
   ) {
     const { client, name } = lab;
     const hasTrace = $derived(lab.recipe?.hasNetwork === true);
-    this.tabs = $derived(withTrace(this.#tabs, hasTrace));
+    const hasCapture = $derived(captures.capture !== null);
+    this.tabs = $derived(withOptional(this.#tabs, { trace: hasTrace, capture: hasCapture }));
     this.client = client;
     this.lab = name;
     this.#tabs = readStored(storage, name, 'dock', tabsSchema) ?? noTabs;

@@ -4,6 +4,7 @@
   import { tick } from 'svelte';
   import Icon from '../../parts/icon.svelte';
   import Menu, { type MenuItem } from '../../parts/menu.svelte';
+  import CaptureTab from '../capture/capture-tab.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import TraceTab from '../network/trace/trace-tab.svelte';
   import CommandHistory from './command-history.svelte';
@@ -97,6 +98,7 @@
           {/if}
         {:else if place !== null && id === 'history'}<CommandHistory />
         {:else if place !== null && id === 'trace'}<TraceTab />
+        {:else if place !== null && id === 'capture'}<CaptureTab />
         {:else if place !== null && id === 'logs'}<Logs />
         {/if}
       </div>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import FileText from '@lucide/svelte/icons/file-text';
   import List from '@lucide/svelte/icons/list';
+  import Radar from '@lucide/svelte/icons/radar';
   import Route from '@lucide/svelte/icons/route';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
   import Unplug from '@lucide/svelte/icons/unplug';
@@ -25,7 +26,7 @@
 
   /** CSS pixels that each part needs in a wide font. `named` and `icons` are for each of the fixed tabs, with and without its title. */
   const needs = { shell: 112, named: 130, icons: 40, button: 28, more: 48 } as const;
-  const icons: Readonly<Record<string, typeof List>> = { history: List, trace: Route };
+  const icons: Readonly<Record<string, typeof List>> = { history: List, trace: Route, capture: Radar };
   let width = $state(Infinity);
 
   const tabs = $derived(dock.tabs);

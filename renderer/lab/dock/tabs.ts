@@ -6,22 +6,27 @@ import { dockWords } from './words.ts';
 export interface Tabs {
   /** Shells in the order of their tabs. */
   readonly shells: readonly { readonly key: string; readonly node: string }[];
-  /** Id of the tab shown at the left: a shell's key, `history`, `logs` or `trace`. */
+  /** Id of the tab shown at the left: a shell's key, `history`, `logs`, `trace` or `capture`. */
   readonly left: string;
   /** Id of the tab shown at the right; null while the dock is not split. */
   readonly right: string | null;
-  /** Set if the lab has a logical network. Not stored. */
-  readonly hasTrace?: true;
+  /** The tabs that not every lab has at every time. Not stored. */
+  readonly optional?: readonly OptionalTab[];
 }
 
-/** The tabs that are no shells. */
-export const fixedTabs = ({ hasTrace }: Tabs): readonly string[] => ['history', 'logs', ...(hasTrace ? ['trace'] : [])];
+/** `trace` needs a logical network, and `capture` a capture. */
+const optionalTabs = ['trace', 'capture'] as const;
+type OptionalTab = (typeof optionalTabs)[number];
 
-/** The tabs of a lab with or without a logical network. The stored ones can be those of an earlier lab with the same name. */
-export function withTrace(tabs: Tabs, hasTrace: boolean): Tabs {
-  if (hasTrace) return { ...tabs, hasTrace };
-  const left = tabs.left === 'trace' ? 'history' : tabs.left;
-  return { ...tabs, left, right: tabs.right === 'trace' || tabs.right === left ? null : tabs.right };
+/** The tabs that are no shells. */
+export const fixedTabs = ({ optional = [] }: Tabs): readonly string[] => ['history', 'logs', ...optional];
+
+/** The tabs that a lab has now. The stored ones can be those of an earlier lab with the same name. */
+export function withOptional(tabs: Tabs, has: Readonly<Record<OptionalTab, boolean>>): Tabs {
+  const isGone = (id: string | null) => optionalTabs.some((tab) => tab === id && !has[tab]);
+  const left = isGone(tabs.left) ? 'history' : tabs.left;
+  const right = isGone(tabs.right) || tabs.right === left ? null : tabs.right;
+  return { ...tabs, left, right, optional: optionalTabs.filter((tab) => has[tab]) };
 }
 
 export const noTabs: Tabs = { shells: [], left: 'history', right: null };
@@ -32,7 +37,7 @@ export const tabsSchema = v.object({
   right: v.nullable(v.string()),
 });
 
-/** Ids of all tabs in order: shells, then command history, logs and trace. Ctrl+1 is the first. */
+/** Ids of all tabs in order: shells, then command history, logs, trace and capture. Ctrl+1 is the first. */
 export function tabIds(tabs: Tabs): readonly string[] {
   return [...tabs.shells.map((shell) => shell.key), ...fixedTabs(tabs)];
 }
@@ -41,7 +46,7 @@ export function tabIds(tabs: Tabs): readonly string[] {
 export function tabTitle(tabs: Tabs, key: string): string {
   const shell = tabs.shells.find((one) => one.key === key);
   if (shell === undefined)
-    return key === 'history' ? dockWords.history : key === 'trace' ? dockWords.trace : dockWords.logs;
+    return dockWords[optionalTabs.find((tab) => tab === key) ?? (key === 'history' ? key : 'logs')];
   const same = tabs.shells.filter((one) => one.node === shell.node);
   const index = same.indexOf(shell);
   return index === 0 ? shell.node : `${shell.node} (${String(index + 1)})`;

@@ -8,6 +8,7 @@ export const dockWords = {
   history: 'Command history',
   logs: 'Logs',
   trace: 'Trace',
+  capture: 'Capture',
   newTerminal: 'New terminal',
   shellOn: (node: string) => `Shell on ${node}`,
   newOutput: ', new output',

@@ -123,6 +123,7 @@ export const walkthroughWords = {
         const article = targetWords[target] === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
         return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
       },
+      capture: (place: string) => `Capture packets ${place}`,
       deploy: (recipe: string, nodes: number) => `Replace this lab with a new one (${recipe}, ${count(nodes, 'node')})`,
     },
     actionLead: {
@@ -131,6 +132,7 @@ export const walkthroughWords = {
       'remove-member': 'The node leaves the cluster, and its data is removed.',
       flow: 'This is an action of the recipe.',
       drill: 'A test client keeps writing, and Quorate measures how long its writes stop.',
+      capture: 'This replaces the last capture of the lab.',
       deploy: 'The nodes of this lab and their data are removed. The walkthrough continues in the new lab.',
     },
     loses: 'What is lost',

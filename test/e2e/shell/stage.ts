@@ -195,6 +195,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         events: always<'events'>(scene.events ?? []),
         network: silent,
         logs: silent,
+        capture: silent,
         terminal: silent,
         walkthroughs: always<'walkthroughs'>(scene.walkthroughs ?? []),
         walkthrough: always<'walkthrough'>(null),

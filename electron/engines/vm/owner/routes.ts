@@ -14,6 +14,7 @@ import { Refusal } from './refusal.ts';
 import { saveNode } from './save-node.ts';
 import type { SavedNodes } from './saved-nodes.ts';
 import type { Volumes } from './volumes.ts';
+import { wiretap } from './wiretap.ts';
 
 export interface Parts {
   readonly commands: Commands;
@@ -95,6 +96,8 @@ export function routesOf({
       nodes.need(body<ConnectBody>().Container).disconnect(id),
 
     // Not part of Docker's API.
+    'GET /networks/:id/frames': ({ parameters: { id = '' }, query, response }) =>
+      wiretap(networks.need(id).switch, query.get('node') ?? '', response),
     'POST /networks/:id/links': ({ parameters: { id = '' }, body }) => networks.setLink(id, body()),
 
     'GET /volumes': ({ query }) => ({ Volumes: volumes.list().filter(({ Labels: labels }) => matches(labels, query)) }),

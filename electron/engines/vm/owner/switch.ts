@@ -51,9 +51,17 @@ export class Port {
 /** An Ethernet switch between machines. Its links can be bad. */
 export class Switch {
   readonly #ports = new Set<Port>();
+  readonly #taps = new Set<{ readonly node: string; readonly onFrame: (frame: Buffer) => void }>();
   /** The port behind each Ethernet address. */
   readonly #places = new Map<string, Port>();
   #links: readonly LinkState[] = [];
+
+  /** Passes on the frames from and to a node as they enter the switch. Returns a function that ends this. */
+  tap(node: string, onFrame: (frame: Buffer) => void): () => void {
+    const tap = { node, onFrame };
+    this.#taps.add(tap);
+    return () => this.#taps.delete(tap);
+  }
 
   add(port: Port): void {
     this.#ports.add(port);
@@ -73,6 +81,8 @@ export class Switch {
     const address = (at: number) => frame.toString('latin1', headLength + at, headLength + at + addressLength);
     this.#places.set(address(addressLength), from);
     const known = this.#places.get(address(0));
+    for (const { node, onFrame } of this.#taps)
+      if (node === from.node || node === (known?.node ?? node)) onFrame(frame.subarray(headLength));
     for (const to of known === undefined ? this.#ports : [known]) if (to !== from) this.#send(from, to, frame);
   }
 

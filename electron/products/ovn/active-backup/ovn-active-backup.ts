@@ -13,6 +13,7 @@ import { startsActive } from './server-state.ts';
 import { centralLogs } from '../logs.ts';
 import { ovsdbSync } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
+import { ovnPorts } from '../traffic/ports.ts';
 
 const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbSync } as const;
 const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbSync } as const;
@@ -82,6 +83,7 @@ export const ovnActiveBackup = defineRecipe({
   info,
   image: 'ovn-active-backup',
   logs: centralLogs,
+  ports: () => ovnPorts(),
   networks: () => networks,
   deploy: deploySteps,
   startsActive,

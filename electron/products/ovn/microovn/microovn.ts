@@ -17,6 +17,7 @@ import { ovsdbRaft } from '../traits.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
+import { ovnRaftPorts } from '../traffic/ports.ts';
 
 const cluster = {
   id: 'cluster',
@@ -142,6 +143,12 @@ export const microovn = defineRecipe({
   image: 'microovn',
   programs: /^micro(?:ovn|cloud)/,
   logs,
+  ports: () => [
+    ...ovnRaftPorts,
+    { transport: 'TCP', port: 6686, name: 'MicroOVN' },
+    { transport: 'TCP', port: 6645, name: 'Cluster DB' },
+    { transport: 'TCP', port: 6646, name: 'Cluster DB' },
+  ],
   networks: () => ovnNetworks,
   check: checkDatapath,
   deploy: deploySteps,

@@ -23,6 +23,7 @@ import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
 import { pacemakerWarnings } from './warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
+import { ovnPorts } from '../traffic/ports.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
@@ -103,6 +104,11 @@ export const ovnPacemaker = defineRecipe({
   programs: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,
   otherImages: [balancerImage],
   logs,
+  ports: (request) => [
+    ...ovnPorts(settingsOf(request).nbPort, settingsOf(request).sbPort),
+    { transport: 'UDP', port: 5405, name: 'Corosync', encrypted: true },
+    { transport: 'TCP', port: 2224, name: 'pcsd' },
+  ],
   check: (request) => void readSettings(request),
   networks: () => ovnNetworks,
   deploy: deploySteps,

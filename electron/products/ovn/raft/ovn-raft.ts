@@ -25,6 +25,7 @@ import { ovnLogs } from '../logs.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
+import { ovnRaftPorts } from '../traffic/ports.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-raft',
@@ -94,6 +95,7 @@ export const ovnRaft = defineRecipe({
   image: 'ovn',
   programs: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
   logs: ovnLogs,
+  ports: () => ovnRaftPorts,
   networks: () => ovnNetworks,
   check: checkDatapath,
   deploy: deploySteps,

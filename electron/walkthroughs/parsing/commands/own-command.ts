@@ -32,6 +32,8 @@ export function readOwn(
     if (added !== undefined && !removed.delete(added)) nodes.push(added);
   } else if (action.verb === 'flow') {
     if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
+  } else if (action.verb === 'capture') {
+    for (const node of action.request.nodes) if (!isAside(node, reading)) refuseUnknownNode(node, reading, add);
   } else if (action.verb === 'drill') {
     const { target } = action.asked;
     if (!Object.hasOwn(targetWords, target) && target !== 'gateway' && !isAside(target, reading))

@@ -3,11 +3,12 @@ import * as v from 'valibot';
 import { drillInput, drillLimit, faults } from '../../../../shared/model/drill.ts';
 import type { RequestInput } from '../../../../shared/model/request.ts';
 import { nodeActions } from '../../../../shared/model/node-action.ts';
+import { captureNodes } from '../../../../shared/text/capture-words.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
 import { shellWords } from './shell-text.ts';
 
-const verbs = [...nodeActions, 'reconnect', 'member', 'do', 'drill', 'deploy'] as const;
+const verbs = [...nodeActions, 'reconnect', 'member', 'do', 'drill', 'capture', 'deploy'] as const;
 
 /** An action as it is written. What a deploy asks for is checked later, because that needs the recipes. */
 export type AskedAction =
@@ -17,7 +18,7 @@ export type AskedAction =
 const labWord = '$lab';
 
 /**
- * Parses one of Quorate's own commands, e.g. `quorate kill $lab node-3`. Only those that change the state of the lab are available.
+ * Parses one of Quorate's own commands, e.g. `quorate kill $lab node-3`. Only `capture` and those that change the state of the lab are available.
  * Returns what is wrong with it as text.
  */
 export function readAction(line: string): AskedAction | string {
@@ -55,6 +56,7 @@ function actionOf(verb: string, sub: string, args: string[]): AskedAction | stri
     return more.length > 0 ? tooMany(more) : { verb: 'node', action, node };
   }
   if (verb === 'member') return memberOf(sub, args);
+  if (verb === 'capture') return captureOf(args);
   if (verb === 'do') return recipeActionOf(args);
   const { values, positionals } = parse(args, {
     fault: { type: 'string' },
@@ -95,6 +97,16 @@ function deployOf(args: string[]): AskedAction | string {
   const { nodes } = values;
   const settings = settingsIn(values['set']);
   return { verb: 'deploy', input: { recipe, settings, ...(typeof nodes === 'string' ? { nodes } : {}) } };
+}
+
+function captureOf(args: string[]): AskedAction | string {
+  const { values, positionals } = parse(args, { link: { type: 'boolean' }, network: { type: 'string' } });
+  const [nodes, ...filter] = positionals;
+  if (nodes === undefined) return '`quorate capture` needs a node, several with commas, or `all`.';
+  return {
+    verb: 'capture',
+    request: { nodes: captureNodes(nodes), ...values, ...(filter.length === 0 ? {} : { filter: filter.join(' ') }) },
+  };
 }
 
 function memberOf(sub: string, args: string[]): AskedAction | string {

@@ -1,0 +1,153 @@
+<script lang="ts">
+  import { onDestroy, untrack } from 'svelte';
+  import { toWireError, type WireError } from '../../../shared/errors.ts';
+  import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
+  import { captureCommand } from '../../../shared/text/capture-words.ts';
+  import { shellLine } from '../../../shared/text/shell-line.ts';
+  import Button from '../../parts/button.svelte';
+  import CommandLine from '../../parts/command-line.svelte';
+  import Dialog from '../../parts/dialog.svelte';
+  import Field from '../../parts/field.svelte';
+  import Mark from '../../parts/mark.svelte';
+  import RichText from '../../parts/rich-text.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { getCapture } from './capture-state.svelte.ts';
+  import { captureWords } from './words.ts';
+
+  interface Props {
+    /** What the fields begin with. */
+    asked: CaptureRequest;
+  }
+  let { asked }: Props = $props();
+
+  const words = captureWords.form;
+  const lab = getLab();
+  const captures = getCapture();
+  const id = $props.id();
+  const names = $derived((lab.live?.nodes ?? []).map(({ name }) => name));
+  const first = untrack(() => ({ ...asked, nodes: asked.nodes.length > 0 ? asked.nodes : names }));
+
+  let chosen = $state([...first.nodes]);
+  let link = $state(first.link === true);
+  let network = $state(first.network ?? null);
+  let filter = $state(first.filter ?? '');
+  let seconds = $state(words.durations.find(([one]) => one === first.seconds)?.[0] ?? captureLimits.seconds.usual);
+  let isStarting = $state(false);
+  let error = $state.raw<WireError | null>(null);
+  let filterField = $state<HTMLElement | null>(null);
+  const closing = new AbortController();
+  onDestroy(() => closing.abort());
+
+  const nodes = $derived(names.filter((name) => chosen.includes(name)));
+  const request = $derived<CaptureRequest>({
+    nodes: nodes.length === names.length && nodes.length > 2 ? [] : nodes,
+    ...(link && nodes.length > 1 ? { link } : {}),
+    ...(network === null ? {} : { network }),
+    ...(filter.trim() === '' ? {} : { filter: filter.trim() }),
+    seconds,
+  });
+  const replaced = $derived(captures.capture?.packets ?? 0);
+  const close = () => (captures.asked = null);
+
+  async function start(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    if (isStarting || nodes.length === 0) return;
+    [isStarting, error] = [true, null];
+    try {
+      await lab.client.call('capture.start', { lab: lab.name, ...request }, closing.signal);
+      close();
+    } catch (thrown) {
+      error = toWireError(thrown);
+      if (error.field === 'filter') filterField?.focus();
+    }
+    isStarting = false;
+  }
+</script>
+
+<Dialog open title={words.title} width={560} onClose={close} focus={() => filterField}>
+  <form {id} onsubmit={start}>
+    <Field title={words.nodes} error={nodes.length === 0 ? words.noNode : undefined}>
+      {#snippet control({ describedBy })}
+        <div class="nodes" role="group" aria-label={words.nodes} aria-describedby={describedBy}>
+          {#each names as name (name)}
+            <label><input type="checkbox" value={name} bind:group={chosen} />{name}</label>
+          {/each}
+        </div>
+        <label><input type="checkbox" disabled={nodes.length < 2} bind:checked={link} />{words.link}</label>
+      {/snippet}
+    </Field>
+    <Field title={words.network}>
+      {#snippet control(field)}
+        <select id={field.id} bind:value={network}>
+          <option value={null}>{words.allNetworks}</option>
+          {#each lab.live?.networks ?? [] as { role, title } (role)}<option value={role}>{title}</option>{/each}
+        </select>
+      {/snippet}
+    </Field>
+    <Field title={words.filter} help={words.filterHelp} error={error?.field === 'filter' ? error.message : undefined}>
+      {#snippet control(field)}
+        <input
+          id={field.id}
+          class="mono filter"
+          autocomplete="off"
+          spellcheck="false"
+          aria-describedby={field.describedBy}
+          aria-invalid={field.invalid}
+          bind:this={filterField}
+          bind:value={filter}
+          oninput={() => (error = null)}
+        />
+      {/snippet}
+    </Field>
+    <Field title={words.seconds} help={words.limits}>
+      {#snippet control(field)}
+        <select id={field.id} aria-describedby={field.describedBy} bind:value={seconds}>
+          {#each words.durations as [value, title] (value)}<option {value}>{title}</option>{/each}
+        </select>
+      {/snippet}
+    </Field>
+    {#if nodes.length > 0}<CommandLine command={shellLine(captureCommand(lab.name, request))} />{/if}
+    <div role="status">
+      {#if isStarting}
+        <p class="row sub"><Mark kind="run" size={14} /><span class="cut">{captures.starting}</span></p>
+      {:else if error !== null && error.field !== 'filter'}
+        <p class="c-danger"><RichText advice text={[error.message, error.fix ?? ''].join(' ').trim()} /></p>
+        {#if error.detail}<pre class="listing">{error.detail}</pre>{/if}
+      {:else if replaced > 0}<p class="sub">{words.replaces(replaced)}</p>{/if}
+    </div>
+  </form>
+  {#snippet actions()}
+    <Button onclick={close}>{words.cancel}</Button>
+    <Button kind="primary" type="submit" form={id} busy={isStarting} disabled={nodes.length === 0}>{words.start}</Button
+    >
+  {/snippet}
+</Dialog>
+
+<style>
+  form {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 8px;
+  }
+  .nodes {
+    display: flex;
+    flex-wrap: wrap;
+    column-gap: 16px;
+  }
+  label {
+    display: flex;
+    align-items: baseline;
+    gap: 6px;
+    line-height: 28px;
+  }
+  label input {
+    align-self: flex-start;
+  }
+  .filter {
+    width: 100%;
+  }
+  .listing {
+    max-height: 96px;
+    margin-top: 8px;
+  }
+</style>

@@ -1,0 +1,99 @@
+import { createContext, untrack } from 'svelte';
+import type { CaptureRequest, CaptureView } from '../../../shared/model/capture.ts';
+import type { Action } from '../../lib/actions.svelte.ts';
+import { fromBase64 } from '../../lib/base64.ts';
+import { saveText } from '../../lib/save-text.ts';
+import type { Shell } from '../../lib/shell.svelte.ts';
+import type { LabState } from '../lab-state.svelte.ts';
+import { captureWords as words } from './words.ts';
+
+export const captureViews = ['packets', 'sequence', 'traffic'] as const;
+
+/** The capture of a lab, which runs in the backend, and what its tab shows. */
+export class CaptureState {
+  #capture = $state.raw<CaptureView | null>(null);
+  #starting = $state.raw<string | null>(null);
+  #isSaving = $state(false);
+  /** The last capture that was saved, with its number of packets then. */
+  #saved = '';
+  /** What the open dialog began with. Null while it is closed. */
+  asked = $state.raw<CaptureRequest | null>(null);
+  view = $state<(typeof captureViews)[number]>('packets');
+
+  /** @param bringUp shows the tab */
+  constructor(
+    private readonly shell: Shell,
+    private readonly lab: Pick<LabState, 'client' | 'name' | 'live'>,
+    private readonly bringUp: () => void,
+  ) {}
+
+  get capture(): CaptureView | null {
+    return this.#capture;
+  }
+  /** What a new capture is waiting for. */
+  get starting(): string | null {
+    return this.#starting;
+  }
+  get isSaving(): boolean {
+    return this.#isSaving;
+  }
+
+  /** A capture that begins while the lab is open is shown, also if a walkthrough has started it. */
+  readonly watch = (): (() => void) => {
+    let isFirst = true;
+    return this.lab.client.subscribe('capture', { lab: this.lab.name }, ({ capture, starting }) => {
+      const isNew = !isFirst && capture !== null && capture.id !== untrack(() => this.#capture?.id);
+      [this.#capture, this.#starting, isFirst] = [capture, starting, false];
+      if (isNew) this.bringUp();
+    });
+  };
+
+  /** Opens the dialog. */
+  open(request: CaptureRequest = { nodes: [] }): void {
+    this.asked = request;
+  }
+
+  async stop(): Promise<void> {
+    await this.shell.attempt(this.lab.client.call('capture.stop', { lab: this.lab.name }));
+  }
+
+  /** Asks first if packets would be lost. */
+  async discard(): Promise<void> {
+    const { id = '', packets = 0 } = this.#capture ?? {};
+    const isKept = packets === 0 || this.#saved === `${id} ${packets}`;
+    const question = { ...words.closing, lead: words.closing.lead(packets), danger: true };
+    if (isKept || (await this.shell.questions.ask(question)))
+      await this.shell.attempt(this.lab.client.call('capture.discard', { lab: this.lab.name }));
+  }
+
+  /** Saves the packets so far. */
+  async save(): Promise<void> {
+    if (this.#capture === null || this.#isSaving) return;
+    this.#isSaving = true;
+    await this.shell.attempt(this.#save(this.#capture));
+    this.#isSaving = false;
+  }
+
+  async #save({ id, packets, request }: CaptureView): Promise<void> {
+    const parts: Uint8Array<ArrayBuffer>[] = [];
+    for (let from: number | null = 0; from !== null;) {
+      const part: { base64: string; next: number | null } = await this.lab.client.call('capture.file', { id, from });
+      parts.push(fromBase64(part.base64));
+      from = part.next;
+    }
+    const name = [this.lab.name, ...(request.nodes.length <= 2 ? request.nodes : [])].join('-');
+    saveText(`${name}.pcap`, new Blob(parts), 'application/vnd.tcpdump.pcap');
+    this.#saved = `${id} ${packets}`;
+  }
+
+  /** For the palette. */
+  actions(): readonly Action[] {
+    const nodes = (this.lab.live?.nodes ?? []).map(({ name }): Action => {
+      return { id: `capture:${name}`, title: words.on(name), group: name, run: () => this.open({ nodes: [name] }) };
+    });
+    const also = 'tcpdump wireshark pcap';
+    return [{ id: 'capture', title: words.item, group: this.lab.name, also, run: () => this.open() }, ...nodes];
+  }
+}
+
+export const [getCapture, setCapture] = createContext<CaptureState>();

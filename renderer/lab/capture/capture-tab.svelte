@@ -1,0 +1,104 @@
+<script lang="ts">
+  import Download from '@lucide/svelte/icons/download';
+  import X from '@lucide/svelte/icons/x';
+  import type { CaptureView } from '../../../shared/model/capture.ts';
+  import { capturePlace, droppedWords } from '../../../shared/text/capture-words.ts';
+  import Button from '../../parts/button.svelte';
+  import Mark from '../../parts/mark.svelte';
+  import { captureViews, getCapture } from './capture-state.svelte.ts';
+  import PacketList from './packet-list.svelte';
+  import SequenceView from './sequence-view.svelte';
+  import TrafficTable from './traffic-table.svelte';
+  import { captureWords as words } from './words.ts';
+
+  const captures = getCapture();
+  const capture = $derived(captures.capture);
+
+  function notesOf({ notes, end }: CaptureView): string {
+    const cause = end === null || end.reason === 'stopped' ? [] : [end.text];
+    return [...cause, (end && droppedWords(end)) ?? '', ...notes].join(' ').trim();
+  }
+</script>
+
+{#if capture !== null}
+  {@const { request, end } = capture}
+  {@const notes = notesOf(capture)}
+  {@const place = [capturePlace(request), request.filter ?? []].flat().join(': ')}
+  <div class="capture">
+    <header>
+      <div class="row views" role="group" aria-label={words.views.name}>
+        {#each captureViews as view (view)}
+          <Button small kind="quiet" aria-pressed={captures.view === view} onclick={() => (captures.view = view)}>
+            {words.views[view]}
+          </Button>
+        {/each}
+      </div>
+      <p class="row state" title={place}>
+        <Mark kind={end === null ? 'run' : end.reason === 'failed' ? 'danger' : 'stopped'} size={14} />
+        <span class="unseen" role="status">{end === null ? words.running : words.ended}</span>
+        <span class="cut">{words.sum(capture.packets, capture.bytes)} <span class="dim">{place}</span></span>
+      </p>
+      <div class="row tools">
+        <Button small onclick={() => (end === null ? void captures.stop() : captures.open(request))}>
+          {end === null ? words.stop : words.again}
+        </Button>
+        <Button
+          small
+          icon={Download}
+          title={words.saveHelp}
+          busy={captures.isSaving}
+          onclick={() => void captures.save()}
+        >
+          {words.save}
+        </Button>
+        <Button small kind="quiet" icon={X} name={words.close} onclick={() => void captures.discard()} />
+      </div>
+    </header>
+    <div role="status">
+      {#if notes !== ''}<p class="notes cut {end?.reason === 'failed' ? 'c-danger' : 'c-warn'}" title={notes}>
+          {notes}
+        </p>{/if}
+    </div>
+    {#key capture.id}
+      {#if capture.packets === 0}<p class="none sub">{words.none(end === null)}</p>
+      {:else if captures.view === 'packets'}<PacketList {capture} />
+      {:else if captures.view === 'sequence'}<SequenceView {capture} />
+      {:else}<TrafficTable conversations={capture.conversations} />{/if}
+    {/key}
+  </div>
+{/if}
+
+<style>
+  .capture {
+    position: relative;
+    display: flex;
+    flex-direction: column;
+    height: 100%;
+    min-height: 0;
+    font: var(--t-12) var(--sans);
+  }
+  header {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 4px 12px;
+    padding: 4px 8px 4px 16px;
+    border-bottom: 1px solid var(--line);
+  }
+  .views,
+  .tools {
+    gap: 4px;
+  }
+  .state {
+    flex: 1 1 96px;
+    gap: 6px;
+    min-width: 0;
+  }
+  .notes {
+    padding: 4px 16px;
+    border-bottom: 1px solid var(--line);
+  }
+  .none {
+    padding: 8px 16px;
+  }
+</style>

@@ -1,0 +1,61 @@
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import Button from '../../parts/button.svelte';
+  import { captureWords as words } from './words.ts';
+
+  interface Props {
+    name: string;
+    /** Whether it stays at the end. The user leaves the end by scrolling up. */
+    follows: boolean;
+    /** In CSS pixels. */
+    top?: number;
+    height?: number;
+    children: Snippet;
+  }
+  let { name, follows = $bindable(), top = $bindable(0), height = $bindable(0), children }: Props = $props();
+
+  let box = $state<HTMLElement | null>(null);
+  let contentHeight = $state(0);
+
+  $effect(() => {
+    if (follows && height > 0) box?.scrollTo({ top: contentHeight });
+  });
+
+  function onscroll({
+    currentTarget: { scrollTop, scrollHeight, clientHeight },
+  }: {
+    currentTarget: HTMLElement;
+  }): void {
+    if (scrollHeight - scrollTop - clientHeight < 4) follows = true;
+    else if (scrollTop < top) follows = false;
+    top = scrollTop;
+  }
+
+  function follow(): void {
+    follows = true;
+    box?.focus();
+  }
+</script>
+
+<!-- A region that scrolls must be reachable by keyboard. -->
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<div bind:this={box} bind:clientHeight={height} class="box" role="region" aria-label={name} tabindex="0" {onscroll}>
+  <div bind:offsetHeight={contentHeight}>{@render children()}</div>
+</div>
+{#if !follows}<footer><Button small onclick={follow}>{words.follow}</Button></footer>{/if}
+
+<style>
+  .box {
+    position: relative;
+    flex: 1;
+    min-height: 0;
+    overflow: auto;
+    overflow-anchor: none;
+    outline-offset: -2px;
+    scrollbar-width: thin;
+  }
+  footer {
+    padding: 4px 16px;
+    border-top: 1px solid var(--line);
+  }
+</style>

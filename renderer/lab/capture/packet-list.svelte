@@ -1,0 +1,91 @@
+<script lang="ts">
+  import type { CaptureView, PacketRow } from '../../../shared/model/capture.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import FollowEnd from './follow-end.svelte';
+  import { Latest } from './latest.svelte.ts';
+  import { captureWords as words, sinceFirst } from './words.ts';
+
+  interface Props {
+    capture: CaptureView;
+  }
+  let { capture }: Props = $props();
+
+  /** CSS pixels. Only the rows in view are fetched and drawn, with `spare` more at each end. */
+  const rowHeight = 20;
+  const spare = 20;
+  const columns = ['number', 'time', 'from', 'to', 'service', 'bytes', 'text'] as const;
+  const lab = getLab();
+  const page = new Latest<{ readonly rows: readonly PacketRow[]; readonly total: number }>();
+  let follows = $state(true);
+  let top = $state(0);
+  let height = $state(0);
+
+  const count = $derived(Math.min(500, Math.ceil(height / rowHeight) + 2 * spare));
+  const from = $derived(Math.max(0, follows ? capture.packets - count : Math.floor(top / rowHeight) - spare));
+  $effect(() => {
+    const [input, total] = [{ id: capture.id, from, count: Math.min(count, capture.packets - from) }, capture.packets];
+    if (input.count > 0) page.ask(async () => ({ rows: await lab.client.call('capture.packets', input), total }));
+  });
+  // The list grows together with its rows, so that its end is never empty.
+  const { rows = [], total = 0 } = $derived(page.value ?? {});
+  const width = $derived(Math.max(7, ...capture.conversations.flatMap((one) => [one.from.length, one.to.length])));
+</script>
+
+{#if page.error !== null}<p class="error c-danger">{page.error}</p>{/if}
+<FollowEnd name={words.views.packets} bind:follows bind:top bind:height>
+  <div role="table" aria-label={words.views.packets} aria-rowcount={total + 1} style="--name:{Math.min(width, 15)}ch">
+    <div class="line head" role="row" aria-rowindex={1}>
+      {#each columns as column (column)}<span role="columnheader" class={column}>{words.columns[column]}</span>{/each}
+    </div>
+    <div
+      role="rowgroup"
+      style:height="{total * rowHeight}px"
+      style:padding-top="{((rows[0]?.number ?? 1) - 1) * rowHeight}px"
+    >
+      {#each rows as row (row.number)}
+        <div class="line" role="row" aria-rowindex={row.number + 1}>
+          <span role="cell" class="number dim">{row.number}</span>
+          <span role="cell" class="time dim">{sinceFirst(row.micros, capture.firstMicros)}</span>
+          <span role="cell" class="cut" title={row.from}>{row.from}</span>
+          <span role="cell" class="cut" title={row.to}>{row.to}</span>
+          <span role="cell" class="cut" title="{row.service}, {row.network}">{row.service}</span>
+          <span role="cell" class="bytes dim">{row.bytes}</span>
+          <span role="cell" class="cut" class:dim={row.text === 'ACK'} title={row.text}>{row.text}</span>
+        </div>
+      {/each}
+    </div>
+  </div>
+</FollowEnd>
+
+<style>
+  [role='table'] {
+    min-width: calc(84ch + 2 * var(--name));
+    color: var(--term-ink);
+    font: 12px/20px var(--mono);
+  }
+  .line {
+    display: grid;
+    grid-template-columns: 6ch 9ch var(--name) var(--name) 10ch 6ch minmax(0, 1fr);
+    column-gap: 1.5ch;
+    height: 20px;
+    padding: 0 16px 0 8px;
+  }
+  .head {
+    position: sticky;
+    top: 0;
+    background: var(--term-bg);
+    box-shadow: 0 1px 0 var(--line);
+    color: var(--ink-3);
+  }
+  .head span {
+    font-family: var(--sans);
+  }
+  .number,
+  .time,
+  .bytes {
+    text-align: right;
+  }
+  .error {
+    padding: 4px 16px;
+  }
+</style>

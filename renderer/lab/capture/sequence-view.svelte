@@ -1,0 +1,133 @@
+<script lang="ts">
+  import type { CaptureView, Sequence } from '../../../shared/model/capture.ts';
+  import Button from '../../parts/button.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { getCapture } from './capture-state.svelte.ts';
+  import FollowEnd from './follow-end.svelte';
+  import { Latest } from './latest.svelte.ts';
+  import SequenceRow from './sequence-row.svelte';
+  import { captureWords } from './words.ts';
+
+  interface Props {
+    capture: CaptureView;
+  }
+  let { capture }: Props = $props();
+
+  /** Rows that are drawn at first, and that each click adds. */
+  const page = 200;
+  const words = captureWords.sequence;
+  const lab = getLab();
+  const captures = getCapture();
+  const sequence = new Latest<Sequence>();
+  let chosen = $state<string | null>(null);
+  let folds = $state(true);
+  let follows = $state(true);
+  /** The index of the first row while the user reads. Null while the diagram follows its end. */
+  let first = $state<number | null>(null);
+
+  const service = $derived(chosen ?? capture.decoded[0] ?? null);
+  const { parties = [], rows = [], earlier = 0 } = $derived(sequence.value ?? {});
+  const from = $derived(follows ? null : first);
+  let count = $state(page);
+
+  $effect(() => {
+    void capture.revision;
+    if (service === null) return;
+    const input = { id: capture.id, service, folds, count, ...(from === null ? {} : { from }) };
+    sequence.ask(() => lab.client.call('capture.sequence', input));
+  });
+
+  function setFollows(now: boolean): void {
+    if (!now && follows) first = earlier;
+    follows = now;
+  }
+
+  function showEarlier(): void {
+    [first, follows, count] = [Math.max(0, earlier - page), false, Math.min(count + page, 2000)];
+  }
+</script>
+
+{#if service === null}
+  <p class="none row sub">
+    {capture.conversations.some(({ encrypted }) => encrypted) ? words.encrypted : words.none}
+    <Button small onclick={() => (captures.view = 'traffic')}>{words.instead}</Button>
+  </p>
+{:else}
+  {#if sequence.error !== null}<p class="none c-danger">{sequence.error}</p>{/if}
+  <FollowEnd name={words.of(service)} bind:follows={() => follows, setFollows}>
+    <div class="diagram" style="--parties:{parties.length}">
+      <div class="head">
+        <select
+          aria-label={captureWords.columns.service}
+          bind:value={() => service, (name) => ([chosen, follows] = [name, true])}
+        >
+          {#each capture.decoded as name (name)}<option value={name}>{name}</option>{/each}
+        </select>
+        <div class="parties">
+          {#each parties as party (party)}<b class="cut" title={party}>{party}</b>{/each}
+        </div>
+        <label title={words.unfoldHelp}>
+          <input type="checkbox" bind:checked={() => !folds, (shown) => ([folds, follows] = [!shown, true])} />
+          {words.unfold}
+        </label>
+      </div>
+      {#if earlier > 0}<p class="none"><Button small onclick={showEarlier}>{words.earlier(earlier)}</Button></p>{/if}
+      <ol>
+        {#each rows as row, index (earlier + index)}
+          <SequenceRow {row} before={rows[index - 1]} {parties} firstMicros={capture.firstMicros} />
+        {/each}
+      </ol>
+    </div>
+  </FollowEnd>
+{/if}
+
+<style>
+  .diagram {
+    --lane: 104px;
+    --columns: 128px calc(var(--parties) * var(--lane)) minmax(184px, 1fr);
+    min-width: min-content;
+    padding-bottom: 4px;
+  }
+  .head {
+    position: sticky;
+    top: 0;
+    z-index: 1;
+    display: grid;
+    grid-template-columns: var(--columns);
+    align-items: center;
+    height: 28px;
+    padding: 0 8px 0 16px;
+    background: var(--term-bg);
+    box-shadow: 0 1px 0 var(--line);
+  }
+  select {
+    justify-self: start;
+    max-width: 100%;
+    height: 24px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-4);
+    background: var(--surface);
+    font-size: 12px;
+  }
+  .parties {
+    display: flex;
+  }
+  .parties b {
+    width: var(--lane);
+    text-align: center;
+  }
+  label {
+    display: flex;
+    align-items: center;
+    gap: 6px;
+    color: var(--ink-2);
+  }
+  input {
+    margin: 0;
+    accent-color: var(--accent);
+  }
+  .none {
+    flex-wrap: wrap;
+    padding: 8px 16px;
+  }
+</style>

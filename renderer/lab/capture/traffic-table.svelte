@@ -1,0 +1,93 @@
+<script lang="ts">
+  import type { Conversation } from '../../../shared/model/capture.ts';
+  import { byteSize } from '../../../shared/text/capture-words.ts';
+  import { compareNames } from '../../../shared/text/name-order.ts';
+  import { captureWords as words } from './words.ts';
+
+  interface Props {
+    /** Most bytes first. */
+    conversations: readonly Conversation[];
+  }
+  let { conversations }: Props = $props();
+
+  const most = $derived(conversations[0]?.bytes ?? 1);
+  /** By name, so that rows stay where they are while they grow. */
+  const rows = $derived(
+    conversations.toSorted(
+      (a, b) => compareNames(a.service, b.service) || compareNames(a.from, b.from) || compareNames(a.to, b.to),
+    ),
+  );
+</script>
+
+<!-- A region that scrolls must be reachable by keyboard. -->
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<div class="box" role="region" aria-label={words.views.traffic} tabindex="0">
+  <table>
+    <thead>
+      <tr>
+        <th>{words.columns.service}</th>
+        <th>{words.columns.from}</th>
+        <th>{words.columns.to}</th>
+        <th class="figure">{words.columns.packets}</th>
+        <th class="figure">{words.columns.size}</th>
+        <td></td>
+      </tr>
+    </thead>
+    <tbody>
+      {#each rows as { from, to, service, encrypted, packets, bytes } (`${from} ${to} ${service}`)}
+        <tr>
+          <td>{service} <span class="dim">{encrypted ? words.encrypted : ''}</span></td>
+          <td>{from}</td>
+          <td>{to}</td>
+          <td class="figure">{packets.toLocaleString('en-US')}</td>
+          <td class="figure">{byteSize(bytes)}</td>
+          <td class="share"><i style:width="{(100 * bytes) / most}%"></i></td>
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+</div>
+
+<style>
+  .box {
+    flex: 1;
+    min-height: 0;
+    overflow: auto;
+    outline-offset: -2px;
+    scrollbar-width: thin;
+  }
+  table {
+    width: 100%;
+    border-spacing: 0;
+  }
+  th,
+  td {
+    height: 20px;
+    padding: 0 0 0 16px;
+    font-weight: var(--regular);
+    text-align: left;
+    white-space: nowrap;
+  }
+  thead {
+    position: sticky;
+    top: 0;
+    background: var(--term-bg);
+    box-shadow: 0 1px 0 var(--line);
+    color: var(--ink-3);
+  }
+  .figure {
+    text-align: right;
+  }
+  .share {
+    width: 100%;
+    min-width: 64px;
+    padding-right: 16px;
+  }
+  i {
+    display: block;
+    min-width: 2px;
+    height: 8px;
+    border-radius: 2px;
+    background: var(--edge);
+  }
+</style>

@@ -1,0 +1,89 @@
+import { captureLimits, type MessageRow } from '../../../shared/model/capture.ts';
+import { byteSize, packetCount } from '../../../shared/text/capture-words.ts';
+import { count, took } from '../../lib/format.ts';
+
+/** Seconds since the first packet, e.g. `4.7295`. */
+export const sinceFirst = (micros: number, first: number | null): string =>
+  ((micros - (first ?? micros)) / 1e6).toFixed(4);
+
+/** The time between two messages, e.g. `+0.3 ms`, `+1.03 s`. */
+export function pauseWords(micros: number): string {
+  return micros < 99_950 ? `+${(micros / 1000).toFixed(1)} ms` : `+${took(micros / 1000)}`;
+}
+
+/** What has become of a message. Empty if it has arrived as usual. */
+export function fateWords({ fate, micros, ackedMicros }: MessageRow): string {
+  if (fate === null) return '';
+  const later = ackedMicros === null ? null : `acknowledged after ${took((ackedMicros - micros) / 1000)}`;
+  if (fate === 'lost') return later === null ? 'lost in the cut' : `lost in the cut, sent again, ${later}`;
+  return `sent again, ${later ?? 'not acknowledged'}`;
+}
+
+/** Texts of captures. */
+export const captureWords = {
+  item: 'Capture packets…',
+  on: (node: string) => `Capture packets on ${node}…`,
+  form: {
+    title: 'Capture packets',
+    nodes: 'Nodes',
+    noNode: 'Choose at least one node.',
+    link: 'Only packets between these nodes',
+    network: 'Network',
+    allNetworks: 'All networks',
+    filter: 'Filter',
+    filterHelp: 'As for tcpdump, e.g. `tcp port 22` or `not arp`. Empty for all packets.',
+    seconds: 'Stop after',
+    durations: [
+      [30, '30 seconds'],
+      [120, '2 minutes'],
+      [captureLimits.seconds.usual, '10 minutes'],
+      [3600, '1 hour'],
+    ],
+    limits: `It also stops at ${byteSize(captureLimits.kept.bytes)} or ${packetCount(captureLimits.kept.packets)}.`,
+    replaces: (packets: number) => `This replaces the last capture and its ${packetCount(packets)}.`,
+    cancel: 'Cancel',
+    start: 'Start capture',
+  },
+  views: { name: 'View of the capture', packets: 'Packets', sequence: 'Sequence', traffic: 'Traffic' },
+  running: 'Capturing',
+  ended: 'Ended',
+  sum: (packets: number, bytes: number) => `${packetCount(packets)}, ${byteSize(bytes)}`,
+  stop: 'Stop',
+  again: 'New…',
+  save: 'Save',
+  saveHelp: 'Save as a pcap file, e.g. for Wireshark',
+  close: 'Close the capture',
+  closing: {
+    title: 'Close the capture?',
+    lead: (packets: number) => `This discards ${packetCount(packets)} that you have not saved.`,
+    keep: 'Cancel',
+    go: 'Close capture',
+  },
+  none: (isRunning: boolean) => (isRunning ? 'No packets yet.' : 'No packets were captured.'),
+  columns: {
+    number: 'No.',
+    time: 'Seconds',
+    from: 'From',
+    to: 'To',
+    service: 'Service',
+    bytes: 'Bytes',
+    text: 'Content',
+    packets: 'Packets',
+    size: 'Size',
+  },
+  follow: 'Go to the newest',
+  encrypted: 'encrypted',
+  sequence: {
+    of: (service: string) => `Messages of ${service}`,
+    unfold: 'Heartbeats',
+    unfoldHelp: 'Show each heartbeat in its own row',
+    earlier: (rows: number) => `Show earlier messages (${rows})`,
+    folded: (messages: number) => count(messages, 'routine message'),
+    foldedUntil: (seconds: string) => `heartbeats and echoes until ${seconds}`,
+    arrow: (from: string, to: string) => `${from} to ${to}:`,
+    packet: (number: number) => `Packet ${number}`,
+    none: 'No messages were decoded.',
+    encrypted: 'These packets are encrypted, so their messages cannot be read.',
+    instead: 'Show who sent how much',
+  },
+} as const;

@@ -1,0 +1,82 @@
+import { Readable } from 'node:stream';
+import { onTestFinished } from 'vitest';
+import type { Capture } from '../../../electron/captures/capture.ts';
+import { openCapture, type OpenCapture } from '../../../electron/captures/open-capture.ts';
+import { label } from '../../../electron/engines/labels.ts';
+import { pcapHeader, pcapRecords } from '../../../electron/lib/pcap.ts';
+import { unknownLab } from '../../../electron/lib/unknown.ts';
+import { recipes } from '../../../electron/products/index.ts';
+import type { CaptureRequest } from '../../../shared/model/capture.ts';
+import { FakeEngine } from '../engines/fake-engine.ts';
+import type { FakeProgram } from '../engines/fake-process.ts';
+import { packetOf } from './frames.ts';
+
+/** The lab `a` with three nodes in one network, whose tcpdumps print what a test tells them. They refuse the filter `bad`. */
+export async function capturedLab() {
+  const engine = new FakeEngine();
+  const { signal } = new AbortController();
+  const labels = { [label.spec]: '{"recipe":"ovn-raft"}', [label.role]: 'mgmt' };
+  await engine.images.import({ tag: 'image', tar: Readable.from([]) }, signal);
+  await engine.networks.create(
+    { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: false, labels },
+    signal,
+  );
+  const ids = new Map<string, string>();
+  for (const number of [1, 2, 3]) {
+    const node = `node-${number}`;
+    const networks = [{ name: 'a-mgmt', address: `10.0.0.${number}` }];
+    const limits = { needs: [], memoryMiB: 64, pids: 64, environment: {} };
+    const id = await engine.nodes.create(
+      { ...limits, name: `a-${node}`, lab: 'a', node, image: 'image', networks, labels },
+      signal,
+    );
+    await engine.nodes.start(id);
+    ids.set(node, id);
+  }
+  const tcpdumps = new Map<string, FakeProgram>();
+  const kernel = { dropped: 0 };
+  engine.onAttach = (program) => {
+    tcpdumps.set(program.node.node, program);
+    if (program.command.at(-1) === 'bad') {
+      program.printError("tcpdump: can't parse filter expression: syntax error\n");
+      return program.exit(1);
+    }
+    program.printError('tcpdump: listening on eth0, link-type EN10MB (Ethernet)\n');
+    program.print(pcapHeader());
+    program.onInputEnd(() => {
+      program.printError(`${kernel.dropped} packets dropped by kernel\n`);
+      program.exit(0);
+    });
+  };
+  const find = async (lab: string) => {
+    const found = await engine.list(lab);
+    if (found.nodes.length + found.networks.length === 0) throw unknownLab(lab);
+    return found;
+  };
+  const deps = { engine, labs: { find }, images: { ensure: () => Promise.resolve('image') }, recipes, lookPause: 5 };
+  const open: OpenCapture = async (...asked) => {
+    const capture = await openCapture(deps, ...asked);
+    onTestFinished(async () => void (await capture.stop()));
+    return capture;
+  };
+  const notes: string[] = [];
+  return {
+    engine,
+    kernel,
+    tcpdumps,
+    notes,
+    open,
+    idOf: (node: string) => ids.get(node) ?? '',
+    start: (request: CaptureRequest) =>
+      open('a', request, { signal, onProgress: () => {}, onNote: (text) => notes.push(text) }),
+    sees: (node: string, micros: number, frame: Buffer) =>
+      tcpdumps.get(node)?.print(pcapRecords([packetOf(frame, micros)])),
+  };
+}
+
+/** The times of all packets until the end, and that end. */
+export async function readAll(capture: Capture) {
+  const times: number[] = [];
+  for await (const batch of capture.batches()) times.push(...batch.map(({ micros }) => micros));
+  return { times, ...(await capture.stop()) };
+}

@@ -1,0 +1,46 @@
+import type { Packet } from '../../../electron/captures/taps/tap.ts';
+
+/** The addresses of `node-N` are 10.0.0.N and 02:00:00:00:00:0N. */
+export function nodeAt(address: string): string | undefined {
+  const [, number] = /^(?:10\.0\.0\.|02:00:00:00:00:0)(\d)$/.exec(address) ?? [];
+  return number === undefined ? undefined : `node-${number}`;
+}
+
+/** A node's number, and a port. */
+export type End = readonly [node: number, port: number];
+
+function ipFrame(protocol: number, from: End, to: End, content: Buffer): Buffer {
+  content.writeUInt16BE(from[1], 0);
+  content.writeUInt16BE(to[1], 2);
+  const ethernet = Buffer.from([2, 0, 0, 0, 0, to[0], 2, 0, 0, 0, 0, from[0], 8, 0]);
+  const ip = Buffer.from([0x45, 0, 0, 0, 0, 0, 0x40, 0, 64, protocol, 0, 0, 10, 0, 0, from[0], 10, 0, 0, to[0]]);
+  ip.writeUInt16BE(ip.length + content.length, 2);
+  return Buffer.concat([ethernet, ip, content]);
+}
+
+export interface Segment {
+  readonly seq: number;
+  readonly ack?: number;
+  readonly isSyn?: boolean;
+  readonly payload?: string | Buffer;
+}
+
+export function tcpFrame(from: End, to: End, { seq, ack, isSyn = false, payload = '' }: Segment): Buffer {
+  const header = Buffer.alloc(20);
+  header.writeUInt32BE(seq >>> 0, 4);
+  header.writeUInt32BE((ack ?? 0) >>> 0, 8);
+  header.set([0x50, (ack === undefined ? 0 : 0x10) | (isSyn ? 0x02 : 0)], 12);
+  return ipFrame(6, from, to, Buffer.concat([header, Buffer.from(payload)]));
+}
+
+export const udpFrame = (from: End, to: End, payload: string | Buffer): Buffer =>
+  ipFrame(17, from, to, Buffer.concat([Buffer.alloc(8), Buffer.from(payload)]));
+
+/** A frame as node-1 has seen it. */
+export const packetOf = (bytes: Buffer, micros = 0): Packet => ({
+  bytes,
+  micros,
+  length: bytes.length,
+  node: 'node-1',
+  network: 'mgmt',
+});
