@@ -10,6 +10,9 @@ import type {
 } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
+import { noLinks, type KnownLinks } from '../../shared/verdict/known-links.ts';
+import { withLinkWarnings } from '../../shared/verdict/link-warnings.ts';
+import { markLinks } from '../../shared/verdict/mark-links.ts';
 import type { Endings } from './endings.ts';
 import type { Found, FoundNetwork, FoundNode, PlaceInUse } from '../engines/found.ts';
 import { auxiliaryRole, label } from '../engines/labels.ts';
@@ -31,6 +34,8 @@ export interface ViewParts {
   readonly runId: string | null;
   /** Null while nothing watches the lab. */
   readonly observations: Observations | null;
+  /** Those of `found`. */
+  readonly links?: KnownLinks;
   /** Nodes that were members at some time. */
   readonly wereMembers?: ReadonlySet<string>;
   readonly usage: ReadonlyMap<string, NodeUsage>;
@@ -42,10 +47,10 @@ const notObserved: Observed = { source: '', observedAt: null, answers: false };
 
 /** Combines the engine's objects with the observations. */
 export function labView(parts: ViewParts): LabView {
-  const { lab, found, request, observations, runId, now } = parts;
+  const { lab, found, request, observations, runId, now, links = noLinks } = parts;
   const place = placeOf(found);
   const outside = outsideNodes(found.nodes, observations);
-  return {
+  const view: LabView = {
     name: lab,
     request,
     recipeTitle: parts.recipeTitle,
@@ -57,7 +62,7 @@ export function labView(parts: ViewParts): LabView {
     networks: found.networks.map((network) => networkView(network, parts.networkTitles)),
     tunnels: observations?.tunnels ?? [],
     members: observations?.members ?? [],
-    databases: observations?.databases ?? [],
+    databases: (observations?.databases ?? []).map((database) => markLinks(database, links)),
     logical: observations?.logical ?? {
       switches: [],
       routers: [],
@@ -77,6 +82,7 @@ export function labView(parts: ViewParts): LabView {
     at: now,
     ...(place === undefined ? {} : { place: place.name, cli: place.cli }),
   };
+  return { ...view, warnings: withLinkWarnings(view, links) };
 }
 
 /** Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken out of it. */

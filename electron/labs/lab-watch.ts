@@ -3,10 +3,12 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabState, LabView, Millis, Warning } from '../../shared/model/lab.ts';
 import type { OpenProof } from '../../shared/model/proof.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
+import { noLinks } from '../../shared/verdict/known-links.ts';
 import type { Endings } from './endings.ts';
 import type { Found, FoundNode } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import { FirstWrites } from './first-writes.ts';
+import { linksOf, withPatience } from './found-links.ts';
 import { labelledRequest, labView } from './lab-view.ts';
 import { withLostContainers } from './lost-containers.ts';
 import type { Observations, Observer } from '../observe/observer.ts';
@@ -58,6 +60,7 @@ export class LabWatch {
   readonly #watchers = new Set<Watcher>();
   #found: Found = { nodes: [], networks: [], missing: [] };
   #lostNodes: readonly FoundNode[] = [];
+  #links = noLinks;
   #runId: string | null = null;
   #observer: Observer | null = null;
   #usage: UsagePoll | null = null;
@@ -114,6 +117,8 @@ export class LabWatch {
     const lost = this.#runId === null && this.watched ? this.#all().filter((node) => !names.has(node.node)) : [];
     this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
     this.#found = found;
+    const { lab, recipes } = this.parts;
+    this.#links = linksOf(found, recipes.get(labelledRequest(lab, found).recipe)?.info.entryRole);
     this.#proofs?.look();
     if (this.watched || this.#observer !== null) this.#observe();
     this.#changed();
@@ -151,6 +156,7 @@ export class LabWatch {
       forms: recipe?.formsCluster?.(request) ?? true,
       runId: this.#runId,
       observations,
+      links: this.#links,
       wereMembers: this.#formerMembers.of(observations, this.#runId !== null),
       usage: this.#usage?.usage ?? new Map(),
       endings,
@@ -199,13 +205,13 @@ export class LabWatch {
       const recipe = recipes.get(request.recipe);
       if (recipe === undefined) return;
       recorder.observing(lab, true);
-      this.#observer = recipe.observe({ request, engine, now, onChange });
+      this.#observer = recipe.observe({ request, engine, now, onChange, links: () => this.#links });
       this.#followProofs();
     }
     if (this.#usage === null && [...this.#watchers].some(({ usage }) => usage))
       this.#usage = new UsagePoll({ engine, now, onChange });
     this.#usage?.nodes(this.#found.nodes);
-    this.#observer.nodes(this.#all());
+    this.#observer.nodes(withPatience(this.#all(), this.#links));
   }
 
   #followProofs(assumed?: null): void {

@@ -18,7 +18,7 @@ export class LabSockets {
   /** Gives slow nodes more time. To be called before their sources ask the first question. */
   setTimeoutFactors(nodes: readonly Pick<FoundNode, 'id' | 'timeoutFactor'>[]): void {
     for (const { id, timeoutFactor } of nodes)
-      if (timeoutFactor !== undefined) this.of(id).timeoutFactor = timeoutFactor;
+      if (timeoutFactor !== undefined || this.#byId.has(id)) this.of(id).timeoutFactor = timeoutFactor ?? 1;
   }
 
   /** Closes the sockets of all other nodes, and of those that are gone. */

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { KnownLinks, noLinks } from '../../shared/verdict/known-links.ts';
 import { LabError } from '../../shared/errors.ts';
 import { raftWords, replicaWith } from '../../shared/model/database.ts';
 import { canWriteTo } from '../../shared/verdict/can-write.ts';
@@ -24,13 +26,14 @@ const ledBy = (leader: string, traits = {}) => ({
   ),
 });
 
-function probing(attempt: (one: Attempt) => unknown, traits = {}) {
+function probing(attempt: (one: Attempt) => unknown, traits = {}, links = noLinks) {
   let part!: Required<Part>;
   const tried: string[] = [];
   const lab = {
     add: (added: Required<Part>) => (part = added),
     nodes: { named: (id: string) => ({ id }) },
     sockets: () => ({ timeoutFactor: 1 }),
+    links,
     now: Date.now,
     changed: () => {},
   };
@@ -57,6 +60,13 @@ test('asks each server from another node, and reports the write that worked', as
   expect(tried).toEqual(['node-2>node-1', 'node-1>node-2', 'node-1>node-3']);
   expect(database.clientCheck).toEqual({ from: 'node-2', address: 'tcp:node-1', works: true });
   expect([warnings, database.outage, part.waiting]).toEqual([[], undefined, false]);
+});
+
+test('asks from no node that a cut link keeps from the server', async () => {
+  const links = new KnownLinks(linkedLab([ledBy('node-1') as never], between(1, 2)));
+  const { after, tried } = probing(() => {}, {}, links);
+  await after(1);
+  expect(tried).toEqual(['node-3>node-1', 'node-1>node-3']);
 });
 
 test('a refused write is an outage with the words of the server, once it has lasted', async () => {

@@ -2,6 +2,7 @@ import type { LabError } from '../../shared/errors.ts';
 import type { DatabaseView, Replica } from '../../shared/model/database.ts';
 import type { Warning } from '../../shared/model/lab.ts';
 import type { Quote } from '../../shared/model/quote.ts';
+import { markLinks } from '../../shared/verdict/mark-links.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Advice } from '../../shared/verdict/remedy.ts';
 import type { NodeSockets } from '../nodes/node-sockets.ts';
@@ -64,13 +65,14 @@ export interface Probed {
  */
 export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: DatabaseView) => Probed {
   const paths = lab.add(new ClientPaths(lab, probe));
-  return (database) => paths.judge(database);
+  return (database) => paths.judge(markLinks(database, lab.links));
 }
 
 class ClientPaths implements Part {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
   #nodes: readonly WatchedNode[] = [];
   #withCopy: readonly string[] = [];
+  #replicas: readonly Replica[] = [];
   #hasWorked = false;
   #closed = false;
 
@@ -93,6 +95,7 @@ class ClientPaths implements Part {
   }
 
   judge(database: DatabaseView): Probed {
+    this.#replicas = database.replicas;
     this.#withCopy = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const seen = this.#follow(this.#closed ? [] : this.#targetsOf(database));
     const failures = seen.flatMap(({ target, path: { result } }): readonly Failure[] =>
@@ -140,11 +143,11 @@ class ClientPaths implements Part {
     });
   }
 
-  /** A result only holds for one start of a node in one role. */
+  /** A result only holds for one start of a node in one role, and for the same cut links. */
   #follow(targets: readonly Target[]): readonly { readonly target: Target; readonly path: ClientPath }[] {
     const seen = targets.map((target) => {
       const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
-      const key = JSON.stringify([target, id, since]);
+      const key = JSON.stringify([target, id, since, this.#reachedBy(target.node)]);
       return { key, target, path: this.#paths.get(key) ?? this.#open(target) };
     });
     const next = new Map(seen.map(({ key, path }) => [key, path]));
@@ -174,7 +177,14 @@ class ClientPaths implements Part {
       .map(({ name }) => name)
       .filter((name) => this.probe.canRunOn?.(name) ?? this.#withCopy.includes(name));
     const others = able.filter((name) => name !== server);
+    const reachedBy = this.#reachedBy(server);
+    // What a cut link does to a client is known without trying.
+    if (reachedBy !== undefined) return others.filter((name) => reachedBy.includes(name));
     return others.length > 0 ? others : able;
+  }
+
+  #reachedBy(server: string): readonly string[] | undefined {
+    return this.#replicas.find(({ node }) => node === server)?.reachedBy;
   }
 
   #warningOf({ id, title, traits }: DatabaseView, failure: Failure): Warning {

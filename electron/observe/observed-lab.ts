@@ -1,5 +1,6 @@
 import type { Millis } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
+import { noLinks, type KnownLinks } from '../../shared/verdict/known-links.ts';
 import type { FoundNode } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
@@ -60,6 +61,8 @@ export interface ObservedLab {
   readonly request: LabRequest;
   readonly engine: NodeAccess;
   readonly nodes: LabNodes;
+  /** The verdict gets them anyway (`markLinks`). A watch only needs them for what is not a database, and for its own judgements. */
+  readonly links: KnownLinks;
   readonly now: () => Millis;
   /** All sources of a node share these, also those of nested watches. @param id the engine's id of the node */
   readonly sockets: (id: string) => NodeSockets;
@@ -127,6 +130,10 @@ class LifeCycle implements ObservedLab {
     this.now = context.now;
     this.#lasting = this.add(new Lasting(this.changed));
     this.#watch = this.add(open(this));
+  }
+
+  get links(): KnownLinks {
+    return this.context.links?.() ?? noLinks;
   }
 
   readonly sockets = (id: string): NodeSockets => this.shared.of(id);

@@ -10,6 +10,7 @@ import type {
 } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
+import type { KnownLinks } from '../../shared/verdict/known-links.ts';
 import type { FoundNode } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 
@@ -43,6 +44,8 @@ export interface ObserveContext {
   /** Called immediately after every change. */
   readonly onChange: () => void;
   readonly now: () => Millis;
+  /** The faults of links now. `Observer.nodes` is called after each change. Missing if there are never any. */
+  readonly links?: () => KnownLinks;
 }
 
 /** The open sources of one lab. */

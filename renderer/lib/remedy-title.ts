@@ -22,6 +22,8 @@ export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): str
       return remedy.from === undefined ? 'Finish deploy' : `Finish from action ${remedy.from}`;
     case 'add-member':
       return 'Add node…';
+    case 'heal':
+      return 'Heal links';
     case 'remove-member':
       return `Remove ${remedy.node}${remedy.force === true ? ' by force' : ''}…`;
     case 'snapshots':

@@ -22,6 +22,10 @@ export interface Traits {
   readonly forwardsWrites?: true;
   /** The product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
+  /** A group only forms if each member reaches every other one. Otherwise it is enough that all reach the leader. */
+  readonly needsAllLinks?: true;
+  /** Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take longer. */
+  readonly electionSpread?: number;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
   readonly manager?: string;
   /** Where `sync.behind` or `sync.lag` of a replica comes from, e.g. `compared row by row`. */
@@ -69,6 +73,18 @@ export interface DatabaseInfo extends Replication {
   readonly title: string;
   /** Short name on cards, e.g. `OVN NB`. */
   readonly short: string;
+  /** Without them, a fault of a single port does not count. */
+  readonly ports?: Ports;
+}
+
+/** Where the servers of a database listen, on the first network of the lab. */
+export interface Ports {
+  /** For elections and replication. The port in the `address` of a voter replaces it. */
+  readonly peers: number;
+  /** For clients. Missing if it has none. */
+  readonly clients?: number;
+  /** The role of the network that clients use instead, in labs that have it. */
+  readonly clientNetwork?: string;
 }
 
 /** Whether a majority decides. */
@@ -162,6 +178,14 @@ export interface Replica extends Observed {
    * nobody has noticed yet.
    */
   readonly cut?: true;
+  /** The nodes with a copy that it cannot talk to, because a link is cut in at least one direction. Missing if there are none. */
+  readonly cutFrom?: readonly string[];
+  /** The voters to which its link is so slow or lossy that an election may not succeed. Missing if there are none. */
+  readonly farFrom?: readonly string[];
+  /** The other running nodes whose clients can reach it. Missing if no cut link keeps any from it. */
+  readonly reachedBy?: readonly string[];
+  /** It is one of several active copies, but acknowledges no write, because too few backups confirm its commits. */
+  readonly commitsWait?: true;
   /**
    * Why the server cannot vote, according to other sources than the server itself. Missing if there is no known
    * problem.
@@ -185,6 +209,10 @@ export interface Replica extends Observed {
   /** Where a backup copies from. Missing for active copies, and in databases with votes. */
   readonly sync?: Sync;
 }
+
+/** Whether a cut link keeps this server from the one on that node. */
+export const isCutFrom = (replica: Replica | undefined, node: string): boolean =>
+  replica?.cutFrom?.includes(node) === true;
 
 /** A replica of which only the given facts are known. */
 export function replicaWith(known: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {

@@ -30,6 +30,8 @@ export interface Tally {
   readonly leader: string | null;
   /** The nodes that accept writes: the leader, or all active copies. */
   readonly leaders: readonly string[];
+  /** In a split: those of `leaders` that acknowledge no write. Missing if all do. */
+  readonly waiting?: readonly string[];
   /** The newest term of all voters. */
   readonly term: number | null;
   /** The nodes that are counted in `answering`. */

@@ -17,6 +17,8 @@ export const genericWarnings: WarningCodes = {
   'database/no-quorum': 'Fewer voters than needed respond.',
   'database/split': 'Several servers of a database without votes take writes.',
   'host/away': 'A host does not respond. Its nodes may still run.',
+  'link/cut': 'Links between nodes are cut, for all ports or for one. `quorate heal` ends this.',
+  'link/slow': 'Links between nodes delay or lose packets, or have a limited rate. `quorate heal` ends this.',
   'member/no-container': 'The cluster counts a member whose container is gone.',
   'node/not-a-member': 'A node runs, but is not a member of the cluster.',
   'node/out-of-memory': 'A node was killed because it used up its memory.',

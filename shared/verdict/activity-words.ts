@@ -34,6 +34,17 @@ export function activeWords(database: DatabaseView, { state, leaders }: Quorum):
   return state === 'no-leader' ? `${where} but disconnected` : where;
 }
 
+/** For a split, e.g. `node-2 takes writes; node-1 acknowledges no write, but still answers reads`. Null if all sides acknowledge writes. */
+export function waitingWords({ leaders, waiting = [] }: Pick<Quorum, 'leaders' | 'waiting'>): string | null {
+  if (waiting.length === 0) return null;
+  const working = leaders.filter((node) => !waiting.includes(node));
+  const [acknowledge, answer] = waiting.length === 1 ? ['acknowledges', 'answers'] : ['acknowledge', 'answer'];
+  const stuck = `${listed(waiting)} ${acknowledge} no write, but still ${answer} reads`;
+  return working.length === 0
+    ? stuck
+    : `${listed(working)} ${plural(working.length, 'takes', 'take')} writes; ${stuck}`;
+}
+
 /** The parts of a `StripCell` that are needed here. */
 interface Cell {
   readonly short: string;
@@ -53,7 +64,9 @@ export function activityProblem(cells: readonly Cell[]): { readonly text: string
   if (split.length > 0) {
     const nodes = [...new Set(split.flatMap(({ quorum }) => quorum.leaders))].toSorted();
     const text = `${shorts(split)} ${plural(split.length, 'is', 'are')} split`;
-    return { text, detail: `${listed(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes` };
+    const waiting = split.flatMap(({ quorum }) => quorum.waiting ?? []);
+    const all = `${listed(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes`;
+    return { text, detail: waitingWords({ leaders: nodes, waiting }) ?? all };
   }
   const [first] = none;
   if (first === undefined) return null;

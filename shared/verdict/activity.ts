@@ -1,4 +1,4 @@
-import type { DatabaseView, Replica } from '../model/database.ts';
+import { isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
 /** Whether a backup is in sync with its source. */
@@ -26,6 +26,8 @@ export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, '
   const source = replicas.find(({ node }) => node === sync.node);
   if (sync.node === replica.node) return outOfSync('it copies from itself');
   if (replica.cut === true) return outOfSync('it is disconnected');
+  const sender = source ?? (active.length === 1 ? active[0] : undefined);
+  if (sender !== undefined && isCutFrom(replica, sender.node)) return outOfSync(`its link to ${sender.node} is cut`);
   // The source is a virtual IP address, which the active server has. The connection proves nothing: a
   // connection to a dead server is listed for minutes.
   if (source === undefined && active.length !== 1) {
@@ -110,7 +112,9 @@ export function activityOf(database: DatabaseView): Tally {
   // If no server responds but their nodes report them as stopped, none of them can be active.
   const isKnown = responding.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
   const state = stateOf(responding, active, asking || !isKnown || copies.some(mayBeActive));
+  const waiting = active.filter(({ commitsWait }) => commitsWait === true).map(({ node }) => node);
   return {
+    ...(state === 'split' && waiting.length > 0 ? { waiting } : {}),
     state,
     votes: false,
     voters: 0,

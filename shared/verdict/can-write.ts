@@ -1,3 +1,5 @@
+import { waitingWords } from './activity-words.ts';
+import { followers } from './activity.ts';
 import { copyWords } from './copy-words.ts';
 import { databaseNeeds, voteNeed } from './database-needs.ts';
 import type { Judged } from './judged.ts';
@@ -37,10 +39,12 @@ export function needsOf(lab: Judged): readonly Need[] {
   return [
     ...entryNeeds(lab),
     ...all.flatMap((one) =>
-      [...ownNeeds(one), ...stateNeeds(one), ...managerNeeds(one, all), ...partNeeds(one.database)].map((need) => ({
-        ...need,
-        database: one.database.id,
-      })),
+      [...ownNeeds(one), ...stateNeeds(one), ...managerNeeds(one, all), ...sideNeeds(one, all), ...partNeeds(one)].map(
+        (need) => ({
+          ...need,
+          database: one.database.id,
+        }),
+      ),
     ),
     ...(all.length === 0 ? [{ cause: 'unknown', why: 'No database was observed yet', ...impossible } as const] : []),
   ];
@@ -54,10 +58,12 @@ function ownNeeds({ database, tally }: Counted): readonly Need[] {
   return [{ cause: 'no-quorum', why: `${database.short} needs one member`, among: tally.voting, count: 1 }, ...others];
 }
 
-function stateNeeds({ database, tally: { state, votes, leaders, asking } }: Counted): readonly Need[] {
+function stateNeeds({ database, tally }: Counted): readonly Need[] {
+  const { state, votes, leaders, asking } = tally;
   const { short } = database;
   const now = (cause: Need['cause'], why: string): readonly Need[] => [{ cause, why, ...impossible }];
-  if (state === 'split') return now('split', `${short} is split: ${listed(leaders)} take writes`);
+  if (state === 'split')
+    return now('split', `${short} is split: ${waitingWords(tally) ?? `${listed(leaders)} take writes`}`);
   if (state === 'no-leader' && !votes) return now('no-active', `${short} has no ${copyWords(database).missing}`);
   if (state === 'unknown' || asking) return now('unknown', `The state of ${short} is not known`);
   return state === 'no-leader' ? now('electing', `${short} has no leader`) : [];
@@ -74,8 +80,26 @@ function managerNeeds({ database, tally: { leader } }: Counted, all: readonly Co
     });
 }
 
-function partNeeds({ parts = [] }: DatabaseView): readonly Need[] {
-  return parts.map(({ name, nodes, why, asking }): Need => {
+/** Where links are cut, a manager only runs servers on the side that has its quorum. */
+function sideNeeds({ database, tally: { leader } }: Counted, all: readonly Counted[]): readonly Need[] {
+  const manager = all.find((one) => one.database.traits.manager !== undefined);
+  if (database.promotedBy === undefined || leader === null || manager === undefined) return [];
+  const { replicas, withoutQuorum, short } = manager.database;
+  const { state, voting } = manager.tally;
+  if (state === 'unknown' || withoutQuorum === 'continues' || replicas.every(({ cutFrom }) => cutFrom === undefined))
+    return [];
+  const isOut = !voting.includes(leader) && replicas.some((one) => one.node === leader && one.cutFrom !== undefined);
+  if (isOut && withoutQuorum === undefined)
+    return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...impossible }];
+  const why = `No ${copyWords(database).backup} of ${database.short} is in the quorum of ${short}`;
+  const among = followers(database).filter((node) => voting.includes(node));
+  return [{ cause: 'no-successor', why, among, count: 1, when: [leader] }];
+}
+
+function partNeeds({ database: { parts = [], replicas }, tally: { leader } }: Counted): readonly Need[] {
+  const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
+  return parts.map(({ name, nodes: all, why, asking }): Need => {
+    const nodes = all.filter((node) => node === leader || reachedBy?.includes(node) !== false);
     if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...impossible };
     const where = `${name} works ${nodes.length === 0 ? 'on no node' : `${plural(nodes.length, 'only ', '')}on ${listed(nodes)}`}`;
     return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, among: nodes, count: 1 };

@@ -1,6 +1,7 @@
 import { followers, inSync, whyUnfit } from './activity.ts';
 import { copyWords } from './copy-words.ts';
-import type { DatabaseView } from '../model/database.ts';
+import { linkedVoteNeeds, mayRegroup, reachNeeds } from './link-needs.ts';
+import { isCutFrom, type DatabaseView } from '../model/database.ts';
 import type { Tally } from '../model/quorum.ts';
 import { impossible, type Need } from './needs.ts';
 import { plural } from '../text/sentences.ts';
@@ -10,9 +11,10 @@ export function databaseNeeds(database: DatabaseView, tally: Tally): readonly Ne
   const refusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
   const outage = database.outage?.why ?? (database.traits.forwardsWrites === true ? undefined : refusal);
   const needs: readonly Need[] = [
-    ...(tally.votes ? [voteNeed(database.short, tally)] : []),
+    ...(tally.votes ? (linkedVoteNeeds(database, tally) ?? [plainVoteNeed(database, tally)]) : []),
     ...(outage === undefined ? [] : [{ cause: 'outage', why: outage, ...impossible } as const]),
     ...(tally.votes ? electionNeeds(database, tally) : promotionNeeds(database, tally)),
+    ...reachNeeds(database, tally),
     ...predictedNeeds(database, tally),
   ];
   return needs.map((need) => ({ ...need, database: database.id }));
@@ -23,6 +25,11 @@ export function voteNeed(short: string, { voting, needed, voters }: Pick<Tally, 
   const why = `${short} needs ${needed} of ${voters} ${plural(voters, 'vote', 'votes')}`;
   return { cause: 'no-quorum', why, among: voting, count: needed };
 }
+
+const plainVoteNeed = (database: DatabaseView, tally: Tally): Need => ({
+  ...voteNeed(database.short, tally),
+  ...(mayRegroup(database, tally) ? { maybe: true } : {}),
+});
 
 /** Any voter can be elected, also one that clients cannot use. */
 function electionNeeds({ replicas, traits, short }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
@@ -50,10 +57,11 @@ function promotionNeeds(database: DatabaseView, { leader }: Tally): readonly Nee
   const { promotedBy, short, needsFollowers } = database;
   const words = copyWords(database);
   const when = [leader];
+  const own = database.replicas.find(({ node }) => node === leader);
   const confirming = (count: number): Need => ({
     cause: 'unconfirmed',
     why: `Commits wait for ${words.backups(needsFollowers?.count ?? 0)}`,
-    among: needsFollowers?.among ?? inSync(database).map(({ node }) => node),
+    among: needsFollowers?.among?.filter((node) => !isCutFrom(own, node)) ?? inSync(database).map(({ node }) => node),
     count,
   });
   const count = needsFollowers?.count ?? 0;

@@ -22,6 +22,10 @@ export function faultOf({ warnings = [] }: Judged): string | null {
   );
 }
 
+/** The same for the warnings about links with this code. Empty if there is none. */
+export const linkFaultOf = (lab: Judged, wanted: WarningCode): string =>
+  faultOf({ ...lab, warnings: (lab.warnings ?? []).filter(({ code }) => code === wanted) }) ?? '';
+
 const unfinished = {
   forming: 'a run is changing the lab',
   incomplete: 'the lab is incomplete',

@@ -1,7 +1,7 @@
 import { hasStaleBackup } from './activity.ts';
 import { manualPromotionNote } from './activity-words.ts';
 import { judgeNeeds } from './can-write.ts';
-import { faultOf } from './health.ts';
+import { faultOf, linkFaultOf } from './health.ts';
 import type { Judged, Verdict } from './judged.ts';
 import { leftoverWords } from './leftovers.ts';
 import { marginOf, obstaclesOf, type Cause, type Need, type Obstacle } from './needs.ts';
@@ -86,6 +86,7 @@ function noteOf(lab: Judged, cells: readonly StripCell[], obstacles: readonly Ob
   const passedOver = () => lab.databases.flatMap(({ replicas }) => replicas.flatMap((one) => one.passedOver ?? []));
   return (
     ignoredQuorumNote(cells) ||
+    linkFaultOf(lab, 'link/cut') ||
     impairedWords(cells) ||
     why('predicted', 'bad-successor', 'part') ||
     (why('no-successor') && ([...new Set(passedOver())].join('; ') || why('no-successor'))) ||

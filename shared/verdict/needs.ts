@@ -1,3 +1,5 @@
+import { fewestToBreak, largestLeft, type Group } from './groups.ts';
+
 /**
  * What keeps clients from writing.
  * - `no-quorum`: too few votes. `electing`: enough votes, but no leader yet.
@@ -47,6 +49,8 @@ export interface Need extends Obstacle {
   readonly when?: readonly string[];
   /** It does not apply if this node is lost, too. That is never one of `among` or `when`. */
   readonly unless?: string;
+  /** Where links are cut, the nodes only count together: `count` are left in one of these, and so is its centre. Such a need has no `when`. */
+  readonly groups?: readonly Group[];
 }
 
 /** The part of a need that no nodes can meet. */
@@ -55,9 +59,10 @@ export const impossible = { among: [], count: 1 } as const;
 /** What stands in the way without these nodes, in the order of the needs. */
 export function obstaclesOf(needs: readonly Need[], lost: readonly string[]): readonly Obstacle[] {
   const isLost = (node: string) => lost.includes(node);
-  return needs.flatMap(({ among, count, when = [], unless, ...obstacle }) => {
+  return needs.flatMap(({ among, count, when = [], unless, groups, ...obstacle }) => {
     const applies = when.every(isLost) && (unless === undefined || !isLost(unless));
-    return applies && among.filter((node) => !isLost(node)).length < count ? [obstacle] : [];
+    const left = groups === undefined ? among.filter((node) => !isLost(node)) : largestLeft(groups, lost);
+    return applies && left.length < count ? [obstacle] : [];
   });
 }
 
@@ -66,7 +71,8 @@ export function obstaclesOf(needs: readonly Need[], lost: readonly string[]): re
  * @param kept nodes that are never lost
  */
 export function marginOf(needs: readonly Need[], kept: readonly string[] = []): number {
-  const fewestLost = needs.map(({ among, count, when = [] }) => {
+  const fewestLost = needs.map(({ among, count, when = [], groups }) => {
+    if (groups !== undefined) return fewestToBreak(groups, count);
     const left = among.filter((node) => !when.includes(node));
     const isSafe =
       when.some((node) => kept.includes(node)) || left.filter((node) => kept.includes(node)).length >= count;

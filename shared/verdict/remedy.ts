@@ -36,6 +36,7 @@ export type Remedy =
       readonly from?: number;
     }
   | { readonly do: 'add-member' }
+  | { readonly do: 'heal' }
   | {
       readonly do: 'remove-member';
       readonly node: string;
@@ -89,6 +90,8 @@ export function commandOf(lab: string, remedy: Remedy): string {
       return `quorate finish ${lab}${remedy.from === undefined ? '' : ` --from ${remedy.from}`}`;
     case 'add-member':
       return `quorate member add ${lab}`;
+    case 'heal':
+      return `quorate heal ${lab}`;
     case 'remove-member':
       return `quorate member remove ${lab} ${remedy.node}${remedy.force === true ? ' --force' : ''}`;
     case 'snapshots':
@@ -128,6 +131,8 @@ function remedyOf(verb: string, words: readonly string[]): Remedy | null {
       return { do: 'type', node: first, command: typedOnNode(words.slice(2).join(' ')) };
     case 'finish':
       return { do: 'finish', ...(second === undefined ? {} : { from: Number(second) }) };
+    case 'heal':
+      return { do: 'heal' };
     case 'member add':
       return { do: 'add-member' };
     case 'member remove':

@@ -92,8 +92,9 @@ function serverRepairs({ nodes, databases }: Judged, actions: Actions): readonly
   return databases
     .filter((one) => one.promotedBy === undefined && (hasVotes(one) || quorumOf(one).leader !== null))
     .flatMap((database) =>
-      database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired }): readonly Remedy[] => {
-        const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(database));
+      database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired, cutFrom }): readonly Remedy[] => {
+        // A voter beyond a cut can hang until it reaches the others again.
+        const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(database) && cutFrom === undefined);
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
         const flow = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');

@@ -1,4 +1,5 @@
 import { activityProblem } from './activity-words.ts';
+import { linkFaultOf } from './health.ts';
 import type { Judged, Verdict } from './judged.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { Cause, Obstacle } from './needs.ts';
@@ -76,9 +77,11 @@ function noQuorum(lab: Judged, lost: readonly StripCell[]): Lines | null {
   if (typeof reason === 'string' && !waits.includes(null))
     return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
   const { answering, voters, needed } = first.quorum;
+  const isCut = databasesOf(lab, lost).some(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
   return {
     text: `${shorts(lost)} ${plural(lost.length, 'has', 'have')} no quorum`,
     detail:
+      (isCut ? linkFaultOf(lab, 'link/cut') : '') ||
       impairedWords([first]) ||
       `${answering} of ${voters} ${plural(answering, 'responds', 'respond')}, ${needed} are needed`,
   };

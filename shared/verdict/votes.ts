@@ -1,4 +1,4 @@
-import type { DatabaseView, Replica } from '../model/database.ts';
+import { isCutFrom, type DatabaseView, type Replica, type Traits } from '../model/database.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
 /** The smallest number of votes that is more than half. */
@@ -9,8 +9,8 @@ export function votesOf(database: DatabaseView): Tally {
   const isLeaderless = database.traits.leaderless === true;
   const replicas = database.replicas.filter((replica) => replica.votes === true);
   const awake = replicas.filter((replica) => replica.answers);
-  const leader = leading(awake.some(reachable) ? awake.filter(reachable) : awake);
-  const servers = (listSource(awake, leader)?.servers ?? []).filter(
+  const claiming = awake.some(reachable) ? awake.filter(reachable) : awake;
+  const servers = (listSource(awake, leading(claiming))?.servers ?? []).filter(
     ({ role }) => role === undefined || role === 'voter',
   );
   const byId = new Map(replicas.map((replica) => [replica.serverId, replica]));
@@ -25,10 +25,13 @@ export function votesOf(database: DatabaseView): Tally {
   const members = servers.length > 0 ? servers.flatMap((s) => s.node ?? byId.get(s.id)?.node ?? []) : nodes(replicas);
   // This leaves out kicked servers, which still consider themselves voters, and whose term keeps growing.
   const responding = voting.filter((replica) => replica.answers);
-  const group = largestGroup(isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding, leader);
-  const together = group.filter(({ impaired }) => impaired === undefined);
-
   const needed = database.needed ?? majorityOf(voters);
+  // A leader that the links keep from a majority only notices it after its election timer.
+  const isOutvoted = (one: Replica) =>
+    one.cutFrom !== undefined && responding.filter((other) => !isCutFrom(one, other.node)).length < needed;
+  const leader = leading(claiming.filter((one) => !isOutvoted(one)));
+  const present = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
+  const together = largestGroup(present, leader, database.traits).filter(({ impaired }) => impaired === undefined);
   const majority = together.length >= needed;
   const known = isListed && awake.length > 0 && !tooEarly(responding, voting, leader, majority);
   const state = stateOf(known, majority, leader !== null || isLeaderless);
@@ -106,13 +109,29 @@ function listSource(awake: readonly Replica[], leader: Replica | null): Replica 
  * The replicas connected to the leader. Without a leader, the largest group of connected replicas, because the
  * halves of a split cluster do not add up.
  */
-function largestGroup(awake: readonly Replica[], leader: Replica | null): readonly Replica[] {
-  const around = (centre: Replica) => awake.filter((replica) => replica === centre || linked(replica, centre));
+function largestGroup(awake: readonly Replica[], leader: Replica | null, traits: Traits): readonly Replica[] {
+  const hasCuts = awake.some(({ cutFrom }) => cutFrom !== undefined);
+  const around = (centre: Replica) => {
+    const near = awake.filter((replica) => replica === centre || linked(replica, centre));
+    if (!hasCuts) return near;
+    if (traits.needsAllLinks === true) return allLinked(near, centre);
+    // No server votes for one with an older log.
+    return centre === leader ? near : near.filter(({ index }) => (index ?? 0) <= (centre.index ?? Infinity));
+  };
   if (leader !== null && awake.includes(leader))
     // Right after an election, followers still report that they are not connected. A candidate does not follow
     // the leader.
     return around(leader).filter((replica) => replica.role !== 'candidate');
   return awake.map(around).reduce<readonly Replica[]>((best, group) => (group.length > best.length ? group : best), []);
+}
+
+/** Those that all reach each other. Where the links leave a choice, the servers' own reports show which one the product has made. */
+function allLinked(near: readonly Replica[], centre: Replica): readonly Replica[] {
+  const rank = (one: Replica) => (one === centre ? 0 : one.impaired === undefined && one.connected !== false ? 1 : 2);
+  const group: Replica[] = [];
+  for (const one of near.toSorted((a, b) => rank(a) - rank(b)))
+    if (group.every(({ node }) => !isCutFrom(one, node))) group.push(one);
+  return near.filter((one) => group.includes(one));
 }
 
 /**
@@ -125,7 +144,7 @@ function reachable(replica: Replica): boolean {
 
 /** Whether two replicas are connected. They are asked at different times, so both must report a broken connection. */
 function linked(a: Replica, b: Replica): boolean {
-  if (!reachable(a) || !reachable(b)) return false;
+  if (!reachable(a) || !reachable(b) || isCutFrom(a, b.node)) return false;
   if (a.peers === undefined || b.peers === undefined || a.serverId === null || b.serverId === null) return true;
   return a.peers.includes(b.serverId) || b.peers.includes(a.serverId);
 }

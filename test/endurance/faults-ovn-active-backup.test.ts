@@ -63,6 +63,7 @@ const faults: readonly Fault[] = [
     },
     canLose: 'backups',
     inSync: 1,
+    warning: 'replica/stopped',
   },
   {
     title: 'the server of a backup hangs',
@@ -72,6 +73,7 @@ const faults: readonly Fault[] = [
     },
     canLose: 'backups',
     inSync: 1,
+    warning: 'replica/stopped',
   },
   {
     title: 'a backup with a full disk',

@@ -10,8 +10,20 @@ import { ovsdbRaft } from './traits.ts';
 export const ovnPurpose = 'OVN builds virtual switches and routers across many hosts.';
 
 /** OVN's two replicated databases. */
-export const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbRaft } as const;
-export const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbRaft } as const;
+export const northbound = {
+  id: 'nb',
+  title: 'OVN Northbound',
+  short: 'OVN NB',
+  ...ovsdbRaft,
+  ports: { peers: 6643, clients: 6641 },
+} as const;
+export const southbound = {
+  id: 'sb',
+  title: 'OVN Southbound',
+  short: 'OVN SB',
+  ...ovsdbRaft,
+  ports: { peers: 6644, clients: 6642 },
+} as const;
 
 /** The paths of Debian's packages of OVN and Open vSwitch. */
 export const ovnSources: OvnSources = {

@@ -1,9 +1,9 @@
-import { raftWords, type Replication } from '../../../shared/model/database.ts';
+import { raftWords, type Ports, type Replication } from '../../../shared/model/database.ts';
 
-/** A clustered OVSDB (ovsdb(7)). */
+/** A clustered OVSDB (ovsdb(7)). Its spread is `ELECTION_RANGE_MSEC` in ovsdb/raft.c. */
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
-  traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true },
+  traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true, electionSpread: 1000 },
 };
 
 /** An active OVSDB server and its backups (ovsdb(7)). */
@@ -17,6 +17,9 @@ export const ovsdbSync: Replication = {
   },
 };
 
+/** A backup connects to its source as a client. */
+export const syncPorts = (port: number): Ports => ({ peers: port, clients: port });
+
 /** The membership of a Pacemaker cluster. It is no database, but it has votes. */
 export const corosync: Replication = {
   protocol: 'corosync',
@@ -25,6 +28,7 @@ export const corosync: Replication = {
     label: 'corosync',
     words: { ...raftWords, id: 'Node ID' },
     startsWithAllVoters: true,
+    needsAllLinks: true,
     manager: 'Pacemaker',
   },
 };

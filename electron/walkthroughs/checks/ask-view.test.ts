@@ -63,6 +63,7 @@ const view = {
     ],
   },
   config: { 'cluster.max_voters': '3' },
+  networks: [{ role: 'mgmt', links: [{ from: 'node-1', to: 'node-2', delayMs: 0, loss: 100 }] }],
 } as unknown as LabView;
 
 function ask(condition: string, of: LabView = view): string {
@@ -103,6 +104,8 @@ it.each([
   ['logical.switches.try-6', 'There is no logical switch try-6.'],
   ['entities.data/web.on.node-2', 'The volume data/web is only on node-1.'],
   ['entities.data/wbe', 'data/wbe does not exist. Is data/web a typo?'],
+  ['links = 0', 'There is 1 bad link.'],
+  ['links[from=node-2] >= 1', '0 of 1 bad link lead from node-2.'],
   ['not warnings.balancer/away', 'The balancer is down.'],
 ])('says what it sees while "%s" is open', (condition, message) => {
   expect(ask(condition)).toBe(`open: ${message}`);

@@ -1,3 +1,5 @@
+import { labLinks } from '../../../shared/links/reach.ts';
+import type { LabLink } from '../../../shared/model/link.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
@@ -5,12 +7,13 @@ import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.
 import type { Quorum } from '../../../shared/model/quorum.ts';
 
 /**
- * What conditions are about: the fields of `quorate inspect --json`, with two simplifications. Each database has its `quorum`, and `entities`
- * is the list itself.
+ * What conditions are about: the fields of `quorate inspect --json`, with three simplifications. Each database has its `quorum`, `entities`
+ * is the list itself, and `links` has the faults of all networks.
  */
 export interface ViewFacts extends Omit<LabView, 'databases' | 'entities'> {
   readonly databases: readonly (DatabaseView & { readonly quorum: Quorum })[];
   readonly entities: readonly EntityView[];
+  readonly links: readonly LabLink[];
   readonly verdict: VerdictSummary;
 }
 
@@ -18,6 +21,9 @@ export const factsOf = (view: LabView): ViewFacts => ({
   ...view,
   databases: view.databases.map((database) => ({ ...database, quorum: quorumOf(database) })),
   entities: view.entities?.entities ?? [],
+  get links() {
+    return labLinks(view);
+  },
   verdict: summaryOf(view),
 });
 
@@ -56,6 +62,7 @@ export const viewFields: FieldsOf<ViewFacts> = {
     },
   },
   tunnels: { items: { from: true, to: true, type: true, state: true } },
+  links: { items: { from: true, to: true, network: true, port: true, loss: true, delayMs: true, rateKbit: true } },
   members: {
     items: { name: true, node: true, address: true, role: true, status: true, message: true, answers: responds, facts },
   },

@@ -48,8 +48,11 @@ export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly
 /** @param fields of the items */
 function whyNoItem(list: string, name: string, fields: Fields, lab: Lab): readonly [string, string] | null {
   if (name === '*' || isAside(name, lab)) return null;
-  if (list === 'tunnels')
-    return ['Tunnels have no names.', `Use \`*\`, or a filter by one of these: ${Object.keys(fields).join(', ')}.`];
+  if (list === 'tunnels' || list === 'links')
+    return [
+      `${list === 'links' ? 'Links' : 'Tunnels'} have no names.`,
+      `Use \`*\`, or a filter by one of these: ${Object.keys(fields).join(', ')}.`,
+    ];
   const known = namesIn(list, lab);
   return known === null || known.includes(name) ? null : unknownName(name, known, `"${list}" has no`);
 }

@@ -28,7 +28,7 @@ const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'd
   ),
   ...all('database', 'databases.id warnings.database'),
   ...all('node', 'nodes.name sync.node'),
-  ...all('number', 'sync.behind lag.bytes verdict.margin'),
+  ...all('number', 'sync.behind lag.bytes verdict.margin links.port links.loss links.delayMs links.rateKbit'),
   ...all('number', 'request.nodes request.memoryMiB nodes.exitCode databases.electionTimer replicas.term'),
   ...all(
     'number',
@@ -36,7 +36,7 @@ const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'd
   ),
   ...all(
     'node',
-    'quorum.leader replicas.leader replicas.node ports.node tunnels.from tunnels.to on.node warnings.node',
+    'quorum.leader replicas.leader replicas.node ports.node tunnels.from tunnels.to links.from links.to on.node warnings.node',
   ),
 };
 

@@ -3,8 +3,9 @@ import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
 import { needsOf } from '../../../shared/verdict/can-write.ts';
+import { votersLeft } from '../../../shared/verdict/link-needs.ts';
 import { obstaclesOf, type Cause, type Obstacle } from '../../../shared/verdict/needs.ts';
-import { afterJoining, afterLeaving, keepsQuorum } from '../../../shared/verdict/resizing.ts';
+import { afterJoining, afterLeaving } from '../../../shared/verdict/resizing.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { nodeLimits } from '../../../shared/model/request.ts';
@@ -73,7 +74,7 @@ export function forecast(view: LabView, nodes: readonly string[], isDrill = fals
   });
   const already = obstaclesOf(needs, []).map(({ why }) => why);
   const reasons = obstacles
-    .filter(({ cause, why }) => explained.includes(cause) && !already.includes(why))
+    .filter(({ cause, why }) => (explained.includes(cause) || cause === 'outage') && !already.includes(why))
     .map(({ cause, why }) => (cause === 'part' ? words.noEffect(why) : why));
   return [...sentences, ...new Set(reasons)];
 }
@@ -88,12 +89,13 @@ const explained: readonly Cause[] = ['predicted', 'bad-successor', 'no-promotion
 function voteOutcome(database: DatabaseView, nodes: readonly string[], obstacles: readonly Obstacle[]): Outcome | null {
   const quorum = quorumOf(database);
   const { state, voters, needed, voting, leader } = quorum;
-  const left = voting.filter((node) => !nodes.includes(node)).length;
-  if (left === voting.length || state === 'unknown') return null;
-  if (obstacles.some(({ cause }) => cause === 'no-quorum'))
+  const left = votersLeft(database, quorum, nodes).length;
+  if (!voting.some((node) => nodes.includes(node)) || state === 'unknown') return null;
+  if (left < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
     return (databases) => words.loses(databases, left, voters, needed);
-  if (!keepsQuorum(quorum, nodes))
-    return (databases) => words.losesOnlyQuorum(databases, left, voters, database.traits.manager);
+  if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
+    return (databases) => words.stops(databases, true);
+  if (left < needed) return (databases) => words.losesOnlyQuorum(databases, left, voters, database.traits.manager);
   return (databases) => words.keeps(databases, left, voters, leader !== null && nodes.includes(leader));
 }
 
@@ -106,7 +108,10 @@ function copyOutcome(
 ): Outcome | null {
   const { state, voting, leader } = quorumOf(database);
   if (state !== 'quorum') return null;
-  const stops = obstacles.filter(({ cause }) => cause !== 'part' && explained.includes(cause));
+  const stops = obstacles.filter(
+    ({ cause }) =>
+      (cause !== 'part' && explained.includes(cause)) || (cause === 'outage' && database.outage === undefined),
+  );
   const leads = leader !== null && nodes.includes(leader);
   const backups = followers(database).filter((node) => !nodes.includes(node)).length;
   if (stops.length > 0 && (!leads || backups > 0))

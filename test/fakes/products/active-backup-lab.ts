@@ -24,7 +24,7 @@ export function lab(nb: DatabaseView, sb: DatabaseView = nb, northd = 'node-1'):
     services: name === northd && up(name) ? ['central', 'northd'] : ['central'],
   }));
   const databases = [nb, { ...sb, id: 'sb', short: 'OVN SB', title: 'OVN Southbound' }];
-  return { found: { ...none, nodes: found }, view: { name: 'a', nodes, databases } } as unknown as Lab;
+  return { found: { ...none, nodes: found }, view: { name: 'a', nodes, networks: [], databases } } as unknown as Lab;
 }
 
 export const of = (conditions: readonly SyncCondition[], source = 1) => lab(activeBackup(conditions, source));

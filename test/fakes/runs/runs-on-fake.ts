@@ -123,5 +123,6 @@ async function viewOf(engine: FakeEngine, lab: string): Promise<LabView> {
     databases,
     members: [],
     logical: { chassis: [] },
+    networks: [],
   } as unknown as LabView;
 }

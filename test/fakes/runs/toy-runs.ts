@@ -82,7 +82,7 @@ export class ToyRuns {
 
   #backend(): Runs {
     const view = (name: string) =>
-      ({ name, nodes: [], databases: [], members: [], state: 'complete' }) as unknown as LabView;
+      ({ name, nodes: [], networks: [], databases: [], members: [], state: 'complete' }) as unknown as LabView;
     const labs: RunsDeps['labs'] = {
       find: async (lab) => {
         const found = await this.engine.list(lab);

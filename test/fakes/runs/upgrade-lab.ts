@@ -163,6 +163,6 @@ export class UpgradeLab {
   #view(name: string): LabView {
     const members = this.members.map((node) => ({ name: node, answers: true }));
     const nodes = [{ name: 'node-1', state: 'running', answers: { answers: members.length > 0, observedAt: 1 } }];
-    return { name, nodes, databases: [], members, state: 'complete' } as unknown as LabView;
+    return { name, nodes, networks: [], databases: [], members, state: 'complete' } as unknown as LabView;
   }
 }

@@ -4,7 +4,7 @@ import { raftWords, type Replication } from '../../../shared/model/database.ts';
 
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
-  traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true },
+  traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true, electionSpread: 1000 },
 };
 
 export const ovsdbSync: Replication = {
@@ -24,6 +24,7 @@ export const corosync: Replication = {
     label: 'corosync',
     words: { ...raftWords, id: 'Node ID' },
     startsWithAllVoters: true,
+    needsAllLinks: true,
     manager: 'Pacemaker',
   },
 };

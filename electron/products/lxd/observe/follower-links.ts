@@ -63,6 +63,7 @@ export class FollowerLinks implements Part {
       ...networkAdvice(to),
       quote: { node: from, text },
       node: to,
+      peers: [from],
       database: database.id,
     };
     const predictions = [{ without: [leader], fails: `${why}, so they could not elect a leader` }];

@@ -26,7 +26,7 @@ import type { Row } from './sql-results.ts';
 import { StuckMembers } from './stuck-members.ts';
 import { UnreachablePeers } from './unreachable-peers.ts';
 import { findLeftovers, lxdWarnings } from './warnings.ts';
-import { dqlite } from '../traits.ts';
+import { dqlite, ports } from '../traits.ts';
 
 /** Watches a lab with LXD or Incus: the daemon and dqlite server of each node, and through one of them the whole cluster. */
 export function watchLxd(lab: ObservedLab, sources: LxdSources): Watch {
@@ -280,6 +280,7 @@ class LxdWatch implements Watch {
       about: {
         ...this.sources.database,
         ...dqlite,
+        ports,
         electionTimer: null,
         ...(since === null ? {} : { leaderlessSince: since }),
       },

@@ -175,6 +175,7 @@ function stuckWarnings({ stuck, members, sources }: WarningFacts): readonly Warn
     message: `${sources.product}'s API hangs on ${quote.node}, although the database has a leader.`,
     fix: `It may still wait for ${listed(stuck.hanging)}. Use another member, or resume or kill ${listed(stuck.hanging)}.`,
     node: quote.node,
+    peers: [],
     quote,
   }));
 }

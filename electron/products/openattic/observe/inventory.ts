@@ -90,5 +90,6 @@ export function blindWarnings(all: readonly AgentFacts[]): readonly Warning[] {
       message: `${node} cannot reach the shared database, so it knows no hosts and no storage: ${status?.error ?? ''}`,
       ...(status?.hint == null ? {} : { fix: status.hint }),
       node,
+      peers: [],
     }));
 }

@@ -11,12 +11,24 @@ import { actions } from './actions/index.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { startsActive } from './server-state.ts';
 import { centralLogs } from '../logs.ts';
-import { ovsdbSync } from '../traits.ts';
+import { ovsdbSync, syncPorts } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 
-const northbound = { id: 'nb', title: 'OVN Northbound', short: 'OVN NB', ...ovsdbSync } as const;
-const southbound = { id: 'sb', title: 'OVN Southbound', short: 'OVN SB', ...ovsdbSync } as const;
+const northbound = {
+  id: 'nb',
+  title: 'OVN Northbound',
+  short: 'OVN NB',
+  ...ovsdbSync,
+  ports: syncPorts(6641),
+} as const;
+const southbound = {
+  id: 'sb',
+  title: 'OVN Southbound',
+  short: 'OVN SB',
+  ...ovsdbSync,
+  ports: syncPorts(6642),
+} as const;
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-active-backup',

@@ -25,6 +25,7 @@ const cluster = {
   short: 'Cluster',
   ...ovsdbRaft,
   traits: { ...ovsdbRaft.traits, assignsVotes: true },
+  ports: { peers: 6645 },
 } as const;
 
 const info: Omit<RecipeInfo, 'flows'> = {

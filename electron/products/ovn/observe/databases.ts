@@ -39,8 +39,8 @@ export class OvnDatabases implements Part {
     );
     const isDiskFull = (node: string, { disk, file }: OvnDatabase) =>
       disks.of(node)?.isFull(disk ?? file ?? '') === true;
-    const surroundings = { ...around, isDiskFull };
     const options = { sockets: lab.sockets, now: lab.now, onChange: lab.changed, onConfirm: lab.confirmed };
+    const surroundings = { ...around, isDiskFull, linkDelay: () => lab.links.slowest };
     const nodeAt = (address: string) => lab.nodes.at(address);
     this.#rafts =
       sync === undefined ? databases.map((one) => new DatabaseWatch(one, { ...options, surroundings })) : [];

@@ -18,7 +18,7 @@ import { addSteps, removeSteps } from './resize.ts';
 import { parameters, readSettings, settingsOf } from './settings.ts';
 import { certificateOf } from './tls.ts';
 import { logs } from './logs.ts';
-import { ovsdbSync } from '../traits.ts';
+import { ovsdbSync, syncPorts } from '../traits.ts';
 import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
 import { pacemakerWarnings } from './warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
@@ -32,7 +32,11 @@ const info: Omit<RecipeInfo, 'flows'> = {
   summary: 'Pacemaker promotes a server. Clients reach it by virtual IP or HAProxy.',
   defaultNodes: 3,
   memoryMiB: 512,
-  databases: [membership, { ...northbound, ...ovsdbSync }, { ...southbound, ...ovsdbSync }],
+  databases: [
+    membership,
+    { ...northbound, ...ovsdbSync, ports: syncPorts(6641) },
+    { ...southbound, ...ovsdbSync, ports: syncPorts(6642) },
+  ],
   warnings: { ...syncWarnings, ...chassisWarnings, ...pacemakerWarnings },
   parameters,
   console: [
@@ -89,6 +93,10 @@ const watchCluster: OpenWatch = (lab) =>
     managed: (inner) =>
       watchOvn(inner, {
         ...ovnSources,
+        databases: ovnSources.databases.map((one) => ({
+          ...one,
+          ports: syncPorts(settingsOf(lab.request)[one.id === 'sb' ? 'sbPort' : 'nbPort']),
+        })),
         northd: { ...ovnSources.northd, startedBy: settingsOf(lab.request).manageNorthd ? 'manager' : 'runit' },
         sync: { promotedBy: 'Pacemaker' },
       }),

@@ -5,11 +5,20 @@ import { commitModeOf, commitsWaitFor, waitsForStandbys, type ServerReport } fro
 
 type Commits = Pick<DatabaseView, 'commitsNeed' | 'needsFollowers' | 'outage'>;
 
+const primariesIn = (all: readonly ServerFacts[]) =>
+  all.filter(({ node, answers, report }) => node.state === 'running' && answers && report?.recovery === false);
+
+/** In a split: the primaries that acknowledge no commit, because their synchronous standbys are missing. */
+export function waitingPrimaries(all: readonly ServerFacts[], book: AddressBook): readonly string[] {
+  const primaries = primariesIn(all);
+  const waits = ({ node, report }: ServerFacts) =>
+    report !== null && waitsForStandbys(report) && readConfirmations(all, node.name, report, book).outage !== undefined;
+  return primaries.length < 2 ? [] : primaries.filter(waits).map(({ node }) => node.name);
+}
+
 /** What commits depend on, or why they wait or fail already. */
 export function readCommits(all: readonly ServerFacts[], book: AddressBook): Commits {
-  const primaries = all.filter(
-    ({ node, answers, report }) => node.state === 'running' && answers && report?.recovery === false,
-  );
+  const primaries = primariesIn(all);
   const [primary] = primaries;
   const hung = all.find(
     ({ isStalled, startsAsPrimary, report }) => isStalled === true && (startsAsPrimary ?? report?.recovery === false),
@@ -27,17 +36,23 @@ export function readCommits(all: readonly ServerFacts[], book: AddressBook): Com
     lowDisk?.holds === 'data'
       ? { outage: { why: `Tables on ${node.name} cannot grow: ${sentenceOf(lowDisk)}`, partly: true } }
       : {};
-  return { ...full, ...(waitsForStandbys(report) ? readConfirmations(all, report, book) : {}) };
+  return { ...full, ...(waitsForStandbys(report) ? readConfirmations(all, node.name, report, book) : {}) };
 }
 
-function readConfirmations(all: readonly ServerFacts[], report: ServerReport, { nodeAt }: AddressBook): Commits {
+function readConfirmations(
+  all: readonly ServerFacts[],
+  primary: string,
+  report: ServerReport,
+  { nodeAt, isCut }: AddressBook,
+): Commits {
   const needed = commitsWaitFor(report.synchronous);
   if (needed === 0) return {};
   const listed = report.standbys.flatMap(({ state, sync, address }) => {
     const node = address === null ? null : nodeAt(address);
     if (state !== 'streaming' || sync === null || sync === 'async') return [];
     const held = commitModeOf(report) === 'remote_apply' ? whyNotApplying(all, node) : null;
-    return [{ node, sync, held, isThere: isReachable(all, node) }];
+    const isCutOff = node !== null && isCut?.(primary, node) === true;
+    return [{ node, sync, held, isThere: !isCutOff && isReachable(all, node) }];
   });
   const confirming = listed.filter(({ held, isThere }) => isThere && held === null);
   const among = confirming.flatMap(({ node }) => node ?? []);

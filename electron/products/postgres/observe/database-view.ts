@@ -33,6 +33,8 @@ export interface AddressBook {
   readonly nodeAt: (host: string) => string | null;
   /** Address of a node, e.g. `172.28.31.11`. */
   readonly addressOf: (node: string) => string | null;
+  /** Whether a cut link keeps the servers of two nodes apart. */
+  readonly isCut?: (a: string, b: string) => boolean;
 }
 
 /**

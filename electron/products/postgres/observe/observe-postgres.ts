@@ -1,4 +1,5 @@
-import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import { markLinks } from '../../../../shared/verdict/mark-links.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { Lasting } from '../../../observe/lasting.ts';
 import { Leaderless } from '../../../observe/leaderless.ts';
@@ -9,7 +10,7 @@ import { forms } from '../deploy.ts';
 import { streaming } from '../traits.ts';
 import { watchClients } from './client-watch.ts';
 import type { Clients } from './clients.ts';
-import { readCommits } from './commits.ts';
+import { readCommits, waitingPrimaries } from './commits.ts';
 import { readReplicas, type AddressBook, type ServerFacts } from './database-view.ts';
 import { readEntities } from './entities.ts';
 import { ServerSource } from './server-source.ts';
@@ -19,6 +20,8 @@ import { postgresWarnings } from './warnings.ts';
 
 /** How a recipe calls its database. */
 export type PostgresSubject = Pick<DatabaseView, 'id' | 'title' | 'short'>;
+
+const port = 5432;
 
 /** Milliseconds. */
 const commandLimit = 5000;
@@ -49,21 +52,27 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
   const book: AddressBook = {
     nodeAt: (host) => nodes.at(host) ?? nodes.named(host.split('.')[0] ?? '')?.node ?? null,
     addressOf: (node) => nodes.addressesOf(node)[0] ?? null,
+    isCut: (a, b) => lab.links.isCut(a, b, { port }),
   };
 
   const factsNow = () => stalls.round(lab.now(), (lasts) => withStalls(serversOf(sources), book, lasts));
 
   const databaseOf = (facts: readonly ServerFacts[]): DatabaseView => {
     const { since } = leaderless;
-    return {
+    const waiting = waitingPrimaries(facts, book);
+    const database = {
       ...subject,
       ...streaming,
+      ports: { peers: port, clients: port },
       electionTimer: null,
       linkCommands,
       ...readCommits(facts, book),
       ...(since === null ? {} : { leaderlessSince: since }),
-      replicas: readReplicas(facts, book),
+      replicas: readReplicas(facts, book).map((one): Replica =>
+        waiting.includes(one.node) ? { ...one, commitsWait: true } : one,
+      ),
     };
+    return markLinks(database, lab.links);
   };
 
   /** A node also responds if it can tell why its server does not. */

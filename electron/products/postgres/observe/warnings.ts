@@ -1,4 +1,5 @@
 import { followingOf } from '../../../../shared/verdict/activity.ts';
+import { waitingWords } from '../../../../shared/verdict/activity-words.ts';
 import type { Replica } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
@@ -35,18 +36,21 @@ function roleWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   return [...noPrimary(facts, quorum, lasts), ...impairments({ ...database, replicas: blocked })];
 }
 
-function split({ lab, database }: WarningFacts, { leaders }: Quorum, lasts: Lasts): readonly Warning[] {
+function split({ lab, database }: WarningFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+  const { leaders } = quorum;
   const { id, short, replicas } = database;
   if (!lasts('split', delays.role)) return [];
   const timeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
   const [newest = '', ...older] = leaders.toSorted((a, b) => timeline(b) - timeline(a));
   const rejoin = actionRemedy('rejoin', older[0]);
   const isCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
+  const waits = waitingWords(quorum);
+  const accept = waits === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
   const timelines = leaders.map((node) => `${node} on timeline ${timeline(node)}`);
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${listed(leaders)} are primaries, and ${leaders.length === 2 ? 'both' : 'all'} accept writes (${listed(timelines)}).`,
+      message: `${short} is split: ${listed(leaders)} are primaries${accept} (${listed(timelines)}).${waits === null ? '' : ` ${waits}.`}`,
       fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newest}, which was promoted last: ${quoted(lab, rejoin)}. If ${older[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
       remedies: isCut ? [] : [rejoin],
       database: id,

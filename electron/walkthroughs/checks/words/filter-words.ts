@@ -30,6 +30,8 @@ export function filterWords(list: string, where: Segment['where'], count: number
       if (list === 'databases.replicas' && key === 'kind' && copies.includes(value))
         return plural(count, `is a ${value}`, `are ${value}s`);
       if (list === 'databases.replicas' && key === 'leader') return `${plural(count, 'follows', 'follow')} ${value}`;
+      if (list === 'links' && (key === 'from' || key === 'to'))
+        return `${plural(count, 'leads', 'lead')} ${key} ${value}`;
       if (key === 'node') return `${plural(count, 'is', 'are')} on ${value}`;
       return `${plural(count, 'has', 'have')} the ${key} ${value}`;
     }),

@@ -30,6 +30,7 @@ export const nouns: Readonly<Record<string, readonly [one: string, many: string]
   nodes: ['node', 'nodes'],
   'nodes.services': ['service', 'services'],
   tunnels: ['tunnel', 'tunnels'],
+  links: ['bad link', 'bad links'],
   members: ['member', 'members'],
   'members.facts': ['detail', 'details'],
   databases: ['database', 'databases'],
@@ -57,7 +58,8 @@ export function subjectOf(place: Reached): string {
     if (second === undefined) return name;
     return name.startsWith('the ') ? `the server on ${nameOf(second)}` : `${name} on ${nameOf(second)}`;
   }
-  if (part === 'tunnels') return `the tunnel from ${String(first['from'])} to ${String(first['to'])}`;
+  if (part === 'tunnels' || part === 'links')
+    return `the ${part.slice(0, -1)} from ${String(first['from'])} to ${String(first['to'])}`;
   if (part === 'logical') return `the ${nounOf(`logical.${list}`)[0]} ${nameOf(first)}`;
   if (part === 'entities') return `the ${String(first['kind'])} ${nameOf(first)}`;
   return part === 'warnings' ? `the warning ${String(first['code'])}` : nameOf(first);

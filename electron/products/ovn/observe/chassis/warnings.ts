@@ -16,7 +16,8 @@ export function chassisWarnings(picture: ChassisPicture, isDue: IsDue): readonly
   const working = new Map<string, ChassisFacts>();
   const warnings = chassis.flatMap((one): readonly Warning[] => {
     const problem = problemOf(one);
-    if (problem === null || (['disconnected', 'unregistered', 'behind'].includes(problem.is) && !southboundWorks)) {
+    const needsSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.is ?? '');
+    if (problem === null || (needsSouthbound && !southboundWorks)) {
       working.set(one.node, one);
       return [];
     }
@@ -26,7 +27,8 @@ export function chassisWarnings(picture: ChassisPicture, isDue: IsDue): readonly
       if (problem.is === 'behind') working.set(one.node, one);
       return [];
     }
-    return [{ code: 'chassis/not-working', ...explainChassis(picture, one, problem), node: one.node }];
+    const peers = needsSouthbound ? { peers: [] } : {};
+    return [{ code: 'chassis/not-working', ...explainChassis(picture, one, problem), node: one.node, ...peers }];
   });
   const dead = tunnels.filter(({ from, to, state }) => {
     const ends = [working.get(from), working.get(to)].filter((end) => end !== undefined);

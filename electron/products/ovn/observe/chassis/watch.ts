@@ -12,6 +12,8 @@ import { SwitchSource } from './switch-source.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 import { tunnelPairs, tunnelView, type TunnelPair } from './tunnels.ts';
 
+const geneve = { network: 'underlay', port: 6081 };
+
 /** Where the daemons of a chassis are in a node. */
 export type ChassisDaemons = ChassisContext['daemons'];
 
@@ -101,10 +103,14 @@ export class ChassisWatch implements Part {
     const pairs = tunnelPairs(ends, (address) => nodes.at(address));
     const probed = pairs.map((pair) => this.#probed(pair, byName));
     if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
-    const tunnels = pairs.map((pair, index) => tunnelView(pair, this.#crosses(probed[index] ?? null)));
+    const tunnels = pairs.map((pair, index) =>
+      tunnelView(pair, this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probed[index] ?? null)),
+    );
     const chassis = nodes.all.flatMap((found) => this.#factsOf(found, registry) ?? []);
     const { southboundWorks } = registry;
-    const picture = { lab: request.name, daemons: this.daemons, chassis, tunnels, southboundWorks, find };
+    // The faults of links have warnings of their own.
+    const unexplained = tunnels.filter(({ from, to }) => this.lab.links.between(from, to, geneve).loss === 0);
+    const picture = { lab: request.name, daemons: this.daemons, chassis, tunnels: unexplained, southboundWorks, find };
     return { tunnels, warnings: this.#delays.round(now(), (isDue) => chassisWarnings(picture, isDue)) };
   }
 
@@ -140,6 +146,10 @@ export class ChassisWatch implements Part {
     };
   }
 
+  #isCut(a: string, b: string): boolean {
+    return this.lab.links.isCut(a, b, geneve);
+  }
+
   #crosses(tunnel: ProbedTunnel | null): boolean | null {
     if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
     // Without its bridge an end cannot be asked, but it certainly passes no packets.
@@ -149,7 +159,7 @@ export class ChassisWatch implements Part {
 
   /** Null if the tunnel's state is known without packets, or they cannot be sent. */
   #probed(pair: TunnelPair, nodes: ReadonlyMap<string, FoundNode & { readonly index: number }>): ProbedTunnel | null {
-    if (tunnelView(pair, true).state !== 'up') return null;
+    if (tunnelView(pair, true).state !== 'up' || this.#isCut(pair.from.node, pair.to.node)) return null;
     const [a, b] = pair.reports.flatMap(({ by, port, address }) => {
       const [node, bridge] = [nodes.get(by), this.#chassis.of(by)?.bridge];
       if (node === undefined || bridge === undefined || port === null) return [];

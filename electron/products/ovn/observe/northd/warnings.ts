@@ -44,6 +44,7 @@ export function northdWarnings({ part, faulty, waiting }: NorthdJudgement, conte
       message: `ovn-northd on ${node} ${words}${detail}`,
       ...adviceOf(one, context),
       node,
+      ...(fault.is === 'disconnected' || fault.is === 'stuck' ? { peers: [] } : {}),
       database: 'nb',
     };
   });

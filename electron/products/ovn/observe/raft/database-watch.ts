@@ -21,6 +21,8 @@ export interface Surroundings {
   isDiskFull(node: string, database: OvnDatabase): boolean;
   /** The node itself reports that it is in no cluster. */
   isUnjoined?(node: string): boolean;
+  /** See `KnownLinks.slowest`. */
+  linkDelay?(): number;
 }
 
 /** Milliseconds between two questions to each server. The leader is asked more often, see `leader-view.ts`. */
@@ -136,7 +138,7 @@ export class DatabaseWatch {
     const able = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
     const leader = able.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
     if (leader?.status == null || leader.statusAt === null) this.#leaderView.forget();
-    else this.#leaderView.see(leader.status, leader.statusAt);
+    else this.#leaderView.see(leader.status, leader.statusAt, this.options.surroundings.linkDelay?.());
     if (this.#leader !== leader) {
       this.#leader?.setPace(pace.calm);
       this.#leader = leader;
@@ -199,7 +201,7 @@ export class DatabaseWatch {
 
   #build(): DatabaseView {
     const { surroundings } = this.options;
-    const { id, title, short, protocol, traits } = this.database;
+    const { id, title, short, protocol, traits, ports } = this.database;
     const replicas = this.#sources.nodes.map((node) => {
       const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
       // The values of its earlier servers belong to a cluster that it has left.
@@ -244,6 +246,7 @@ export class DatabaseWatch {
       short,
       protocol,
       traits,
+      ...(ports === undefined ? {} : { ports }),
       electionTimer: timers[0] ?? null,
       replicas,
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),

@@ -31,19 +31,22 @@ interface Reported {
 export class LeaderView {
   #leadership = '';
   #seenAt: Millis = 0;
+  #linkDelay = 0;
   #askAfter = leaderPace.calm;
   readonly #reported = new Map<string, Reported>();
 
   /**
    * @param status of the leader
    * @param at when it was read
+   * @param linkDelay milliseconds that slow links add to a round trip
    */
-  see(status: ClusterStatus, at: Millis): void {
+  see(status: ClusterStatus, at: Millis, linkDelay = 0): void {
     const leadership = `${status.serverId} ${status.term}`;
     if (leadership !== this.#leadership) this.forget();
     if (at === this.#seenAt) return;
     this.#leadership = leadership;
     this.#seenAt = at;
+    this.#linkDelay = linkDelay;
     const followers = status.servers.filter(({ id }) => id !== status.serverId);
     for (const server of followers) {
       const problem = problemOf(server, status);
@@ -95,7 +98,8 @@ export class LeaderView {
   }
 
   #isConfirmed({ problem, since }: Reported): boolean {
-    return this.#seenAt - since >= confirmed[problem];
+    // TCP can need a second round trip before it sends more.
+    return this.#seenAt - since >= confirmed[problem] + 2 * this.#linkDelay;
   }
 }
 

@@ -89,6 +89,7 @@ function halfConnected({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts
           message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
           fix: unknownCause,
           node: replica.node,
+          peers: [peer],
           database: id,
         })),
     );

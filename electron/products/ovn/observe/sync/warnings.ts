@@ -10,7 +10,7 @@ import { splitWords } from './split-words.ts';
 import type { RowDifference } from './behind.ts';
 
 /** Milliseconds that a problem must last. After a promotion the servers report their roles one by one, and a backup needs a moment to connect. */
-const delays = { role: 500, connection: 2000 };
+const delays = { role: 500, connection: 2000, stopped: 2000, silent: 3000 };
 /** Milliseconds that the first comparison of the rows in a split may take. */
 const firstComparison = 5000;
 
@@ -36,7 +36,10 @@ export function syncWarnings({ lab, subjects }: SyncFacts, lasts: Lasts): readon
     if (state === 'no-leader') return noneActive(lab, database, lasts);
     const hung = state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
     if (hung !== undefined) return activeHangs(lab, database, hung.node);
-    return database.replicas.flatMap((replica) => notInSync({ lab, database }, replica, lasts));
+    return database.replicas.flatMap((replica) => [
+      ...notInSync({ lab, database }, replica, lasts),
+      ...(state === 'quorum' ? backupDown({ lab, database }, replica, lasts) : []),
+    ]);
   });
 }
 
@@ -126,6 +129,23 @@ function activation(
   if (source === undefined) return promote;
   const start = advise(lab, `Start the servers on ${source.node} again`, actionRemedy('start-servers', source.node));
   return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
+}
+
+/** A manager stops servers on purpose, and reports those that fail. */
+function backupDown(
+  { lab, database }: { readonly lab: string; readonly database: DatabaseView },
+  { node, kind, answers, asking }: Replica,
+  lasts: Lasts,
+): readonly Warning[] {
+  const { id, short, promotedBy } = database;
+  const isStopped = kind === 'stopped';
+  if (promotedBy !== undefined || answers || asking === true || !(isStopped || kind === 'unknown')) return [];
+  if (!lasts(`${id} ${node} ${kind}`, isStopped ? delays.stopped : delays.silent)) return [];
+  const advice = isStopped
+    ? advise(lab, 'Start it in its last role', actionRemedy('start-servers', node))
+    : advise(lab, `${unknownCause} If it hangs`, { do: 'restart', nodes: [node] });
+  const message = `The server of ${short} on ${node} ${isStopped ? 'is stopped' : 'does not respond'}, so it cannot take over.`;
+  return [{ code: 'replica/stopped', message, ...advice, node, database: id, unfinished: true }];
 }
 
 function notInSync(

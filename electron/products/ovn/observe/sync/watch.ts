@@ -219,7 +219,7 @@ export class SyncWatch {
   }
 
   #build(): DatabaseView {
-    const { id, title, short } = this.database;
+    const { id, title, short, ports } = this.database;
     const { nodeAt, promotedBy } = this.options;
     const replicas = this.#sources.nodes.map((node) => {
       const measure = this.#behind.get(node.name);
@@ -245,6 +245,7 @@ export class SyncWatch {
       title,
       short,
       ...ovsdbSync,
+      ...(ports === undefined ? {} : { ports }),
       electionTimer: null,
       linkCommands: { standby: syncStatus(this.database) },
       ...(promotedBy === undefined ? {} : { promotedBy }),

@@ -43,6 +43,7 @@ function opinions({ balancer, backends, promoted }: WarningFacts, lasts: Lasts):
           message,
           fix: 'Check in `pcs status` why no server is promoted.',
           node,
+          peers: [],
           database,
         },
       ];

@@ -15,6 +15,7 @@ export const membership = {
   title: 'Corosync membership',
   short: 'Corosync',
   ...corosync,
+  ports: { peers: 5405 },
 } as const;
 
 /** What is known about one node's membership. */

@@ -1,0 +1,152 @@
+import { describe, expect, it } from 'vitest';
+import { withCopies } from '../../test/fakes/shared/judged.ts';
+import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import { canWrite } from './can-write.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { LabView } from '../model/lab.ts';
+import { verdictOf } from './verdict.ts';
+
+const raft = cluster(['up', 'up', 'up'], true, { ports: { peers: 6643, clients: 6641 } });
+const copies = (facts: Partial<DatabaseView> = {}) =>
+  activeBackup(['active', 'backup', 'backup'], 1, { ports: { peers: 6641, clients: 6641 }, ...facts });
+const corosync = cluster(['up', 'up', 'up'], true, {
+  id: 'corosync',
+  short: 'Corosync',
+  protocol: 'corosync',
+  ports: { peers: 5405 },
+});
+const managed = [withCopies(corosync, {}), copies({ promotedBy: 'Pacemaker', promotesInSync: true })];
+
+function lines(lab: LabView): readonly string[] {
+  const { text, detail } = verdictOf(lab, 0);
+  return [text, detail];
+}
+
+describe('a database with votes', () => {
+  it.each([
+    ['a cut', between(2, 3)],
+    ['one direction', between(2, 3).slice(1)],
+    ['its port', between(2, 3, { port: 6643 })],
+  ])('cannot lose its leader with %s between the followers', (_title, links) => {
+    const verdict = verdictOf(linkedLab([raft], links), 0);
+    expect(verdict).toMatchObject({ text: 'Can lose only node-2 or node-3', mark: 'warn', healthy: false });
+  });
+
+  it('does not count other ports and light loss', () => {
+    const links = [...between(2, 3, { port: 6644 }), ...between(1, 2, { loss: 20 })];
+    expect(verdictOf(linkedLab([raft], links), 0).margin).toBe(1);
+  });
+
+  it('has no leader as soon as that is isolated, whatever the old one reports about the others', () => {
+    const impaired = { cause: 'unreachable', message: 'It does not respond to node-1' } as const;
+    const lab = linkedLab([withCopies(raft, { 'node-2': { impaired }, 'node-3': { impaired } })], apart([1], [2, 3]));
+    const { text, cells } = verdictOf(lab, 0);
+    expect([text, cells[0]?.words]).toEqual(['Electing a leader', '2 of 3 voting · can lose 0']);
+  });
+
+  it('counts on the far end of a bridge for the next election, unless something else is wrong with it', () => {
+    const farEnd = (cause: 'unreachable' | 'cannot-write') =>
+      linkedLab([withCopies(raft, { 'node-3': { impaired: { cause, message: '' } } })], between(1, 3));
+    expect(verdictOf(farEnd('unreachable'), 0).expendable).toEqual(['node-1', 'node-3']);
+    expect(verdictOf(farEnd('cannot-write'), 0).expendable).toEqual(['node-3']);
+  });
+
+  it('names the links when no side has a majority', () => {
+    expect(lines(linkedLab([raft], [...apart([1], [2, 3]), ...between(2, 3)]))).toEqual([
+      'OVN NB has no quorum',
+      'node-1 is cut off from node-2 and node-3; node-2 is cut off from node-3',
+    ]);
+  });
+
+  it('has no quorum if only servers with an older log reach a majority', () => {
+    const ring = [between(1, 3), between(1, 4), between(2, 4), between(2, 5), between(3, 5)].flat();
+    const five = cluster(['silent', 'up', 'up', 'up', 'up'], false);
+    expect(lines(linkedLab([five], ring))[0]).toBe('Electing a leader');
+    const behind = withCopies(five, { 'node-3': { index: 9 }, 'node-4': { index: 9 } });
+    expect(lines(linkedLab([behind], ring))[0]).toBe('OVN NB has no quorum');
+  });
+
+  it('takes no writes if the port of the clients is cut at the leader', () => {
+    expect(lines(linkedLab([raft], apart([1], [2, 3], { port: 6641 })))).toEqual([
+      'Clients cannot write to OVN NB',
+      'No other node reaches the leader, node-1',
+    ]);
+  });
+
+  it('keeps its margin with 700 ms on all links, but may not elect with 1500 ms', () => {
+    const slow = (delayMs: number) =>
+      linkedLab([raft], [...apart([1], [2, 3], { delayMs, loss: 0 }), ...between(2, 3, { delayMs, loss: 0 })]);
+    expect(lines(slow(700))).toEqual([
+      'Can lose any 1 node',
+      'Links between node-1, node-2 and node-3 are bad (700 ms later)',
+    ]);
+    expect(canWrite(slow(1500), ['node-1'])).toMatchObject({ can: false, maybe: true });
+    expect(canWrite(slow(1500), ['node-2'])).toEqual({ can: true });
+  });
+
+  it('only needs its part where that reaches the leader', () => {
+    const lab = linkedLab(
+      [{ ...raft, parts: [{ name: 'northd', nodes: ['node-2', 'node-3'] }] }],
+      between(1, 3, { port: 6641 }),
+    );
+    expect(needsWhy(lab, 'node-2')).toBe('Only node-2 reaches the leader, node-1');
+    const far = linkedLab([{ ...raft, parts: [{ name: 'northd', nodes: ['node-3'] }] }], between(1, 3, { port: 6641 }));
+    expect(lines(far)[0]).toBe('Changes do not take effect');
+  });
+});
+
+function needsWhy(lab: LabView, node: string): string | null {
+  const result = canWrite(lab, [node]);
+  return result.can ? null : result.why;
+}
+
+describe('a database with a primary', () => {
+  it('shows an isolated one at once, although nothing was written', () => {
+    const { text, cells } = verdictOf(linkedLab([copies()], apart([1], [2, 3])), 0);
+    expect([text, cells[0]?.words]).toEqual([
+      'Clients cannot write to OVN NB',
+      '1 active, 0 of 2 backups in sync · promotion by hand',
+    ]);
+  });
+
+  it('does not mind a cut between its backups', () => {
+    expect(verdictOf(linkedLab([copies()], between(2, 3)), 0).expendable).toEqual(['node-2', 'node-3']);
+  });
+
+  it('does not say that a side of a split takes writes if its commits wait', () => {
+    const split = withCopies(activeBackup(['active', 'active', 'backup'], 2), { 'node-1': { commitsWait: true } });
+    expect(lines(linkedLab([split], []))).toEqual([
+      'OVN NB is split',
+      'node-2 takes writes; node-1 acknowledges no write, but still answers reads',
+    ]);
+  });
+});
+
+describe('a cluster manager', () => {
+  it('only counts members that all reach each other', () => {
+    const { text, cells } = verdictOf(linkedLab(managed, between(2, 3)), 0);
+    expect([text, cells[0]?.words]).toEqual(['Cannot lose another node', '2 of 3 voting · can lose 0']);
+  });
+
+  it('gives up an active server that only its own port is cut for', () => {
+    const [group = corosync, ...rest] = managed;
+    const replicas = group.replicas.map((one) => ({ ...one, address: '172.28.31.11' }));
+    expect(lines(linkedLab([{ ...group, replicas }, ...rest], apart([1], [2, 3], { port: 5405 })))).toEqual([
+      'Clients cannot write to OVN NB',
+      'node-1 is cut off from the quorum of Corosync',
+    ]);
+  });
+
+  it('needs the link from the load balancer to the active server, and from a client to the balancer', () => {
+    const cutOff = (...nodes: readonly string[]) =>
+      linkedLab(
+        managed,
+        nodes.map((to) => ({ from: 'balancer', to, delayMs: 0, loss: 100 })),
+        { entry: 'balancer' },
+      );
+    expect(lines(cutOff('node-1'))[0]).toBe('Clients cannot write to OVN NB');
+    expect(lines(cutOff('node-2', 'node-3'))[0]).toBe('Clients cannot write to OVN NB');
+    expect(verdictOf(cutOff('node-3'), 0).expendable).toEqual(['node-1', 'node-3']);
+  });
+});

@@ -1,0 +1,65 @@
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LinkState } from '../../../shared/model/link.ts';
+import { KnownLinks } from '../../../shared/verdict/known-links.ts';
+import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
+import { markLinks } from '../../../shared/verdict/mark-links.ts';
+
+const observed = { source: 'test', observedAt: 1000, answers: true };
+
+/** A fault in both directions between two nodes, given by their numbers. Without changes it is a cut. */
+export const between = (a: number, b: number, fault: Partial<LinkState> = {}): readonly LinkState[] => [
+  { from: `node-${a}`, to: `node-${b}`, delayMs: 0, loss: 100, ...fault },
+  { from: `node-${b}`, to: `node-${a}`, delayMs: 0, loss: 100, ...fault },
+];
+
+/** The same between each node of one side and each of the other. */
+export const apart = (side: readonly number[], other: readonly number[], fault: Partial<LinkState> = {}) =>
+  side.flatMap((a) => other.flatMap((b) => between(a, b, fault)));
+
+/**
+ * The lab `demo` with a running node for each copy, as its view shows it with these faults in its only network.
+ * @param more `entry`: the name of a load balancer. `warnings`: those of the observers
+ */
+export function linkedLab(
+  databases: readonly DatabaseView[],
+  links: readonly LinkState[],
+  { entry, warnings = [] }: { readonly entry?: string; readonly warnings?: readonly Warning[] } = {},
+): LabView {
+  const names = [...new Set(databases.flatMap(({ replicas }) => replicas.map(({ node }) => node)))];
+  const plain: LabView = {
+    name: 'demo',
+    request: { name: 'demo', recipe: 'test', nodes: names.length, memoryMiB: 256, settings: {} },
+    recipeTitle: 'Test',
+    createdAt: 0,
+    state: 'complete',
+    runId: null,
+    observed: true,
+    nodes: [...names, ...(entry === undefined ? [] : [entry])].map((name, at) => ({
+      name,
+      ...(name === entry ? { aside: 'balancer', entry: true } : {}),
+      id: name,
+      state: 'running',
+      since: 0,
+      exitCode: null,
+      ended: null,
+      cut: false,
+      addresses: [{ network: 'demo-mgmt', address: `172.28.31.${11 + at}`, connected: true }],
+      services: [],
+      usage: null,
+      memoryLimitMiB: 256,
+      answers: observed,
+    })),
+    networks: [{ name: 'demo-mgmt', id: 'mgmt', role: 'mgmt', title: 'Management', subnet: '172.28.31.0/24', links }],
+    tunnels: [],
+    members: [],
+    databases,
+    logical: { switches: [], routers: [], ports: [], chassis: [], nb: observed, sb: observed },
+    entities: null,
+    warnings,
+    at: 1000,
+  };
+  const known = new KnownLinks(plain);
+  const marked = { ...plain, databases: databases.map((one) => markLinks(one, known)) };
+  return { ...marked, warnings: withLinkWarnings(marked, known) };
+}
