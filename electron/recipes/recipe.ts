@@ -127,6 +127,8 @@ export interface RecipeAction {
   hasNothingToDo?(asked: ActionRequest): boolean;
   /** Id of a database. Menus leave the action out while that has no quorum or no active copy, because its commands would fail or hang. */
   readonly needs?: string;
+  /** It changes nothing, so it may ask nodes on both sides of a cut link. Other plans are refused if they would. */
+  readonly onlyReads?: true;
 }
 
 /** An action that was started on a node. */

@@ -20,7 +20,7 @@ import {
 } from './recovery/follow-up-states.ts';
 import { readAction } from './read-action.ts';
 import { imageForNewNode, imagesOf, imageStep } from './node-images.ts';
-import { isPossible } from './possible-action.ts';
+import { isPossible, planAction } from './possible-action.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
@@ -30,6 +30,7 @@ import type { ActionRequest } from '../recipes/recipe.ts';
 import { recipeOf } from '../recipes/recipe-of.ts';
 import { requestOf } from '../labs/request-of.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
+import { refuseAnyCut, removalWithinCuts } from './refuse-cuts.ts';
 
 /** Plans each kind of run, from what the engine has now and, if needed, from a fresh view of the lab. */
 export class Plans {
@@ -85,6 +86,7 @@ export class Plans {
     const back = await planWayBack(this.deps, lab);
     if (back !== null) return back;
     await clearInterrupted(this.deps.engine, lab);
+    refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
     const waited = new Set<string>();
     const steps = () => finishSteps(this.deps, this.subnets, lab, waited);
     const before = await readFollowUps(this.deps, lab);
@@ -133,6 +135,7 @@ export class Plans {
 
   async #addSteps(lab: string, node: string): Promise<readonly Step[]> {
     const { recipe, ...present } = await readLab(this.deps, lab);
+    refuseAnyCut(lab, present.found, 'A node cannot be added');
     const images = await imagesOf(this.deps, recipe, present.found);
     const image = imageForNewNode(present.found.nodes, images);
     const added = recipe.addMember({ ...present, image: image.tag, node });
@@ -143,7 +146,7 @@ export class Plans {
 
   async #removeSteps(lab: string, node: string, force: boolean): Promise<readonly Step[]> {
     const { recipe, ...present } = await readLab(this.deps, lab);
-    return recipe.removeMember({ ...present, node, force });
+    return removalWithinCuts(present.view, recipe.removeMember({ ...present, node, force }), { node, force });
   }
 
   async addMember(lab: string, node: string): Promise<RunPlan> {
@@ -206,7 +209,7 @@ export class Plans {
     more: { readonly again?: true } = {},
   ): Promise<{ readonly title: string; readonly steps: readonly Step[] }> {
     const { title, action, node, settings } = await this.readAction(lab, asked);
-    return { title, steps: action.plan({ ...(await this.#actionRequest(lab)), ...more, node, settings }) };
+    return { title, steps: planAction(action, { ...(await this.#actionRequest(lab)), ...more, node, settings }) };
   }
 
   /** Everything that the plans of actions depend on, apart from the user's input. */

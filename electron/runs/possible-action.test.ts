@@ -6,7 +6,7 @@ import type { Parameter, Setting } from '../../shared/model/request.ts';
 import type { ActionRequest, RecipeAction } from '../recipes/recipe.ts';
 import { isPossible } from './possible-action.ts';
 
-const asked = { node: 'node-1' } as unknown as Omit<ActionRequest, 'settings'>;
+const asked = { node: 'node-1', view: null } as unknown as Omit<ActionRequest, 'settings'>;
 const database: Parameter = {
   key: 'database',
   title: '',
@@ -59,7 +59,7 @@ it.each([
   ['has no quorum', cluster(['up', 'silent', 'silent'], false), false],
   ['has no active copy', activeBackup(['dead', 'backup']), false],
 ])('a flow that needs a database which %s', (_what, needed, possible) => {
-  const lab = { ...asked, view: { databases: [needed] } as unknown as LabView };
+  const lab = { ...asked, view: { nodes: [], networks: [], databases: [needed] } as unknown as LabView };
   expect(isPossible({ ...action(() => null), needs: needed.id }, lab)).toBe(possible);
   expect(
     isPossible(

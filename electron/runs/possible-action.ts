@@ -3,8 +3,16 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { hasNoCopies, stopsWrites } from '../../shared/verdict/strip-cell.ts';
 import type { ActionRequest, RecipeAction } from '../recipes/recipe.ts';
+import type { Step } from '../steps/step.ts';
+import { withinCuts } from './refuse-cuts.ts';
 
 type Settings = Readonly<Record<string, Setting>>;
+
+/** The steps of an action. @throws LabError 'input/*' if it is not possible now, also because of cut links */
+export function planAction(action: RecipeAction, asked: ActionRequest): readonly Step[] {
+  const steps = action.plan(asked);
+  return action.onlyReads === true ? steps : withinCuts(asked.view, steps, asked.node);
+}
 
 /**
  * Whether an action could be started now, and has something to do. Its plan is made for this, and not run, so menus know the same as the action itself. It is possible if
@@ -16,7 +24,7 @@ export function isPossible(action: RecipeAction, asked: Omit<ActionRequest, 'set
   return settingsToTry(action.info.parameters).some((settings) => {
     try {
       action.check?.({ request: asked.request, settings });
-      action.plan({ ...asked, settings });
+      planAction(action, { ...asked, settings });
       return action.hasNothingToDo?.({ ...asked, settings }) !== true;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;

@@ -16,6 +16,7 @@ import { apiAddress, lxdNode, type LxdNode } from './nodes.ts';
 import { uses } from './preseed.ts';
 import { defaultThreshold, readSettings, type LxdSettings } from './settings.ts';
 import { refuseWithStored } from './stored.ts';
+import { bestLinked } from '../../recipes/across-cuts.ts';
 
 /**
  * Forms the cluster in the order of LXD's documentation: a preseed bootstraps the first node, then each other node joins with its own preseed. They
@@ -195,7 +196,10 @@ export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
 /** A member that responds, if possible the leader. It creates tokens and knows the certificate. */
 export function peerAmong({ view, found }: LabNow, members: ReadonlySet<string>, but?: string): string | null {
   const running = found.nodes.filter(({ state, node }) => state === 'running' && node !== but).map(({ node }) => node);
-  const able = running.filter((node) => members.has(node));
+  const able = bestLinked(
+    view,
+    running.filter((node) => members.has(node)),
+  );
   const answering = able.filter((node) => serving(view).includes(node));
   const leader = view === null ? null : leaderOf(view);
   return answering.find((node) => node === leader) ?? answering[0] ?? able[0] ?? null;

@@ -15,6 +15,7 @@ function lab(...all: readonly ServerFacts[]) {
   const view = {
     name: 'a',
     nodes: [],
+    networks: [],
     databases: [{ ...database, replicas: readReplicas(all, place) }],
     entities: { entities },
   };

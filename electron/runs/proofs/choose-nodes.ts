@@ -4,11 +4,15 @@ import { leaderOf } from '../../drills/roles.ts';
 
 /**
  * The nodes that a test client can run on while others are killed, best first. Followers write over the network, as other clients do.
- * Members whose server does not respond, or that have none, come last.
+ * Members whose server does not respond, or that have none, come later, and last those that a cut link keeps from the leader.
  */
 export function writersWithout(view: LabView, database: string, killed: readonly string[]): readonly string[] {
-  const replicas = view.databases.find(({ id }) => id === database)?.replicas ?? [];
+  const written = view.databases.find(({ id }) => id === database);
+  const replicas = written?.replicas ?? [];
+  const leader = written === undefined ? null : leaderOf(written);
+  const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
   const rank = (name: string) => {
+    if (name !== leader && reachedBy?.includes(name) === false) return 3;
     const replica = replicas.find(({ node, kind, answers }) => node === name && kind !== 'none' && answers);
     return replica === undefined ? 2 : Number(replica.leads === true);
   };

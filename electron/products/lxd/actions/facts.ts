@@ -9,6 +9,7 @@ import type { ActionRequest } from '../../../recipes/recipe.ts';
 import { admin } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { serving, withBlocked } from '../members.ts';
+import { bestLinked, cutError, quorumBeyondCut } from '../../../recipes/across-cuts.ts';
 
 /** Undoes a step with these commands. If one says e.g. `Error: Storage pool not found`, there was nothing to undo. */
 export const undoneBy = (undo: readonly NodeCommand[]): Pick<StepOf<'commands'>, 'undo' | 'nothingToUndo'> => ({
@@ -41,7 +42,7 @@ export function quorumIn(view: LabView | null): Quorum | null {
 function answeringNodes(lab: ActionRequest): readonly string[] {
   const running = lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const answering = running.filter((node) => serving(lab.view).includes(node));
-  return (answering.length > 0 ? answering : running).toSorted();
+  return bestLinked(lab.view, (answering.length > 0 ? answering : running).toSorted());
 }
 
 /**
@@ -99,6 +100,10 @@ export function absentMembers(lab: ActionRequest): readonly string[] {
  * @throws LabError 'input/invalid' with the names of the members that do not respond
  */
 export function requireMembers(lab: ActionRequest, members: readonly string[], why: string): void {
+  const cutOff = (lab.view?.members ?? []).find(
+    ({ name, node = name }) => members.includes(name) && quorumBeyondCut(lab.view, node) !== undefined,
+  );
+  if (cutOff !== undefined) throw cutError(lab.request.name, `${why}, but ${cutOff.name} is cut off`);
   const away = absentMembers(lab).filter((name) => members.includes(name));
   if (away.length === 0) return;
   const names = listed(away);

@@ -20,6 +20,8 @@ import { client } from '../commands.ts';
 import { healthStep, pointStep } from '../deploy.ts';
 import { registered } from '../hosts.ts';
 import { replicaOn } from '../../../recipes/promote-by-hand.ts';
+import { beyondCut, cutError } from '../../../recipes/across-cuts.ts';
+import { KnownLinks } from '../../../../shared/verdict/known-links.ts';
 
 /** The repair of the single point of failure. */
 export const addStandbyAction = nodeAction({
@@ -39,6 +41,8 @@ export const addStandbyAction = nodeAction({
         fix: 'If it does not replicate, run `rejoin`.',
       });
     const primary = primaryOf(database);
+    if (!reaches(asked, node, primary))
+      throw cutError(asked.request.name, `${node} cannot copy the database from ${primary}, because their link is cut`);
     const isFirst = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
       isFirst ? prepareStep(primary) : passwordStep(primary),
@@ -92,6 +96,12 @@ export const pointAction: RecipeAction = {
 
 function pointSteps(asked: ActionRequest, primary: string): readonly Step[] {
   const running = asked.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
-  const hosts = running.filter((node) => registered(asked.view).includes(node));
-  return [pointStep(hosts, primary), { ...healthStep(hosts), id: 'hosts' }];
+  const far = beyondCut(asked.view, primary);
+  const hosts = running.filter((node) => registered(asked.view).includes(node) && !far.includes(node));
+  const reaching = hosts.filter((node) => reaches(asked, node, primary));
+  return [pointStep(hosts, primary), { ...healthStep(reaching), id: 'hosts' }];
 }
+
+/** Whether no cut link keeps a host from the database on that node. */
+const reaches = ({ view }: ActionRequest, host: string, server: string): boolean =>
+  view === null || !new KnownLinks(view).isCut(host, server, { port: databaseOf({ view }).ports?.clients });

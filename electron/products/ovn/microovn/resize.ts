@@ -13,6 +13,7 @@ import { ovnDatabases } from './commands.ts';
 import { demoSteps, joinStep, membersOf, nodeKind, readSettings, readyStep, tokenStep } from './deploy.ts';
 import { explain } from './explain.ts';
 import { joinedStep } from './health.ts';
+import { quorumBeyondCut } from '../../../recipes/across-cuts.ts';
 
 /** Lets a new node join with MicroOVN's own commands. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -135,6 +136,7 @@ function peerOf({ found, view }: LabNow, node: string): string {
     const seen = view?.nodes.find((one) => one.name === name);
     const member = view?.members.find((one) => one.name === name);
     const criteria = [
+      quorumBeyondCut(view, name) === undefined,
       member?.status === 'ONLINE',
       seen?.cut !== true,
       member?.role === 'voter' || member?.role === 'stand-by',

@@ -19,6 +19,7 @@ import { pacemakerNode } from './nodes.ts';
 import { settingsOf } from './settings.ts';
 import { refuseUnresponsive } from './unresponsive.ts';
 import { refuseAuthority, tlsSteps } from './tls.ts';
+import { bestLinked } from '../../../recipes/across-cuts.ts';
 
 /** Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the new one. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -177,7 +178,7 @@ function connectedMembers({ found, view }: LabNow, configured: ReadonlySet<strin
 /** A node on which commands for the cluster can run. @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown */
 export function peerOf(lab: LabNow, configured: ReadonlySet<string>, but: string): string {
   refuseUnresponsive(lab);
-  const [peer] = connectedMembers(lab, configured, but);
+  const [peer] = bestLinked(lab.view, connectedMembers(lab, configured, but));
   if (peer === undefined)
     throw new LabError(
       'node/not-running',

@@ -25,6 +25,10 @@ export interface Promotion {
   readonly standbys: readonly string[];
   /** Those of both that can reach the new primary, and will follow it. */
   readonly following: readonly string[];
+  /** Nodes beyond a partition. They are left as they are. */
+  readonly far: readonly string[];
+  /** Those of them with a standby that has lost its primary, too. They are only compared, because one may be the better choice. */
+  readonly farStandbys: readonly string[];
   /** Running nodes with data whose server does not respond. */
   readonly silent: readonly string[];
   /** Those of them on which a primary runs. It could wake up, so it is killed. */
@@ -35,11 +39,12 @@ export interface Promotion {
 
 /** Before anything is stopped: compares the standby with every copy that can be read. */
 export function compareStep(promotion: Promotion): Step {
-  const { asked, database, node, old, standbys, following, silent } = promotion;
+  const { asked, database, node, old, standbys, following, silent, farStandbys } = promotion;
   return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
     const copies = new Map<string, Copy | null>();
     // Primaries last, so that their standbys have nothing newer.
-    for (const other of [...silent, ...standbys, ...old]) copies.set(other, await readCopy(operator, database, other));
+    for (const other of [...silent, ...farStandbys, ...standbys, ...old])
+      copies.set(other, await readCopy(operator, database, other));
     const [primary] = old;
     const own = await caughtUp(operator, node, primary === undefined ? null : (copies.get(primary) ?? null));
     const losses = new Map<string, string>();

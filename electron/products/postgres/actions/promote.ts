@@ -1,7 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
-import type { Replica } from '../../../../shared/model/database.ts';
+import { isCutFrom, type Replica } from '../../../../shared/model/database.ts';
+import { inSync } from '../../../../shared/verdict/activity.ts';
+import { quoted } from '../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
@@ -25,13 +27,14 @@ import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
 import { refuseBlocked, respondingDatabase } from './guards.ts';
 import { compareAgainStep, compareStep, unblockStep, type Promotion } from './promote-checks.ts';
 import { stopStep } from './standby-steps.ts';
+import { beyondCut, leaveSteps, refuseAlone } from '../../../recipes/across-cuts.ts';
 
 /** Makes a standby the primary by hand. Nothing does it automatically. */
 export const promoteAction = nodeAction({
   info: {
     id: 'promote',
     title: 'Promote NODE',
-    help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, or killed if it hangs, and started again if the promotion fails.',
+    help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, or killed if it hangs, and started again if the promotion fails. Servers beyond a partition are left as they are, so a primary there causes split brain.',
     group: 'Roles',
     whichNode: 'The standby to promote.',
     parameters: [
@@ -45,18 +48,23 @@ export const promoteAction = nodeAction({
       forceParameter,
     ],
     loses:
-      'If the old primary is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
+      'If the old primary is down or beyond a partition, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
   },
   plan,
 });
 
 function plan(asked: NodeActionRequest): readonly Step[] {
   const promotion = promotionOf(asked);
-  const { node, old, standbys, following, silent } = promotion;
+  const { node, old, standbys, following, silent, far, farStandbys, database } = promotion;
   const host = hostOf(asked, node);
   const rewound = old.filter((one) => following.includes(one));
   return [
-    ...(old.length + standbys.length + silent.length === 0 ? [] : [compareStep(promotion)]),
+    ...leaveSteps(
+      node,
+      far,
+      quorumOf(database).leaders.filter((one) => far.includes(one)),
+    ),
+    ...(old.length + standbys.length + silent.length + farStandbys.length === 0 ? [] : [compareStep(promotion)]),
     ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
@@ -78,7 +86,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       title: following.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
       timeout: 60_000,
       unmet: (view) => unmet(view, node, following),
-      tells: (view) => tell(view, node),
+      tells: (view) => tell(view, node, far),
       script: [status(node)],
     },
   ];
@@ -125,7 +133,11 @@ function promotionOf(asked: NodeActionRequest): Promotion {
       fix: 'If another node does not follow it, make that node a standby.',
     });
   refuseBlocked(own);
-  const all = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
+  const others = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
+  if (others.length > 0) refuseAlone(asked.request.name, database, node);
+  const beyond = beyondCut(asked.view, node);
+  const all = others.filter((one) => !beyond.includes(one.node));
+  const far = others.filter((one) => beyond.includes(one.node) && one.kind !== 'none' && one.kind !== 'gone');
   const responding = all.filter((one) => responds(database, one.node));
   const connected = responding.filter(({ cut }) => cut !== true);
   if (own?.cut === true && connected.length > 0)
@@ -146,7 +158,9 @@ function promotionOf(asked: NodeActionRequest): Promotion {
     node,
     old,
     standbys: names(responding.filter(({ leads }) => leads === false)),
-    following: names(connected),
+    following: names(connected.filter((one) => !isCutFrom(one, node))),
+    far: names(far),
+    farStandbys: names(far.filter((one) => one.answers && one.leads === false && !inSync(database).includes(one))),
     silent: names(silent),
     hung: names(silent.filter((one) => one.kind === 'unknown' && isPrimary(one))),
     paused: names(all.filter((one) => one.kind === 'frozen' && isPrimary(one))),
@@ -157,7 +171,9 @@ function promotionOf(asked: NodeActionRequest): Promotion {
 function dropSilentStandbys({ asked, database }: Promotion, primary: string) {
   const isCut = replicaOn(database, primary)?.cut === true;
   const hosts = database.replicas
-    .filter(({ node, answers, cut, impaired }) => node !== primary && (isCut || !answers || cut || impaired))
+    .filter(
+      (one) => one.node !== primary && (isCut || !one.answers || one.cut || one.impaired || isCutFrom(one, primary)),
+    )
     .map(({ node }) => `'${hostOf(asked, node)}'`);
   const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;
   return hosts.length === 0 ? [] : [sql(primary, statement)];
@@ -174,11 +190,14 @@ function unmet({ databases }: LabView, node: string, others: readonly string[]):
 }
 
 /** The result in words. A server that did not respond comes back in its old role. */
-function tell({ databases }: LabView, node: string): string {
+function tell({ name, databases }: LabView, node: string, far: readonly string[]): string {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   const timeline = database === undefined ? null : (replicaOn(database, node)?.term ?? null);
   const done = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;
   const split = database === undefined ? [] : quorumOf(database).leaders.filter((one) => one !== node);
+  const beyond = `${listed(split)} is beyond the cut and still a primary, which is split brain: what it acknowledges never reaches ${node}.`;
+  if (split.some((one) => far.includes(one)))
+    return `${done} ${beyond} After ${quoted(name, { do: 'heal' })}, make it a standby.`;
   if (split.length > 0) return `${done} ${listed(split)} still accepts writes, which is split brain.`;
   const silent = (database?.replicas ?? []).filter((one) => one.node !== node && !one.answers).map((one) => one.node);
   return silent.length === 0

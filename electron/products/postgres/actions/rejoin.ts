@@ -15,6 +15,7 @@ import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
+import { refuseCutSource } from '../../../recipes/across-cuts.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
 export const rejoinAction = nodeAction({
@@ -48,6 +49,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const node = runningNode(asked);
   const database = databaseOf(asked);
   const primary = otherPrimary(database, node);
+  refuseCutSource(asked.request.name, database, node, primary);
   const host = hostOf(asked, primary);
   const { kind } = replicaOn(database, node) ?? {};
   if (kind === 'none')

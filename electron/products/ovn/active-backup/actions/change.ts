@@ -20,6 +20,7 @@ import {
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { placeFor } from './guards.ts';
+import { beyondCut } from '../../../../recipes/across-cuts.ts';
 
 /** Makes a server stop replicating and accept writes. It also forgets its source for the next start (ovn-ctl(8)). */
 export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(node, ovnCtl, `promote_ovn${id}`);
@@ -83,9 +84,11 @@ function northdNodes(view: LabView): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Starts northd on the node with the active Northbound, and stops it everywhere else. */
+/** Starts northd on the node with the active Northbound, and stops it everywhere else on this side of a cut. */
 export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: NodeCommand[]; start: NodeCommand[] } {
-  return { stop: northdNodes(view).map(stopNorthd), start: [startNorthd(nb.node, nb, sb)] };
+  const far = beyondCut(view, nb.node);
+  const near = northdNodes(view).filter((node) => !far.includes(node));
+  return { stop: near.map(stopNorthd), start: [startNorthd(nb.node, nb, sb)] };
 }
 
 /** The active node of each database after `changed` have become active on `place`. Null if a database has none, or more than one. */

@@ -8,6 +8,7 @@ import { backupWords, notCopied, onlyOn, rowsOn } from '../../ovsdb-copies.ts';
 import { appctl, ovnCtl, type OvnDatabase } from '../commands.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { beyondCut } from '../../../../recipes/across-cuts.ts';
 
 /** The server of one database on one node. */
 export interface Server {
@@ -28,8 +29,9 @@ export function compareStep(
 ): Step {
   return procedureStep(id, `Check that ${keeper} has every write`, async (operator) => {
     const losses: (string | null)[] = [];
+    const far = beyondCut(view, keeper);
     for (const { node, database } of replaced) {
-      const active = activeNodes(view, database);
+      const active = activeNodes(view, database).filter((one) => !far.includes(one) || one === node);
       // A backup has nothing that the active server has not given it.
       if (active.length > 0 && !active.includes(node)) continue;
       const isSource = active.length === 1 && replicaOn(databaseIn(view, database), keeper)?.leads === false;

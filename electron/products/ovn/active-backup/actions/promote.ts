@@ -1,4 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
+import { isCutFrom } from '../../../../../shared/model/database.ts';
+import { followingOf } from '../../../../../shared/verdict/activity.ts';
+import { quoted } from '../../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
@@ -13,13 +16,15 @@ import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
 import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow } from './change.ts';
 import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep-rows.ts';
+import { beyondCut, leaveSteps, refuseAlone } from '../../../../recipes/across-cuts.ts';
+import { fenceSteps, hungServers } from './fence.ts';
 
 /** Makes a backup active by hand. Nothing does it automatically. */
 export const promoteAction = nodeAction({
   info: {
     id: 'promote',
     title: 'Promote NODE',
-    help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks.',
+    help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks. An active server that hangs is killed. Servers beyond a partition are left as they are, so an active one there causes split brain.',
     group: 'Roles',
     whichNode: 'The backup to promote.',
     parameters: [
@@ -34,7 +39,7 @@ export const promoteAction = nodeAction({
       forceParameter,
     ],
     loses:
-      'If the active server is down, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
+      'If the active server is down, hangs or is beyond a partition, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
   },
   plan,
 });
@@ -53,7 +58,17 @@ function plan(asked: NodeActionRequest): readonly Step[] {
     });
   }
   const place = placeFor(asked, node);
-  const replaced = asked.settings['others'] === true ? followers(view, node, which) : [];
+  const withOthers = asked.settings['others'] === true;
+  if (withOthers) for (const one of which) refuseAlone(view.name, databaseIn(view, one), node);
+  const beyond = beyondCut(view, node);
+  const responding = withOthers ? followers(view, node, which) : [];
+  const replaced = responding.filter((one) => !beyond.includes(one.node));
+  const far = responding.filter((one) => beyond.includes(one.node));
+  // One that has lost its source, too, may be the better choice.
+  const compared = [...replaced, ...far.filter((one) => hasLostSource(view, one))];
+  const hung = withOthers ? hungServers(view, which).filter((one) => !beyond.includes(one.node)) : [];
+  const farNodes = [...new Set(far.map((one) => one.node))];
+  const farActive = farNodes.filter((name) => which.some((one) => activeNodes(view, one).includes(name)));
   const others = [...new Set(replaced.map((one) => one.node))];
   const isCut = (one: Server) => replicaOn(databaseIn(view, one.database), one.node)?.cut === true;
   if (isCut({ node, database: first }) && !replaced.every(isCut))
@@ -69,8 +84,10 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const held = replaced.filter((one) => replicaOn(databaseIn(view, one.database), one.node)?.leads === true);
   const consent = consentTo('promote', asked, wanted.length === 1 ? { database: first.id } : {});
   return [
-    ...(replaced.length === 0 ? [] : [compareStep('compare', view, replaced, node, consent)]),
+    ...leaveSteps(node, farNodes, farActive),
+    ...(compared.length === 0 ? [] : [compareStep('compare', view, compared, node, consent)]),
     ...stopNorthdStep(northd?.stop ?? []),
+    ...fenceSteps(hung),
     ...(held.length === 0 ? [] : [holdWritesStep(held), compareStep('compare-again', view, held, node, consent)]),
     commandsStep(
       'promote',
@@ -100,7 +117,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       title: `Wait until ${node} is active and the others have all its rows`,
       timeout: 30_000,
       unmet: (seen: LabView) => unmet(seen, node, which, replaced),
-      tells: (seen: LabView) => tell(seen, node, which),
+      tells: (seen: LabView) => tell(seen, node, which, farActive),
       script: [...statusOf(node), ...others.flatMap(statusOf)],
     } as const,
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
@@ -116,6 +133,12 @@ function followers(view: LabView, node: string, which: readonly OvnDatabase[]): 
     });
 }
 
+function hasLostSource(view: LabView, { node, database }: Server): boolean {
+  const seen = databaseIn(view, database);
+  const replica = replicaOn(seen, node);
+  return seen !== undefined && replica !== undefined && followingOf(replica, seen)?.state === 'outOfSync';
+}
+
 function unmet(view: LabView, node: string, which: readonly OvnDatabase[], others: readonly Server[]): string | null {
   for (const { id, short } of which) {
     const database = view.databases.find((one) => one.id === id);
@@ -124,7 +147,7 @@ function unmet(view: LabView, node: string, which: readonly OvnDatabase[], other
     if (!active.includes(node)) return `${short} on ${node} is not active yet`;
     for (const { node: other } of others.filter((one) => one.database.id === id)) {
       const replica = database.replicas.find((one) => one.node === other);
-      if (replica?.cut === true) continue;
+      if (replica?.cut === true || isCutFrom(replica, node)) continue;
       const missing = missingBackup(database, other);
       if (missing !== null) return `${short} on ${other}: ${missing}`;
     }
@@ -133,7 +156,7 @@ function unmet(view: LabView, node: string, which: readonly OvnDatabase[], other
 }
 
 /** The result in words. Servers that did not respond keep their old role and come back with it. */
-function tell(view: LabView, node: string, which: readonly OvnDatabase[]): string {
+function tell(view: LabView, node: string, which: readonly OvnDatabase[], farActive: readonly string[]): string {
   const others = view.nodes.map(({ name }) => name).filter((name) => name !== node);
   const silent = others.filter((name) =>
     which.some((database) => {
@@ -142,6 +165,8 @@ function tell(view: LabView, node: string, which: readonly OvnDatabase[]): strin
     }),
   );
   const split = which.filter((database) => activeNodes(view, database).length > 1).map(({ short }) => short);
+  if (farActive.length > 0)
+    return `${node} is active. ${listed(farActive)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoted(view.name, { do: 'heal' })}, choose whose rows to keep.`;
   if (split.length > 0) return `${listed(split)} is split: another server is still active.`;
   return silent.length === 0
     ? `${node} is active.`

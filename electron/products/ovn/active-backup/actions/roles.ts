@@ -13,6 +13,7 @@ import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, otherNode, placeFor } from './guards.ts';
 import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter } from './change.ts';
 import { compareStep, holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
+import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
 
 const sourceParameter: Parameter = {
   key: 'source',
@@ -74,6 +75,7 @@ function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
       fix: demotes ? 'Change its source instead.' : 'Demote it instead.',
     });
   }
+  for (const database of which) refuseCutSource(view.name, databaseIn(view, database), node, source.node);
   if (demotes) refuseLast(view, node, which, source.node);
   if (demotes || which.some((database) => activeNodes(view, database).length === 0)) {
     answering(asked, source.node, which);

@@ -87,6 +87,7 @@ export const statusAction: RecipeAction = {
     on: 'lab',
     parameters: [],
   },
+  onlyReads: true,
   plan: (asked) => {
     const view = viewOf(asked);
     const nodes = view.nodes.filter(({ name }) =>

@@ -11,6 +11,7 @@ import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
 import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow } from './change.ts';
 import { holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
+import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
 
 /** Restarts a backup as active although it has a source. ovn-ctl only passes `--active` on after `--`. */
 export const startActiveAction = nodeAction({
@@ -112,6 +113,7 @@ function mend(asked: NodeActionRequest): readonly Step[] {
   const givenUp = split.flatMap((database) =>
     activeNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
   );
+  for (const one of givenUp) refuseCutSource(view.name, databaseIn(view, one.database), one.node, node);
   return [
     ...stopNorthdStep(northd?.stop ?? []),
     holdWritesStep(givenUp),
