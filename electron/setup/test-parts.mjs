@@ -71,6 +71,11 @@ export const parts = [
   },
   { name: 'advice-lxd', files: 'endurance/advice-lxd endurance/advice-incus', images: 'lxd incus' },
   { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus', images: 'lxd incus' },
+  {
+    name: 'faults-links',
+    files: 'endurance/faults-links-*',
+    images: 'ovn ovn-active-backup pacemaker haproxy lxd postgres net',
+  },
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {

@@ -1,4 +1,5 @@
 import { actOnNode } from '../../electron/engines/node-actions.ts';
+import { setLinks } from '../../electron/links/change-links.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { recipeOf } from '../../electron/recipes/recipe-of.ts';
 import { readWritable } from '../../electron/runs/proofs/preview.ts';
@@ -8,8 +9,8 @@ import { missingByRecipe } from '../engine/recipe-health.ts';
 import type { OpenLab } from '../engine/recipe-suite-lab.ts';
 import type { ChangedLab } from './hunt/change.ts';
 
-/** Waits until a lab is healthy and all three servers of a database take part, and returns what changes it. */
-export async function whenHealthy(open: OpenLab, database: string): Promise<ChangedLab> {
+/** Waits until a lab is healthy and all servers of a database take part, and returns what changes it. */
+export async function whenHealthy(open: OpenLab, database: string, servers = 3): Promise<ChangedLab> {
   const { name, labs, engine } = open;
   const found = await labs.find(name);
   let roles: Pick<ChangedLab, 'leader' | 'followers'> | undefined;
@@ -19,8 +20,8 @@ export async function whenHealthy(open: OpenLab, database: string): Promise<Chan
     const { leader, voting, members } = quorumOf(seen);
     const [first, second] = members.filter((node) => node !== leader);
     // After a restore, all members can be online before each has its vote again.
-    if (leader === null || first === undefined || second === undefined || voting.length !== 3)
-      return `${voting.length} of 3 servers take part`;
+    if (leader === null || first === undefined || second === undefined || voting.length !== servers)
+      return `${voting.length} of ${servers} servers take part`;
     roles = { leader, followers: [first, second] };
     return missingByRecipe(recipeOf(recipes, view.request.recipe), found, view);
   };
@@ -29,6 +30,12 @@ export async function whenHealthy(open: OpenLab, database: string): Promise<Chan
   return {
     ...roles,
     act: (node, action) => actOnNode({ engine, labs }, name, node, action),
+    link: async (senders, receivers, fault = {}) => {
+      const links = senders.flatMap((from) =>
+        receivers.filter((to) => to !== from).map((to) => ({ from, to, delayMs: 0, loss: 100, ...fault })),
+      );
+      await setLinks(open, { lab: name, links });
+    },
     sh: async (node, line) => {
       const { exitCode, stdout, stderr } = await open.exec(node, 'sh', '-c', line);
       if (exitCode !== 0) throw new Error(`${node}: ${line}: ${stderr || stdout}`);

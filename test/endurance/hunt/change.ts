@@ -1,3 +1,4 @@
+import type { LinkInput } from '../../../shared/model/link.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 
@@ -9,6 +10,8 @@ export interface ChangedLab {
   /** Runs a shell command on a node. @returns its output @throws if it fails */
   sh(node: string, line: string): Promise<string>;
   act(node: string, action: NodeAction): Promise<void>;
+  /** Adds a fault to what each of `from` sends to each other one of `to`. Without changes, all of it is lost. */
+  link(from: readonly string[], to: readonly string[], fault?: Partial<LinkInput>): Promise<void>;
 }
 
 /** Something that people do to a cluster. It need not break anything, and it expects nothing: the proof judges the headline. */

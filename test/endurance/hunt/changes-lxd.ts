@@ -1,6 +1,7 @@
 import { incusDialect, lxdDialect, type Dialect } from '../../../electron/products/lxd/dialect.ts';
 import { breaksOf } from '../lxd-breaks.ts';
 import type { Change, ChangedLab, ChangeList } from './change.ts';
+import { linkChanges } from './link-changes.ts';
 
 type Where = (lab: ChangedLab) => readonly string[];
 const leader: Where = (lab) => [lab.leader];
@@ -65,6 +66,6 @@ export const incusChanges: readonly Change[] = changesOf(incusDialect);
 const settings = { offlineThreshold: 11 };
 
 export const lists: readonly ChangeList[] = [
-  { name: 'lxd', recipe: 'lxd', settings, database: 'dqlite', changes: lxdChanges },
-  { name: 'incus', recipe: 'incus', settings, database: 'dqlite', changes: incusChanges },
+  { name: 'lxd', recipe: 'lxd', settings, database: 'dqlite', changes: [...lxdChanges, ...linkChanges(8443)] },
+  { name: 'incus', recipe: 'incus', settings, database: 'dqlite', changes: [...incusChanges, ...linkChanges(8443)] },
 ];

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as ovn from '../ovn-layouts.ts';
 import { blockPort, control, everywhere, fillDisk, onFollower, onLeader, removeRemote } from '../ovn-layouts.ts';
 import type { Change, ChangeList } from './change.ts';
+import { linkChanges } from './link-changes.ts';
 
 const pauseNorthd = 'ovn-appctl -t ovn-northd pause';
 
@@ -104,7 +105,13 @@ export const activeBackupChanges: readonly Change[] = [
 ];
 
 export const lists: readonly ChangeList[] = [
-  { name: 'ovn-raft', recipe: 'ovn-raft', settings: {}, database: 'nb', changes: ovnRaftChanges },
+  {
+    name: 'ovn-raft',
+    recipe: 'ovn-raft',
+    settings: {},
+    database: 'nb',
+    changes: [...ovnRaftChanges, ...linkChanges(6641, 6643)],
+  },
   {
     name: 'ovn-raft-tls',
     recipe: 'ovn-raft',
@@ -112,12 +119,18 @@ export const lists: readonly ChangeList[] = [
     database: 'nb',
     changes: ovnRaftTlsChanges,
   },
-  { name: 'microovn', recipe: 'microovn', settings: { electionTimer: 1000 }, database: 'nb', changes: microovnChanges },
+  {
+    name: 'microovn',
+    recipe: 'microovn',
+    settings: { electionTimer: 1000 },
+    database: 'nb',
+    changes: [...microovnChanges, ...linkChanges(6641, 6643)],
+  },
   {
     name: 'ovn-active-backup',
     recipe: 'ovn-active-backup',
     settings: {},
     database: 'nb',
-    changes: activeBackupChanges,
+    changes: [...activeBackupChanges, ...linkChanges(6641)],
   },
 ];

@@ -1,4 +1,5 @@
 import type { Change, ChangedLab, ChangeList } from './change.ts';
+import { linkChanges } from './link-changes.ts';
 
 const resource = 'ovndb_servers';
 const clone = 'ovndb_servers-master';
@@ -104,11 +105,11 @@ export function pacemakerChange(title: string): Change {
 const lab = { recipe: 'ovn-pacemaker', database: 'nb' };
 
 export const lists: readonly ChangeList[] = [
-  { ...lab, name: 'pacemaker', settings: { token: 3000 }, changes: pacemakerChanges },
+  { ...lab, name: 'pacemaker', settings: { token: 3000 }, changes: [...pacemakerChanges, ...linkChanges(5405, 6641)] },
   {
     ...lab,
     name: 'pacemaker-haproxy',
     settings: { token: 3000, address: 'haproxy', manage_northd: true },
-    changes: clusterChanges,
+    changes: [...clusterChanges, ...linkChanges(5405, 6641)],
   },
 ];

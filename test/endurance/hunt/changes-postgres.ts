@@ -1,5 +1,6 @@
 import { dataFolder, pidFile, settingsFolder, walFolder } from '../../../electron/products/postgres/commands.ts';
 import type { Change, ChangedLab, ChangeList } from './change.ts';
+import { linkChanges } from './link-changes.ts';
 
 type Where = (lab: ChangedLab) => string;
 const primary: Where = ({ leader }) => leader;
@@ -74,12 +75,18 @@ export const postgresChanges: readonly Change[] = [
 
 /** Labs with asynchronous and with synchronous replication. */
 export const lists: readonly ChangeList[] = [
-  { name: 'postgres', recipe: 'postgres', settings: {}, database: 'postgres', changes: postgresChanges },
+  {
+    name: 'postgres',
+    recipe: 'postgres',
+    settings: {},
+    database: 'postgres',
+    changes: [...postgresChanges, ...linkChanges(5432)],
+  },
   {
     name: 'postgres-synchronous',
     recipe: 'postgres',
     settings: { synchronous: true },
     database: 'postgres',
-    changes: postgresChanges,
+    changes: [...postgresChanges, ...linkChanges(5432)],
   },
 ];

@@ -1,3 +1,4 @@
+import { healLinks } from '../../../electron/links/change-links.ts';
 import { chooseNodes } from '../../../electron/runs/proofs/choose-nodes.ts';
 import { headlineOf, steadyView } from '../../../electron/runs/proofs/prediction.ts';
 import { Trial } from '../../../electron/runs/proofs/trial.ts';
@@ -86,6 +87,7 @@ export class HuntedLab {
 
   async #apply(changes: readonly Change[]): Promise<ChangedLab | null> {
     const { open } = this;
+    await healLinks(open, open.name);
     if (this.#isChanged) await open.done(open.runs.restoreSnapshot(open.name, 'healthy'));
     this.#isChanged = true;
     const lab = await whenHealthy(open, this.database);

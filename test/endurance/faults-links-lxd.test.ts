@@ -1,0 +1,35 @@
+import { expect } from 'vitest';
+import { between } from './hunt/link-changes.ts';
+import { linkFaultSuite } from './link-fault-suite.ts';
+
+linkFaultSuite({
+  recipe: 'lxd',
+  settings: { offlineThreshold: 11 },
+  database: 'dqlite',
+  cases: {
+    'the link between the followers is cut': async (lab) => {
+      await lab.link(lab.followers, lab.followers);
+      await lab.shows({ headline: /^Can lose only/ });
+      await expect(lab.open.runs.removeMember(lab.open.name, lab.leader, false)).rejects.toThrow('too few voters');
+      await lab.survives(lab.leader, false);
+    },
+    'a follower is a bridge, and can be elected': async (lab) => {
+      await between(lab, [lab.leader], [lab.followers[1]]);
+      await lab.shows({ headline: /^Can lose only/ });
+      await lab.survives(lab.leader, true);
+    },
+    'the leader receives nothing': async (lab) => {
+      await lab.link(lab.followers, [lab.leader]);
+      expect(await lab.checks.canWrite(lab.followers, 120_000)).toBe(true);
+      for (let round = 0; round < 3; round++) await lab.shows({ headline: /^Cannot lose another node/ });
+      await expect(lab.does('evacuate', lab.leader)).rejects.toThrow('keep it from a quorum');
+    },
+    'all links have a delay of 300 ms': async (lab) => {
+      const all = [lab.leader, ...lab.followers];
+      await lab.link(all, all, { delayMs: 300, loss: 0 });
+      for (let round = 0; round < 3; round++)
+        await lab.shows({ headline: /^Can lose any 1 node/, warnings: ['link/slow'] });
+      await lab.sh(lab.followers[0], 'lxc config set user.slow=yes');
+    },
+  },
+});
