@@ -15,6 +15,8 @@ import { fullCheck } from './lib/all-errors.ts';
 import { checkFile } from './check-file.ts';
 import type { Labs } from './labs/labs.ts';
 import { Networks } from './products/index.ts';
+import { previewLinks } from './links/change-links.ts';
+import { checkKernel } from './links/check-kernel.ts';
 import { watchLogs } from './logs/watch-logs.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { readRequest } from './requests/request.ts';
@@ -98,6 +100,9 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'links.set': (input, signal) => actions.setLinks(input, signal),
       'links.partition': (input, signal) => actions.partition(input, signal),
       'links.heal': ({ lab }, signal) => actions.heal(lab, signal),
+      'links.preview': async (input) => previewLinks({ engine: await parts.engine.of(input.lab), labs, images }, input),
+      'links.check': async ({ on, build = false }, signal) =>
+        checkKernel({ engine: await parts.engine.at(on), images }, build, signal),
       'network.inspect': ({ lab }) => networks.inspect(lab),
       'network.past': async ({ lab, at }) => labs.network(lab, at),
       'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),

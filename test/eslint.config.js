@@ -56,6 +56,6 @@ export default tseslint.config(
   room(['shared/**/*.ts'], noNode),
   { ...room(['renderer/**/*.{ts,svelte}'], noNode), ignores: ['renderer/**/*.test.ts', 'renderer/vite.config.ts'] },
   room(['electron/**/*.ts'], noDocker, noElectron),
-  room(['electron/engines/docker/*.ts'], [['docker-modem'], 'It is not in package.json.'], noElectron),
+  room(['electron/engines/docker/**/*.ts'], [['docker-modem'], 'It is not in package.json.'], noElectron),
   room(['electron/shell/**/*.ts'], noDocker),
 );

@@ -11,7 +11,7 @@ export { events } from './labs/events.ts';
 export { files } from './labs/files.ts';
 export { inspect } from './labs/inspect.ts';
 export { list } from './labs/labs.ts';
-export { link } from './labs/link.ts';
+export { heal, link, partition } from './labs/link.ts';
 export { logs } from './nodes/logs.ts';
 export { graph, trace } from './labs/network.ts';
 export { prove } from './labs/prove.ts';

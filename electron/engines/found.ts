@@ -56,6 +56,7 @@ export interface EngineEvent {
   /**
    * `create` `start` `die` `kill` `stop` `pause` `unpause` `destroy` `oom` `connect` `disconnect`. The last two are events of the
    * node (kind `node`) and also occur each time it starts and ends. `unreachable` and `reachable`: the host of a node was lost or is back.
+   * `links` (kind `network`): the faults of the lab may have changed; `name` and `id` can be those of a sidecar.
    * Podman reports no `stop`, and no `create` or `destroy` of networks.
    */
   readonly action: string;

@@ -34,6 +34,11 @@ export const label = {
   idle: 'io.quorate.idle',
   /** The image, on a container that only exists while the files of that image are exported. */
   exported: 'io.quorate.exported',
+  /** What a sidecar is for, e.g. `links`, and its lab. It has `node` but no `lab` label, so that no version takes it for a node. */
+  sidecar: 'io.quorate.sidecar',
+  sidecarOf: 'io.quorate.sidecar-of',
+  /** On a sidecar: the faults that it applies, as JSON of `LabLink[]`. */
+  links: 'io.quorate.links',
   /** Version of this set of labels. */
   version: 'io.quorate.version',
 } as const;
@@ -57,4 +62,14 @@ export function labLabels(request: LabRequest, part: { node?: string; role: stri
     'com.docker.compose.project': request.name,
     ...(part.node === undefined ? {} : { [label.node]: part.node, 'com.docker.compose.service': part.node }),
   };
+}
+
+/** The addresses of a node by network name. Empty if its label is missing or unreadable. */
+export function labelledAddresses(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  try {
+    const value: unknown = JSON.parse(labels[label.addresses] ?? '{}');
+    return typeof value === 'object' && value !== null ? (value as Record<string, string>) : {};
+  } catch {
+    return {};
+  }
 }

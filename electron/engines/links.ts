@@ -1,31 +1,45 @@
 import { LabError } from '../../shared/errors.ts';
-import type { LabLink } from '../../shared/model/link.ts';
+import type { KernelCheck, LabLink } from '../../shared/model/link.ts';
+import { withProcessLock } from '../state/process-lock.mjs';
 import type { Attached } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
 /** What an engine needs while it changes links. */
 export interface LinkWork {
+  /** Cancels a change that has not begun. One that has is completed. */
   readonly signal: AbortSignal;
-  /** Returns the tag of the image `net`, and builds it if necessary. Only called if a sidecar is needed. */
-  readonly image: () => Promise<string>;
+  /** Returns the tag of the image `net`, and builds it if necessary. Only needed, and only called, for new faults. */
+  readonly image?: () => Promise<string>;
   /** Called for each call of the engine when it begins, with the line that does the same. */
-  readonly onCommand: (line: string, done: Promise<unknown>) => void;
+  readonly onCommand?: (line: string, done: Promise<unknown>) => void;
 }
+
+/** Gets the current faults of a lab, and returns the wanted ones. It can be called more than once. */
+export type LinkEdit = (now: readonly LabLink[]) => readonly LabLink[];
 
 /** Faults of the links between nodes. Those that act are in `FoundNetwork.links`, and each change is an event of kind `network`. */
 export interface EngineLinks {
   /**
    * Replaces the faults of a lab, and resolves when all act. Changes of one lab take turns, also between processes. A fault of a stopped
    * node acts again when `EngineNodes.start` starts it.
-   * @param edit gets the current faults, and returns the wanted ones. It can be called more than once
    * @returns the faults afterwards
    * @throws LabError 'input/invalid' if the engine has no such faults | 'engine/refused' if its kernel lacks something | 'engine/*'
    */
-  change(
-    lab: string,
-    edit: (now: readonly LabLink[]) => readonly LabLink[],
-    work: LinkWork,
-  ): Promise<readonly LabLink[]>;
+  change(lab: string, edit: LinkEdit, work: LinkWork): Promise<readonly LabLink[]>;
+  /** The lines that `change` would report now. Changes nothing. @param image tag of the image `net` @throws as `change` */
+  lines(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]>;
+  /** Tries what sidecars need of the kernel. Empty for an engine without sidecars. @param image tag of the image `net`, which has to exist */
+  check(image: string): Promise<readonly KernelCheck[]>;
+}
+
+/** Milliseconds that another change of the same lab can take. */
+const turnTimeout = 180_000;
+
+/** Does work while no other caller on this machine changes the links of this lab. @throws LabError 'lab/busy' | 'cancelled' */
+export function linksInTurn<T>(lab: string, signal: AbortSignal | null, work: () => Promise<T>): Promise<T> {
+  const tooLong = () => new LabError('lab/busy', `Another change of the links of ${lab} does not end.`);
+  const begin = () => (signal?.aborted === true ? Promise.reject(new LabError('cancelled', 'Cancelled.')) : work());
+  return withProcessLock(`links of ${lab}`, begin, { limit: turnTimeout, tooLong });
 }
 
 /** Containers that share the network of a node, but are not nodes. They are removed with their node. */
@@ -55,12 +69,13 @@ export const noSidecars = (nodes: string): EngineSidecars => ({
 });
 
 /** For engines that cannot change links. There is nothing to heal, so only faults are refused. @param why a sentence */
-export const noLinks = (why: string): EngineLinks => ({
-  change: async (_lab, edit) => {
+export function noLinks(why: string): EngineLinks {
+  const refuse = async (_lab: string, edit: LinkEdit) => {
     if (edit([]).length === 0) return [];
     throw new LabError('input/invalid', why, {
       field: 'lab',
       fix: 'Deploy the lab on Docker, on Podman or with `--on vm`. `quorate cut` disconnects a whole node.',
     });
-  },
-});
+  };
+  return { change: refuse, lines: refuse, check: () => Promise.resolve([]) };
+}

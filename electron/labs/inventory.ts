@@ -17,6 +17,8 @@ export class Inventory {
   readonly #refreshAgain = new Set<string>();
   /** Nodes that are being refreshed. True if another event arrived in the meantime. */
   readonly #refreshingNodes = new Map<string, boolean>();
+  /** Labs with faults of links, and the timer for the first one that ends by itself. */
+  readonly #faulty = new Map<string, NodeJS.Timeout | undefined>();
   readonly #abort = new AbortController();
   #missing: readonly string[] = [];
   #complete = false;
@@ -78,6 +80,7 @@ export class Inventory {
   close(): void {
     this.#abort.abort();
     clearTimeout(this.#listTimer);
+    for (const timer of this.#faulty.values()) clearTimeout(timer);
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
@@ -137,6 +140,10 @@ export class Inventory {
     if (event.kind === 'network' || !this.#found.has(event.lab)) void this.refresh(event.lab);
     else if (event.action === 'destroy') this.#replace(event.lab, event.id, null);
     else void this.#refreshNode(event.lab, event.id);
+    // Whether a fault acts depends on when its node was started, and on whether both nodes exist.
+    const hasFaults = this.#faulty.has(event.lab);
+    if (hasFaults && event.kind === 'node' && ['create', 'start', 'destroy'].includes(event.action))
+      void this.refresh(event.lab);
   }
 
   /** Refreshes one node, and once more if there were further events in the meantime. */
@@ -213,7 +220,19 @@ export class Inventory {
   #put(lab: string, found: Found): void {
     if (found.nodes.length + found.networks.length > 0) this.#found.set(lab, found);
     else this.#found.delete(lab);
+    this.#noteFaults(lab, found);
     this.on.found(lab, found);
+  }
+
+  /** The engine has no event for a fault that ends while others of its node go on. */
+  #noteFaults(lab: string, { networks, missing }: Found): void {
+    clearTimeout(this.#faulty.get(lab));
+    this.#faulty.delete(lab);
+    const ends = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));
+    if (ends.length === 0) return;
+    const wait = Math.min(...ends) - Date.now();
+    const isTimed = wait !== Infinity && missing.length === 0;
+    this.#faulty.set(lab, isTimed ? setTimeout(() => void this.refresh(lab), Math.max(wait, 50)).unref() : undefined);
   }
 }
 

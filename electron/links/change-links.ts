@@ -1,13 +1,13 @@
 import { LabError } from '../../shared/errors.ts';
 import { withLinks, withPartition } from '../../shared/links/change.ts';
 import { needsRoles, planPartition } from '../../shared/links/partition.ts';
-import type { LabView } from '../../shared/model/lab.ts';
-import type { LabLink, LinkInput, LinksChanged } from '../../shared/model/link.ts';
+import type { LabView, Millis } from '../../shared/model/lab.ts';
+import type { LabLink, LinkInput, LinksChanged, LinksPreview } from '../../shared/model/link.ts';
 import type { CallInput } from '../../shared/rpc/rpc.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { Found } from '../engines/found.ts';
 import { auxiliaryRole } from '../engines/labels.ts';
-import type { LinkWork } from '../engines/links.ts';
+import type { LinkEdit, LinkWork } from '../engines/links.ts';
 import { netImage, type Images } from '../images/images.ts';
 import { linksTitle } from './titles.ts';
 import { wantedLinks } from './wanted-links.ts';
@@ -20,7 +20,7 @@ export interface LinkDeps {
     find(lab: string): Promise<Found>;
     inspect(lab: string, options: { readonly timeout: number }): Promise<LabView>;
   };
-  readonly images: Pick<Images, 'ensure'>;
+  readonly images: Pick<Images, 'ensure' | 'tag'>;
 }
 
 export interface LinkOptions extends Partial<Pick<LinkWork, 'signal' | 'onCommand'>> {
@@ -32,22 +32,49 @@ export interface LinkOptions extends Partial<Pick<LinkWork, 'signal' | 'onComman
 const rolesTimeout = 10_000;
 
 /** Sets or repairs links, all at once. @throws LabError 'input/unknown' | 'input/invalid' | 'engine/*' | 'image/*' */
-export async function setLinks(
+export const setLinks = async (
   deps: LinkDeps,
-  { lab, links, seconds }: CallInput<'links.set'>,
-  options: LinkOptions = {},
-): Promise<LinksChanged> {
-  const wanted = wantedLinks(lab, await deps.labs.find(lab), links);
-  const edit: Edit = (now, end) => withLinks(now, wanted.map(end));
-  return change(deps, { lab, title: linksTitle(links), seconds, edit }, options);
-}
+  input: CallInput<'links.set'>,
+  options?: LinkOptions,
+): Promise<LinksChanged> => apply(deps, input.lab, await planLinks(deps, input), options);
 
 /** Splits a lab, in place of its earlier cuts. @throws as {@link setLinks} */
-export async function partitionLab(
+export const partitionLab = async (
   deps: LinkDeps,
-  { lab, partition, network, seconds }: CallInput<'links.partition'>,
-  options: LinkOptions = {},
-): Promise<LinksChanged> {
+  input: CallInput<'links.partition'>,
+  options?: LinkOptions,
+): Promise<LinksChanged> => apply(deps, input.lab, await planSplit(deps, input), options);
+
+/** Ends all faults of links. Nodes that are stopped or disconnected stay so. @throws LabError 'input/unknown' | 'engine/*' */
+export const healLinks = async (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
+  apply(deps, lab, await planHealing(deps, lab), options);
+
+/** What one of these would do. Changes nothing. @throws LabError as they would */
+export async function previewLinks(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<LinksPreview> {
+  const { engine, images } = deps;
+  const { title, editAt } = await ('links' in input
+    ? planLinks(deps, input)
+    : 'partition' in input
+      ? planSplit(deps, input)
+      : planHealing(deps, input.lab));
+  const [image, edit] = [await images.tag(netImage), editAt(Date.now())];
+  const lines = await engine.links.lines(input.lab, edit, image);
+  const needsImage = engine.traits.hasSidecars === true && edit([]).length > 0;
+  return { title, lines, buildsImage: needsImage && !(await engine.images.has(image)) };
+}
+
+interface Change {
+  readonly title: string;
+  /** @param start from when the time of the new faults counts */
+  readonly editAt: (start: Millis) => LinkEdit;
+}
+
+async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'links.set'>): Promise<Change> {
+  return timed(linksTitle(links), withLinks, wantedLinks(lab, await deps.labs.find(lab), links), seconds);
+}
+
+async function planSplit(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<Change> {
+  const { lab, partition, network, seconds } = input;
   const found = await deps.labs.find(lab);
   const { databases = [] } = needsRoles(partition) ? await deps.labs.inspect(lab, { timeout: rolesTimeout }) : {};
   const nodes = found.nodes.map(({ node, labels }) => {
@@ -58,39 +85,31 @@ export async function partitionLab(
   const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
   const cuts = wantedLinks(lab, found, links.map(inNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
-  const edit: Edit = (now, end) => withPartition(now, cuts.map(end));
-  return change(deps, { lab, title: network === undefined ? title : `${title} in ${network}`, seconds, edit }, options);
+  return timed(network === undefined ? title : `${title} in ${network}`, withPartition, cuts, seconds);
 }
 
-/** Ends all faults of links. Nodes that are stopped or disconnected stay so. @throws LabError 'input/unknown' | 'engine/*' */
-export async function healLinks(deps: LinkDeps, lab: string, options: LinkOptions = {}): Promise<LinksChanged> {
+async function planHealing(deps: LinkDeps, lab: string): Promise<Change> {
   await deps.labs.find(lab);
-  return change(deps, { lab, title: 'Heal all links', seconds: undefined, edit: () => [] }, options);
+  return { title: 'Heal all links', editAt: () => () => [] };
 }
 
-/** @param end gives a new fault its end, if it has one */
-type Edit = (now: readonly LabLink[], end: (link: LabLink) => LabLink) => readonly LabLink[];
+function timed(title: string, add: typeof withLinks, links: readonly LabLink[], seconds: number | undefined): Change {
+  if (seconds === undefined) return { title, editAt: () => (now) => add(now, links) };
+  const ending = (start: Millis) => links.map((link) => ({ ...link, until: start + Math.round(seconds * 1000) }));
+  return { title: `${title}, for ${seconds} s`, editAt: (start) => (now) => add(now, ending(start)) };
+}
 
-async function change(
+async function apply(
   { engine, images }: LinkDeps,
-  asked: { readonly lab: string; readonly title: string; readonly seconds: number | undefined; readonly edit: Edit },
-  { signal = new AbortController().signal, onCommand = () => undefined, onTitle }: LinkOptions,
+  lab: string,
+  { title, editAt }: Change,
+  { signal = new AbortController().signal, onCommand = () => undefined, onTitle }: LinkOptions = {},
 ): Promise<LinksChanged> {
-  const { lab, seconds, edit } = asked;
-  const title = seconds === undefined ? asked.title : `${asked.title}, for ${seconds} s`;
   onTitle?.(title);
   let startedAt = Date.now();
-  const work = { signal, onCommand, image: () => images.ensure(netImage, () => undefined, signal, engine) };
-  const links = await engine.links.change(
-    lab,
-    (now) => {
-      // The time that the image or another change has taken does not count.
-      startedAt = Date.now();
-      return edit(now, (link) =>
-        seconds === undefined ? link : { ...link, until: startedAt + Math.round(seconds * 1000) },
-      );
-    },
-    work,
-  );
+  // The time that the image or another change has taken does not count.
+  const edit: LinkEdit = (now) => editAt((startedAt = Date.now()))(now);
+  const image = () => images.ensure(netImage, () => undefined, signal, engine);
+  const links = await engine.links.change(lab, edit, { signal, onCommand, image });
   return { title, links, startedAt, endedAt: Date.now() };
 }

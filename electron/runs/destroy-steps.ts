@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Engine } from '../engines/engine.ts';
 import { recordVolume, snapshotNote } from '../engines/snapshot-names.ts';
+import { allEnded } from '../lib/all-ended.ts';
 import type { Step } from '../steps/step.ts';
 import type { Inventory } from './lab-inventory.ts';
 
@@ -8,11 +9,20 @@ import type { Inventory } from './lab-inventory.ts';
 const lateSave = 3000;
 
 /** Removes everything in the inventory. There is no step for a kind of object that the lab does not have. */
-export function destroySteps(engine: Engine, lab: string, { found, volumes, snapshots }: Inventory): readonly Step[] {
+export function destroySteps(engine: Engine, lab: string, inventory: Inventory): readonly Step[] {
+  const { found, volumes, snapshots, sidecars } = inventory;
   const nodes = found.nodes.map(({ node }) => node);
   const networks = found.networks.map(({ name }) => name);
   const timeout = 120_000;
   const steps: readonly Step[] = [
+    {
+      kind: 'work',
+      id: 'sidecars',
+      title: 'Remove the sidecars',
+      timeout,
+      lines: sidecars.map((name) => ({ on: 'engine', line: engine.traits.lines.removeNode(name, true) })),
+      run: () => allEnded(sidecars.map((name) => engine.sidecars.remove(name))),
+    },
     { kind: 'remove-nodes', id: 'nodes', title: 'Remove the nodes', timeout, nodes },
     { kind: 'remove-networks', id: 'networks', title: 'Remove the networks', timeout, networks },
     { kind: 'remove-volumes', id: 'volumes', title: 'Remove the volumes', timeout, volumes },
@@ -32,6 +42,6 @@ export function destroySteps(engine: Engine, lab: string, { found, volumes, snap
       },
     },
   ];
-  const counts = [nodes.length, networks.length, volumes.length, snapshots.length];
+  const counts = [sidecars.length, nodes.length, networks.length, volumes.length, snapshots.length];
   return steps.filter((_step, index) => counts[index] !== 0);
 }

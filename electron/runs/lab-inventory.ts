@@ -12,15 +12,18 @@ export interface Inventory {
   readonly volumes: readonly string[];
   /** Names. */
   readonly snapshots: readonly string[];
+  /** Full names. */
+  readonly sidecars: readonly string[];
 }
 
 export async function takeInventory(engine: Engine, lab: string): Promise<Inventory> {
-  const [found, volumes, snapshots] = await Promise.all([
+  const [found, volumes, snapshots, sidecars] = await Promise.all([
     engine.list(lab),
     engine.volumes.list(lab),
     engine.snapshots.list(lab),
+    engine.sidecars.list(lab),
   ]);
-  return { found, volumes, snapshots: snapshots.map(({ name }) => name) };
+  return { found, volumes, snapshots: snapshots.map(({ name }) => name), sidecars };
 }
 
 /** What was removed between two inventories, and what remains, with the reason from the run's record. */
@@ -36,9 +39,10 @@ export function compare(
   };
 }
 
-function itemsOf({ found, volumes, snapshots }: Inventory): readonly Item[] {
+function itemsOf({ found, volumes, snapshots, sidecars }: Inventory): readonly Item[] {
   return [
     ...found.nodes.map(({ name }) => ({ kind: 'container' as const, name })),
+    ...sidecars.map((name) => ({ kind: 'container' as const, name })),
     ...found.networks.map(({ name }) => ({ kind: 'network' as const, name })),
     ...volumes.map((name) => ({ kind: 'volume' as const, name })),
     ...snapshots.map((name) => ({ kind: 'snapshot' as const, name })),

@@ -1,3 +1,4 @@
+import type { LabLink } from '../../shared/model/link.ts';
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { prepareImage } from '../images/prepare-image.ts';
 import { allEnded } from '../lib/all-ended.ts';
@@ -136,6 +137,7 @@ async function removeAll(
   execution: Execution,
 ): Promise<void> {
   const { engine } = execution;
+  if (step.kind === 'remove-nodes' && step.keepVolumes !== true) await forgetLinks(step.nodes, execution);
   const removals =
     step.kind === 'remove-nodes'
       ? step.nodes.map((node) => async () => {
@@ -148,4 +150,10 @@ async function removeAll(
         ? step.networks.map((name) => () => engine.networks.remove(name))
         : step.volumes.map((name) => () => engine.volumes.remove(name));
   await allEnded(removals.map((remove, index) => track(record.commands[index], execution, remove)));
+}
+
+/** Ends the faults of links of nodes that go for good. Otherwise a later node with the same name and address would have them. */
+async function forgetLinks(nodes: readonly string[], { engine, lab, signal }: Execution): Promise<void> {
+  const stays = ({ from, to }: LabLink) => !nodes.includes(from) && !nodes.includes(to);
+  await engine.links.change(lab, (links) => links.filter(stays), { signal });
 }

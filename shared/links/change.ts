@@ -1,6 +1,7 @@
 import type { LabView } from '../model/lab.ts';
 import type { LabLink } from '../model/link.ts';
-import { isNormal, isWholeCut } from './reach.ts';
+import { compareNames } from '../text/name-order.ts';
+import { isNormal, isWholeCut, linksIn, networkWith } from './reach.ts';
 
 /**
  * The faults after these were asked for. A fault replaces that of the same direction, network and port, except that one with an end leaves
@@ -37,11 +38,28 @@ export function withPartition(before: readonly LabLink[], cuts: readonly LabLink
   );
 }
 
+/** In a fixed order, and with their keys in a fixed order, so that equal lists have equal JSON. */
+export const sortedLinks = (links: readonly LabLink[]): LabLink[] =>
+  links
+    .map(({ from, to, delayMs, loss, network, ...optional }) => ({
+      from,
+      to,
+      delayMs,
+      loss,
+      ...Object.fromEntries(Object.entries(optional).toSorted(([a], [b]) => compareNames(a, b))),
+      network,
+    }))
+    .toSorted(
+      (a: LabLink, b: LabLink) =>
+        compareNames(a.network, b.network) ||
+        compareNames(a.from, b.from) ||
+        compareNames(a.to, b.to) ||
+        (a.port ?? 0) - (b.port ?? 0) ||
+        (a.until ?? 0) - (b.until ?? 0),
+    );
+
 /** A view with exactly these faults, e.g. for a forecast. */
 export function viewWithLinks(view: LabView, all: readonly LabLink[]): LabView {
-  const networks = view.networks.map(({ links: _before, ...network }) => {
-    const links = all.filter((link) => link.network === network.role).map(({ network: _role, ...link }) => link);
-    return links.length === 0 ? network : { ...network, links };
-  });
+  const networks = view.networks.map((network) => networkWith(network, linksIn(all, network.role)));
   return { ...view, networks };
 }

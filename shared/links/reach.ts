@@ -22,6 +22,17 @@ export interface Quality {
 export const labLinks = (view: { readonly networks: readonly Pick<NetworkView, 'role' | 'links'>[] }): LabLink[] =>
   view.networks.flatMap(({ role, links = [] }) => links.map((link) => ({ ...link, network: role })));
 
+/** The reverse of {@link labLinks}, for the network with this role. */
+export const linksIn = (links: readonly LabLink[], role: string): LinkState[] =>
+  links.flatMap(({ network, ...link }) => (network === role ? [link] : []));
+
+/** A network with exactly these faults. It has no key `links` if there are none. */
+export function networkWith<T extends Pick<NetworkView, 'links'>>(network: T, links: readonly LinkState[]): T {
+  const changed: { links?: readonly LinkState[] } = { ...network, links };
+  if (links.length === 0) delete changed.links;
+  return changed as T;
+}
+
 /** Whether it changes nothing. Asking for such a link repairs it. */
 export const isNormal = (link: { delayMs: number; loss: number; rateKbit?: number | undefined }): boolean =>
   link.delayMs === 0 && link.loss === 0 && link.rateKbit === undefined;

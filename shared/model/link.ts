@@ -77,3 +77,23 @@ export interface LinksChanged {
   readonly startedAt: Millis;
   readonly endedAt: Millis;
 }
+
+/** What a change of links would do. */
+export interface LinksPreview {
+  readonly title: string;
+  /** The calls of the engine as a user would type them. Empty if nothing would change. */
+  readonly lines: readonly string[];
+  /** Whether the image of sidecars has to be built first. */
+  readonly buildsImage: boolean;
+}
+
+/** What sidecars need of the kernel: `drop` for cuts and loss, `delay` also for rates and all faults of an underlay, and `capture`. */
+export const kernelAbilities = ['drop', 'delay', 'capture'] as const;
+
+/** The result of really trying one of them. */
+export interface KernelCheck {
+  readonly ability: (typeof kernelAbilities)[number];
+  readonly works: boolean;
+  /** What the program said if it does not work. */
+  readonly why?: string;
+}

@@ -17,7 +17,14 @@ import type { LabHistory } from '../model/history.ts';
 import type { LabSummary, LabView, Millis, PastView } from '../model/lab.ts';
 import type { LogicalFlows, LogicalNetwork } from '../network/network.ts';
 import { traceInput, type Trace } from '../network/trace.ts';
-import { linkInput, linkSeconds, partitionInput, type LinksChanged } from '../model/link.ts';
+import {
+  linkInput,
+  linkSeconds,
+  partitionInput,
+  type KernelCheck,
+  type LinksChanged,
+  type LinksPreview,
+} from '../model/link.ts';
 import type { LogBatch } from '../model/logs.ts';
 import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
@@ -46,6 +53,17 @@ const walkthroughStep = v.strictObject({ lab: v.string(), step: v.pipe(v.number(
 const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string() });
 const index = v.pipe(v.number(), v.integer(), v.minValue(0));
 const rowCount = v.pipe(index, v.maxValue(2000));
+const labLinks = v.strictObject({
+  lab: v.string(),
+  links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
+  seconds: linkSeconds,
+});
+const labPartition = v.strictObject({
+  lab: v.string(),
+  partition: partitionInput,
+  network: v.optional(v.string()),
+  seconds: linkSeconds,
+});
 const size = {
   cols: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(1000)),
   rows: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(500)),
@@ -96,20 +114,15 @@ export const callSchemas = {
   /** `links.set` for one direction. */
   'link.set': v.strictObject({ lab: v.string(), ...linkInput.entries }),
   /** Sets or repairs many links at once, and returns when all act. The first fault can build an image: see the topic `netImage`. */
-  'links.set': v.strictObject({
-    lab: v.string(),
-    links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
-    seconds: linkSeconds,
-  }),
+  'links.set': labLinks,
   /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
-  'links.partition': v.strictObject({
-    lab: v.string(),
-    partition: partitionInput,
-    network: v.optional(v.string()),
-    seconds: linkSeconds,
-  }),
+  'links.partition': labPartition,
   /** Ends all faults of links. */
   'links.heal': labName,
+  /** What `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes nothing. */
+  'links.preview': v.union([labLinks, labPartition, labName]),
+  /** Tries what faults of links and captures need of the kernel of an engine. Null if their image is missing, unless `build` is set. */
+  'links.check': v.strictObject({ on: v.optional(v.string()), build: v.optional(v.boolean()) }),
   /** The logical network of a lab with OVN, after its databases have responded. */
   'network.inspect': labName,
   /** The network as it was at a moment of the backend's clock. Null if it was not recorded. */
@@ -274,6 +287,8 @@ interface Outputs {
   'links.set': LinksChanged;
   'links.partition': LinksChanged;
   'links.heal': LinksChanged;
+  'links.preview': LinksPreview;
+  'links.check': readonly KernelCheck[] | null;
   'network.inspect': LogicalNetwork;
   'network.past': LogicalNetwork | null;
   'network.flows': LogicalFlows;

@@ -9,12 +9,13 @@ import {
 import type { EntityView, LabView, MemberView } from '../../../shared/model/lab.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { isOutside } from '../../../shared/model/members.ts';
-import { linkWords } from '../../../shared/text/link-words.ts';
+import { labLinks } from '../../../shared/links/reach.ts';
 import { databaseWords } from '../../../shared/verdict/strip-cell.ts';
 import { needEngine, print, table, type Cli } from '../cli.ts';
 import { followUpLines } from './follow-ups.ts';
 import { headlineLines } from './headline.ts';
 import { inspectionOf, type Inspection } from './inspection.ts';
+import { linkLines } from './link-lines.ts';
 import { warningLines } from './warning-lines.ts';
 
 /** Prints the state of a lab, once every source has responded or timed out. */
@@ -43,7 +44,7 @@ function viewLines(view: Inspection): string[] {
         node.services.join(' '),
       ]),
     ]),
-    ...linkLines(view),
+    ...(labLinks(view).length === 0 ? [] : ['', ...linkLines(labLinks(view))]),
     ...view.databases.flatMap((database) => ['', ...databaseLines(database, outside), ...clientLines(database)]),
     ...(view.members.length === 0 ? [] : ['', ...memberLines(view)]),
     ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
@@ -57,11 +58,6 @@ function clientLines({ clientCheck }: DatabaseView): string[] {
   if (clientCheck === undefined) return [];
   const { from, address, works } = clientCheck;
   return [`  A client on ${from} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];
-}
-
-function linkLines({ networks }: LabView): string[] {
-  const lines = networks.flatMap(({ role, links = [] }) => links.map((link) => `link in ${role}, ${linkWords(link)}`));
-  return lines.length === 0 ? [] : ['', ...lines];
 }
 
 /** @param outside nodes that are not members */

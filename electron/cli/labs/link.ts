@@ -1,15 +1,10 @@
+import type { LinksChanged } from '../../../shared/model/link.ts';
 import { linkWords } from '../../../shared/text/link-words.ts';
-import { needEngine, print, type Cli } from '../cli.ts';
+import { needEngine, note, print, type Cli } from '../cli.ts';
+import { readFault, readPartition, readSeconds, type LinkOptions, type PartitionOptions } from './link-input.ts';
+import { linkLines } from './link-lines.ts';
 
-export interface LinkOptions {
-  /** Milliseconds. */
-  readonly delay?: string;
-  /** Percentage. */
-  readonly loss?: string;
-  readonly cut?: true;
-  readonly oneWay?: true;
-  readonly network?: string;
-}
+export type { LinkOptions, PartitionOptions };
 
 /** Makes the link between two nodes worse, or without options repairs it. */
 export async function link(
@@ -17,11 +12,51 @@ export async function link(
   { lab, from, to }: { readonly lab: string; readonly from: string; readonly to: string },
   options: LinkOptions,
 ): Promise<void> {
-  await needEngine(cli);
-  const quality = { delayMs: Number(options.delay ?? 0), loss: options.cut === true ? 100 : Number(options.loss ?? 0) };
-  const network = options.network === undefined ? {} : { network: options.network };
+  const fault = readFault(options);
   const back = options.oneWay === true ? [] : [{ from: to, to: from }];
-  const links = [{ from, to }, ...back].map((ends) => ({ ...ends, ...quality }));
-  for (const one of links) await cli.client.call('link.set', { lab, ...one, ...network });
-  print(cli, { lab, links }, () => links.map((one) => `${lab} ${linkWords(one)}`));
+  const links = [{ from, to }, ...back].map((ends) => ({ ...ends, ...fault }));
+  const input = { lab, links: links.map((one) => ({ ...one, ...networkOf(options) })), ...readSeconds(options) };
+  const { links: faults } = await showingBuild(cli, () => cli.client.call('links.set', input, cli.signal));
+  const time = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
+  print(cli, { lab, links, faults }, () => links.map((one) => `${lab} ${linkWords(one)}${time}`));
+}
+
+/** Splits a lab. @param sides e.g. `node-1` and `node-2,node-3` */
+export async function partition(
+  cli: Cli,
+  lab: string,
+  sides: readonly string[],
+  options: PartitionOptions,
+): Promise<void> {
+  const input = { lab, partition: readPartition(sides, options), ...networkOf(options), ...readSeconds(options) };
+  printChange(cli, lab, await showingBuild(cli, () => cli.client.call('links.partition', input, cli.signal)));
+}
+
+/** Ends all faults of links. */
+export async function heal(cli: Cli, lab: string): Promise<void> {
+  await needEngine(cli);
+  const { links: faults, ...change } = await cli.client.call('links.heal', { lab }, cli.signal);
+  print(cli, { lab, ...change, faults }, () => [`${lab}: all links are normal`]);
+}
+
+function printChange(cli: Cli, lab: string, { links: faults, ...change }: LinksChanged): void {
+  print(cli, { lab, ...change, faults }, () => [`${lab}: ${change.title}`, ...linkLines(faults)]);
+}
+
+const networkOf = ({ network }: { readonly network?: string }) => (network === undefined ? {} : { network });
+
+/** Makes a call that can first build the image of sidecars, and shows that build. */
+export async function showingBuild<T>(cli: Cli, call: () => Promise<T>): Promise<T> {
+  await needEngine(cli);
+  let isBuilding = false;
+  const stop = cli.client.subscribe('netImage', {}, (line) => {
+    if (line !== null && !isBuilding) note(cli, 'Building the image quorate/net. This happens once.');
+    if (line !== null && /^Step /i.test(line)) note(cli, `  ${line.slice(0, 100)}`);
+    isBuilding = line !== null;
+  });
+  try {
+    return await call();
+  } finally {
+    stop();
+  }
 }

@@ -36,7 +36,8 @@ export async function candidates(
     .slice(1)
     .filter((word, at, all) => !word.startsWith('-') && !['--set', '--set-file'].includes(all[at - 1] ?? ''));
   const at = verb.variadic ? Math.min(given.length, verb.arguments.length - 1) : given.length;
-  const kind = verb.arguments[at];
+  const argument = verb.arguments[at];
+  const kind = at > 0 && ['link', 'partition'].includes(verb.name) && argument !== undefined ? 'node' : argument;
   if (kind === 'recipe') return (await cli.client.call('recipe.list', {})).map((card) => card.kind);
   if (kind === 'shell') return shells;
   if (verb.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {

@@ -34,6 +34,7 @@ async function run(answers: Readonly<Record<string, unknown>>, options: { clean?
             'snapshot.list': [],
             'engine.places': [],
             'engine.forget': [],
+            'links.check': null,
             ...answers,
           }[name],
         );
@@ -76,6 +77,18 @@ describe('doctor', () => {
     const { out } = await run({ 'engine.places': places, 'image.old': [] });
     expect(out).toContain('--on docker: ready\n--on far: SSH cannot log in to far.\n  fix: ssh me@far\n');
     expect(out).not.toContain('--on podman');
+  });
+
+  it('says what the kernel could not do for links, and how to try it without the image', async () => {
+    const answers = { 'engine.places': [{ name: 'podman', isDefault: true, health: ready }], 'image.old': [] };
+    const checks = [
+      { ability: 'drop', works: true },
+      { ability: 'delay', works: false, why: 'nft: Could not process rule' },
+    ];
+    expect((await run({ ...answers, 'links.check': checks })).out).toContain(
+      'links on podman:\n  partitions and loss: yes\n  delay, rate and faults of an underlay: no (nft: Could not process rule)\n',
+    );
+    expect((await run(answers)).out).toContain('links on podman: not tried; `quorate doctor --links`');
   });
 
   it('lists old images, and removes them only with --clean', async () => {

@@ -7,13 +7,14 @@ import { thisHost } from '../../lib/host.ts';
 import { damagedFiles, damagedWords } from '../../state/damaged-files.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import { needReady, note, print, type Cli } from '../cli.ts';
+import { kernelLines, tryKernels } from './kernels.ts';
 
 /**
  * Prints whether labs can run on this machine, what was tried, and how to fix problems. Also lists old node
  * images. With `--clean` removes the unused ones, and forgets the labs of engines that were removed.
  * @throws LabError 'engine/*' if labs cannot run, or an image could not be removed
  */
-export async function doctor(cli: Cli, options: { readonly clean?: true }): Promise<void> {
+export async function doctor(cli: Cli, options: { readonly clean?: true; readonly links?: true }): Promise<void> {
   const health = await cli.client.call('engine.look', {});
   const cards = await cli.client.call('recipe.list', {});
   const images = cards.map(({ kind, image }) => ({ recipe: kind, image }));
@@ -24,10 +25,12 @@ export async function doctor(cli: Cli, options: { readonly clean?: true }): Prom
   const forgotten = options.clean ? await cli.client.call('engine.forget', {}) : [];
   const oldImages = ready ? await cli.client.call('image.old', {}) : [];
   const snapshots = ready ? await cli.client.call('snapshot.list', {}) : [];
+  const kernels = await tryKernels(cli, places, options.links === true);
   const more = { ...(others.length === 0 ? {} : { places }), ...(options.clean ? { removed, forgotten } : {}) };
-  print(cli, { engine: health, images, oldImages, snapshots, ...more }, () => [
+  print(cli, { engine: health, images, oldImages, snapshots, kernels, ...more }, () => [
     ...healthLines(health),
     ...others.flatMap(placeLines),
+    ...kernels.flatMap(kernelLines),
     ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
     ...removed.filter(({ why }) => why === '').map(({ tag }) => `removed ${tag}`),
     ...forgotten.map((lab) => `forgot ${lab}, whose engine was removed`),

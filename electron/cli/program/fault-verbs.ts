@@ -3,8 +3,8 @@ import { drillLimit, faults } from '../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { proofLimit } from '../../../shared/model/proof.ts';
 import type { DrillOptions } from '../labs/drill.ts';
-import type { LinkOptions } from '../labs/link.ts';
 import type { ProveOptions } from '../labs/prove.ts';
+import { addLinkVerbs } from './link-verbs.ts';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
 /** In the order of the help. */
@@ -32,23 +32,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
       .action((lab: string, node: string | undefined, options: Options<object>) =>
         runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.change(cli, action, lab, node)),
       );
-  program
-    .command('link')
-    .description(
-      'add delay or packet loss to the link between two virtual machines, or cut it; without options, repair it',
-    )
-    .argument('<lab>')
-    .argument('<from>', 'a node')
-    .argument('<to>', 'another node')
-    .option('--delay <ms>', 'milliseconds, up to 60000')
-    .option('--loss <percent>', 'percentage of packets to drop')
-    .option('--cut', 'drop all packets')
-    .option('--one-way', 'only from the first node to the second')
-    .option('--network <role>', 'only in this network, e.g. mgmt')
-    .addOption(json())
-    .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.link(cli, { lab, from, to }, options)),
-    );
+  addLinkVerbs(program, runner);
   program
     .command('drill')
     .description('break a node while a client writes, and measure the failover')

@@ -131,11 +131,28 @@ export const guides: Readonly<Record<string, Guide>> = {
   kill: { examples: { 'kill demo node-1': 'a power failure of one node', 'start demo node-1': 'bring it back' } },
   cut: { examples: { 'cut demo node-1': 'it runs, but reaches no other node', 'reconnect demo node-1': 'undo it' } },
   link: {
+    notes: [
+      'The options replace the earlier fault of this link and port. With `--for`, they come on top of a lasting one.',
+    ],
     examples: {
       'link demo node-1 node-2 --delay 200': 'a slow link',
+      'link demo node-1 node-2 --delay 50 --jitter 10 --loss 1 --rate 10mbit': 'a bad line to another site',
+      'link demo node-1 node-2 --cut --port 6643 --for 30s': 'a firewall blocks one port for a while',
       'link demo node-1 node-2 --cut --one-way': 'node-2 receives nothing',
       'link demo node-1 node-2': 'repair it',
     },
+  },
+  partition: {
+    notes: ['Auxiliary nodes, such as a load balancer, keep all their links unless you name them.'],
+    examples: {
+      'partition demo node-1 node-2,node-3': 'one node against two',
+      'partition demo --isolate leader --for 30s': 'heals by itself',
+      'partition demo --bridge node-2': 'node-1 and node-3 only reach node-2',
+    },
+  },
+  heal: {
+    notes: ['Nodes that are stopped, paused or disconnected stay so.'],
+    examples: { 'heal demo': 'all links are normal again' },
   },
   prove: {
     notes: [

@@ -8,8 +8,9 @@ export function addMachineVerbs(program: Command, runner: Runner): void {
     .command('doctor')
     .description('check whether labs can run on this machine, and how to fix it')
     .option('--clean', 'remove old node images that no container uses, and forget labs whose engine was removed')
+    .option('--links', 'try faults of links and captures, also if their image has to be built for it')
     .addOption(json())
-    .action((options: Options<{ clean?: true }>) =>
+    .action((options: Options<{ clean?: true; links?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doctor(cli, options)),
     );
   addRemoteVerbs(program, runner);

@@ -1,6 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
-import { noLinks, noSidecars } from '../links.ts';
 import type { Ability, Lack } from '../specs.ts';
 import type { EngineTraits } from '../traits.ts';
 import type { DockerAddress } from './address.ts';
@@ -16,6 +15,8 @@ import { connect, createNetwork, disconnect, removeNetwork, subnets } from './ne
 import { createNode, kill, pause, removeNode, start, stop, unpause } from './nodes.ts';
 import { Pauses } from './pauses.ts';
 import { dockerSessions } from './sessions.ts';
+import { SidecarLinks } from './sidecars/links.ts';
+import { dockerSidecars } from './sidecars/sidecars.ts';
 import { lackOf, refuseLacking } from '../lacks.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attach } from '../commands/attach.ts';
@@ -50,6 +51,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const events = new DockerEvents(api);
   const stats = new Stats(api);
   let traits = traitsOf(options, options.lacks);
+  const links = new SidecarLinks(api, kind, () => traits);
   const refuse = (...wanted: readonly Ability[]) => refuseLacking({ traits }, wanted);
   const can = (ability: Ability) => lackOf({ traits }, [ability]) === undefined;
   return {
@@ -88,7 +90,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         };
         return createNode(api, kind, { ...spec, ...limits }, signal);
       },
-      start: (id) => start(api, id),
+      start: (id) => links.startNode(id, () => start(api, id)),
       stop: (id, graceSeconds) => stop(api, id, graceSeconds),
       kill: (id) => kill(api, id),
       pause: async (id) => {
@@ -96,12 +98,15 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         return pauses.pause(id, () => pause(api, id));
       },
       unpause: (id) => unpause(api, id),
-      remove: (id, options) => removeNode(api, id, options),
+      remove: async (id, removal) => {
+        await links.releaseNode(id, removal?.keepVolumes === true);
+        await removeNode(api, id, removal);
+      },
       connect: (id, network, address) => connect(api, id, network, address),
       disconnect: (id, network) => disconnect(api, id, network),
     },
-    links: noLinks('Only links between virtual machines can be changed.'),
-    sidecars: noSidecars('These nodes'),
+    links,
+    sidecars: dockerSidecars(api, kind),
     volumes: { list: (lab) => volumes(api, lab), remove: (name) => removeVolume(api, name) },
     snapshots: {
       begin: (snapshot, record) => beginSnapshot(api, snapshot, record),
@@ -134,7 +139,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
 
 function traitsOf({ kind, cli = kind }: DockerEngineOptions, lacks: readonly Lack[] = []): EngineTraits {
   const lines = dockerLines(cli, lacks);
-  const traits = { kind, cli, lines, script: lines };
+  const traits = { kind, cli, lines, script: lines, hasSidecars: true as const };
   if (lacks.length === 0) return traits;
   const isUnlimited = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
   return { ...traits, lacks, ...(isUnlimited ? { note: 'no memory limit' } : {}) };

@@ -28,6 +28,8 @@ const actions: Readonly<Record<string, string>> = {
   oom: 'oom',
   connect: 'connect',
   disconnect: 'disconnect',
+  // Only of networks between virtual machines.
+  links: 'links',
 };
 
 interface Follower {
@@ -140,6 +142,9 @@ async function readEvent(line: EventLine, names: Names): Promise<EngineEvent | n
     const lab = await names.network(name, action === 'destroy');
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
+  const faulty = attributes[label.links] === undefined ? undefined : attributes[label.sidecarOf];
+  if (faulty !== undefined && action !== 'kill' && action !== 'stop')
+    return { at, kind: 'network', action: 'links', lab: faulty, name: attributes['name'] ?? '', id, exitCode: null };
   const lab = attributes[label.lab];
   if (lab === undefined || lab === '') return null;
   const name = attributes[label.node] ?? attributes['name'] ?? '';

@@ -6,7 +6,9 @@ import type { Found, FoundNode } from '../found.ts';
 import type { DockerApi } from './api.ts';
 import { EngineTimeout } from './errors.ts';
 import { listNetworks } from './networks.ts';
-import { label } from '../labels.ts';
+import { label, labelledAddresses } from '../labels.ts';
+import { listSidecars } from './sidecars/containers.ts';
+import { readHeld, withHeldLinks } from './sidecars/held-links.ts';
 
 /** What is read of a container. */
 interface ContainerAnswer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
@@ -22,15 +24,20 @@ interface ContainerAnswer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Cr
 /** Nodes in any state and networks, of one lab or of all. An engine that fails is named in `missing`. */
 export async function list(api: DockerApi, engine: string, lab?: string): Promise<Found> {
   try {
-    const [nodes, networks] = await Promise.all([listNodes(api, lab), listNetworks(api, lab)]);
-    return { nodes, networks, missing: [] };
+    const [nodes, networks, sidecars] = await Promise.all([
+      listNodes(api, lab),
+      listNetworks(api, lab),
+      listSidecars(api, lab),
+    ]);
+    return withHeldLinks({ nodes, networks, missing: [] }, await readHeld(api, sidecars, nodes));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], missing: [`${engine}: ${error.message}`] };
   }
 }
 
-async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
+/** Nodes in any state, sorted by name. */
+export async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
   const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
   const listed = await api.ask({ what: 'list nodes' }, (docker) => docker.listContainers({ all: true, filters }));
   const nodes = await Promise.all(listed.map((one) => inspectListed(api, one)));
@@ -117,15 +124,6 @@ function nodeState(status: string): NodeState {
       return status;
     default:
       return 'stopped';
-  }
-}
-
-function labelledAddresses(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  try {
-    const value: unknown = JSON.parse(labels[label.addresses] ?? '{}');
-    return typeof value === 'object' && value !== null ? (value as Record<string, string>) : {};
-  } catch {
-    return {};
   }
 }
 

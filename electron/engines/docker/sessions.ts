@@ -66,7 +66,7 @@ export async function startSession(
 const pipePoll = { first: 20, most: 500 };
 
 /** Closes a stream when its command has ended and all output was read. For connections on which the engine's own end is not seen. */
-async function endWithCommand(stream: Socket, ask: Session['exitCode']): Promise<void> {
+export async function endWithCommand(stream: Socket, ask: Session['exitCode']): Promise<void> {
   let readBefore = -1;
   for (let wait = pipePoll.first; !stream.destroyed; wait = Math.min(wait * 2, pipePoll.most)) {
     await setTimeout(wait);

@@ -1,21 +1,42 @@
-import { labLinks } from '../../../shared/links/reach.ts';
+import { sortedLinks } from '../../../shared/links/change.ts';
+import { labLinks, linksIn } from '../../../shared/links/reach.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
+import { allEnded } from '../../lib/all-ended.ts';
 import type { DockerApi } from '../docker/api.ts';
 import { listNetworks } from '../docker/networks.ts';
 import { label } from '../labels.ts';
-import type { EngineLinks } from '../links.ts';
+import { linksInTurn, type EngineLinks, type LinkEdit } from '../links.ts';
 
-/** Faults in the switches between virtual machines. */
-export const switchLinks = (api: DockerApi): EngineLinks => ({
-  change: async (lab, edit) => {
+/** Faults in the switches between virtual machines. @param socketPath where `api` leads */
+export function switchLinks(api: DockerApi, socketPath: string): EngineLinks {
+  /** A call for each network whose faults would change. */
+  const plan = async (lab: string, edit: LinkEdit) => {
     const networks = (await listNetworks(api, lab)).map((one) => ({ ...one, role: one.labels[label.role] ?? '' }));
-    const wanted = edit(labLinks({ networks }));
-    for (const { name, role, links = [] } of networks) {
+    const before = sortedLinks(labLinks({ networks }));
+    const wanted = sortedLinks(edit(before));
+    const calls = networks.flatMap(({ name, role }) => {
+      const body = { Links: linksIn(wanted, role) };
+      if (JSON.stringify(body.Links) === JSON.stringify(linksIn(before, role))) return [];
       const path = `/networks/${encodeURIComponent(name)}/links`;
-      const repaired = links.map(({ from, to }) => ({ from, to, delayMs: 0, loss: 0 }));
-      const own = wanted.filter(({ network }) => network === role).map(({ network: _role, ...link }) => link);
-      for (const body of [...repaired, ...own])
-        await api.json({ method: 'POST', path, body, what: `change a link of the network ${name}` });
-    }
-    return wanted;
-  },
-});
+      const words = ['-X', 'PUT', '--data', JSON.stringify(body), `http://localhost${path}`];
+      const line = shellLine(['curl', '--unix-socket', socketPath, ...words]);
+      return [{ line, call: { method: 'PUT', path, body, what: `change the links of the network ${name}` } }];
+    });
+    return { wanted, calls };
+  };
+  return {
+    change: (lab, edit, { signal, onCommand }) =>
+      linksInTurn(lab, signal, async () => {
+        const { wanted, calls } = await plan(lab, edit);
+        const calling = calls.map(async ({ line, call }) => {
+          const done = api.json(call);
+          onCommand?.(line, done);
+          await done;
+        });
+        await allEnded(calling);
+        return wanted;
+      }),
+    lines: async (lab, edit) => (await plan(lab, edit)).calls.map(({ line }) => line),
+    check: () => Promise.resolve([]),
+  };
+}

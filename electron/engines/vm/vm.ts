@@ -97,7 +97,7 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
         return machines.networks.create(spec, signal);
       },
     },
-    links: switchLinks(api),
+    links: switchLinks(api, socketPath),
     sidecars: noSidecars('Virtual machines'),
     nodes: {
       ...machines.nodes,

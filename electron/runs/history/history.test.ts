@@ -30,7 +30,8 @@ beforeEach(async () => {
     find: (lab: string) => toy.engine.list(lab),
     inspect: () => Promise.reject(new Error('Not observed.')),
   };
-  actions = new KeptActions({ engine: toy.engine, labs, images: { ensure: () => Promise.resolve('net') } }, history);
+  const tag = () => Promise.resolve('quorate/net:1');
+  actions = new KeptActions({ engine: toy.engine, labs, images: { ensure: tag, tag } }, history);
 });
 afterEach(async () => {
   await written();

@@ -14,6 +14,8 @@ import type { Attached, AttachOptions, ExecOptions, ExecResult } from '../../../
 import type { EngineTraits } from '../../../electron/engines/traits.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
+import { sortedLinks } from '../../../shared/links/change.ts';
+import { kernelAbilities } from '../../../shared/model/link.ts';
 import { FakeCalls, type FakeCall } from './fake-calls.ts';
 import { FakeEvents } from './fake-events.ts';
 import { playExec, type FakeExec } from './fake-exec.ts';
@@ -177,15 +179,21 @@ export class FakeEngine implements Engine, Engines {
   };
 
   readonly links: EngineLinks = {
-    change: (lab, edit, { signal, onCommand }) =>
-      this.recorded.run('changeLinks', [lab], () => {
+    change: async (lab, edit, { signal, onCommand }) => {
+      const [line] = await this.links.lines(lab, edit, '');
+      if (line === undefined) return this.storedNetworks.links(lab);
+      return this.recorded.run('changeLinks', [lab], () => {
         alive(signal);
-        const before = this.storedNetworks.links(lab);
-        this.storedNetworks.setLinks(lab, edit(before));
-        const after = this.storedNetworks.links(lab);
-        if (JSON.stringify(after) !== JSON.stringify(before)) onCommand(`fake links ${lab}`, Promise.resolve());
-        return after;
-      }),
+        this.storedNetworks.setLinks(lab, sortedLinks(edit(this.storedNetworks.links(lab))));
+        onCommand?.(line, Promise.resolve());
+        return this.storedNetworks.links(lab);
+      });
+    },
+    lines: async (lab, edit) => {
+      const before = sortedLinks(this.storedNetworks.links(lab));
+      return JSON.stringify(sortedLinks(edit(before))) === JSON.stringify(before) ? [] : [`fake links ${lab}`];
+    },
+    check: async () => kernelAbilities.map((ability) => ({ ability, works: true })),
   };
 
   readonly sidecars: EngineSidecars = {

@@ -2,7 +2,7 @@ import type { FoundNetwork } from '../../../electron/engines/found.ts';
 import type { NetworkSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { labLinks } from '../../../shared/links/reach.ts';
+import { labLinks, linksIn } from '../../../shared/links/reach.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
 import type { FakeEvents } from './fake-events.ts';
 import { conflict, type FakeNode } from './fake-node.ts';
@@ -63,9 +63,7 @@ export class FakeNetworks {
   setLinks(lab: string, all: readonly LabLink[]): void {
     for (const { links: before = [], ...network } of this.all.filter((one) => one.lab === lab)) {
       const { name, id, labels } = network;
-      const links = all
-        .filter((link) => link.network === labels[label.role])
-        .map(({ network: _role, ...link }) => link);
+      const links = linksIn(all, labels[label.role] ?? '');
       if (JSON.stringify(links) === JSON.stringify(before)) continue;
       this.networks.set(name, links.length === 0 ? network : { ...network, links });
       this.events.send({ kind: 'network', action: 'links', lab, name, id });

@@ -18,7 +18,7 @@ interface StoredNetwork {
   readonly subnet: string;
   readonly internal: boolean;
   readonly labels: Readonly<Record<string, string>>;
-  /** Links that were made worse. */
+  /** Faults of links, also those that have ended by now. */
   readonly links: readonly LinkState[];
 }
 
@@ -79,16 +79,16 @@ export class Networks {
     this.events.send({ type: 'network', action: 'destroy', id: found.stored.id, attributes: { name } });
   }
 
-  /** Replaces what is known of a link. One that neither delays nor loses anything is forgotten. */
-  async setLink(name: string, link: LinkState): Promise<void> {
+  /** Replaces all faults of a network. */
+  async setLinks(name: string, { Links: links }: { readonly Links?: readonly LinkState[] }): Promise<void> {
     const found = this.#find(name);
     if (found === undefined) throw new Refusal(404, `network ${name} not found`);
-    const others = found.stored.links.filter(({ from, to }) => from !== link.from || to !== link.to);
-    const links = link.delayMs === 0 && link.loss === 0 ? others : [...others, link];
+    if (!Array.isArray(links)) throw new Refusal(400, 'Links has to be a list');
     const stored = { ...found.stored, links };
     this.#all.set(stored.name, { stored, switch: found.switch });
     found.switch.links = links;
     await writeJson(fileOf(stored.name), stored);
+    this.events.send({ type: 'network', action: 'links', id: stored.id, attributes: { name: stored.name } });
   }
 
   list(): readonly Listed[] {
@@ -98,7 +98,7 @@ export class Networks {
       Driver: 'switch',
       Internal: internal,
       Labels: labels,
-      Links: links,
+      Links: links.filter(({ until = Infinity }) => until > Date.now()),
       IPAM: { Config: [{ Subnet: subnet }] },
     }));
   }

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { LinkState } from '../../../../shared/model/lab.ts';
+import { BadLinks } from './bad-links.ts';
 
 /** Bytes that wait for a slow receiver. It loses frames beyond that, as on any switch. */
 const queueLimit = 4 * 1024 * 1024;
@@ -54,7 +55,7 @@ export class Switch {
   readonly #taps = new Set<{ readonly node: string; readonly onFrame: (frame: Buffer) => void }>();
   /** The port behind each Ethernet address. */
   readonly #places = new Map<string, Port>();
-  #links: readonly LinkState[] = [];
+  #links = new BadLinks([]);
 
   /** Passes on the frames from and to a node as they enter the switch. Returns a function that ends this. */
   tap(node: string, onFrame: (frame: Buffer) => void): () => void {
@@ -73,7 +74,7 @@ export class Switch {
   }
 
   set links(links: readonly LinkState[]) {
-    this.#links = links;
+    this.#links = new BadLinks(links);
   }
 
   /** @param frame with its length before it */
@@ -87,11 +88,6 @@ export class Switch {
   }
 
   #send(from: Port, to: Port, frame: Buffer): void {
-    const link = this.#links.find((one) => one.from === from.node && one.to === to.node);
-    if (link === undefined) return to.send(frame);
-    if (Math.random() * 100 < link.loss) return;
-    // Timers of the same length fire in the order in which they were set.
-    if (link.delayMs > 0) setTimeout(() => to.send(frame), link.delayMs);
-    else to.send(frame);
+    this.#links.pass(from.node, to.node, frame.subarray(headLength), () => to.send(frame));
   }
 }

@@ -1,0 +1,53 @@
+import { Option, type Command } from 'commander';
+import { linkLimits } from '../../../shared/model/link.ts';
+import type { LinkOptions, PartitionOptions } from '../labs/link.ts';
+import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+
+const network = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
+const duration = () => new Option('--for <time>', 'end it after this time, e.g. 30s or 5m, also if Quorate has exited');
+
+/** Adds the commands that break and repair links. */
+export function addLinkVerbs(program: Command, runner: Runner): void {
+  program
+    .command('link')
+    .description('delay, lose, slow or cut the packets between two nodes; without options, repair their link')
+    .argument('<lab>')
+    .argument('<from>', 'a node')
+    .argument('<to>', 'another node')
+    .option('--delay <ms>', `milliseconds in each direction, up to ${linkLimits.delayMs}`)
+    .option('--jitter <ms>', 'vary the delay by up to this much')
+    .option('--loss <percent>', 'percentage of packets to drop')
+    .option('--rate <rate>', 'the most that passes, e.g. 500kbit or 10mbit')
+    .option('--cut', 'drop all packets')
+    .option('--one-way', 'only from the first node to the second')
+    .option('--port <port>', 'only TCP and UDP from or to this port')
+    .addOption(network())
+    .addOption(duration())
+    .addOption(json())
+    .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.link(cli, { lab, from, to }, options)),
+    );
+  program
+    .command('partition')
+    .description('split the network of a lab into sides, or into a shape; replaces earlier cuts')
+    .argument('<lab>')
+    .argument('[side...]', 'nodes with commas between them; members that are not named form one more side')
+    .option('--isolate [node]', 'cut a node off from the other members: a name, leader (the default) or follower')
+    .option('--bridge [node]', 'two halves that only this node reaches both')
+    .option('--one-way [node]', 'this node receives nothing, but the others receive its packets')
+    .option('--ring', 'each member only reaches its neighbours')
+    .addOption(network())
+    .addOption(duration())
+    .addOption(json())
+    .action((lab: string, sides: readonly string[], options: Options<PartitionOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.partition(cli, lab, sides, options)),
+    );
+  program
+    .command('heal')
+    .description('end all partitions and other faults of links')
+    .argument('<lab>')
+    .addOption(json())
+    .action((lab: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.heal(cli, lab)),
+    );
+}

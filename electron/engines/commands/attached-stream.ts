@@ -1,0 +1,129 @@
+import type { Duplex } from 'node:stream';
+import { LabError } from '../../../shared/errors.ts';
+import type { Attached } from '../node-access.ts';
+import { Demux } from './demux.ts';
+
+/** Bytes buffered before the first listener is added. */
+const bufferLimit = 64 * 1024;
+
+type Listener = (bytes: Uint8Array) => void;
+
+/** What differs between the things that run behind a stream. */
+export interface StreamControl {
+  /** Ends the command. @param hasEnded whether its stream has closed */
+  kill(hasEnded: () => boolean): Promise<void>;
+  /** Asked when the stream has closed. See `Attached.onEnd`. */
+  exitCode(): Promise<number | null>;
+  resize?(cols: number, rows: number): Promise<void> | undefined;
+}
+
+/** The streams of a command on one connection. Output is buffered until the first listener is added. At 64 KiB, and while paused, nothing more is read. */
+export class AttachedStream implements Attached {
+  private readonly listeners = { stdout: [] as Listener[], stderr: [] as Listener[] };
+  private readonly endListeners: ((exitCode: number | null) => void)[] = [];
+  /** Output until the first listener is added; then null. */
+  private buffer: { readonly stream: 'stdout' | 'stderr'; readonly bytes: Buffer }[] | null = [];
+  private bufferedBytes = 0;
+  private isPaused = false;
+  private closed = false;
+  private killing: Promise<void> | null = null;
+  private end: { readonly code: number | null } | null = null;
+
+  constructor(
+    private readonly socket: Duplex,
+    tty: boolean,
+    private readonly control: StreamControl,
+  ) {
+    const demux = new Demux((stream, bytes) => this.deliver(stream, bytes));
+    socket.on('data', (chunk: Buffer) => (tty ? this.deliver('stdout', chunk) : demux.feed(chunk)));
+    socket.on('error', () => socket.destroy());
+    socket.once('close', () => void this.finish());
+  }
+
+  write(bytes: Uint8Array): void {
+    if (this.socket.writable) this.socket.write(bytes);
+  }
+
+  endInput(): void {
+    if (this.socket.writable) this.socket.end();
+  }
+
+  onData(listener: Listener): void {
+    this.listeners.stdout.push(listener);
+    this.flush();
+  }
+
+  onError(listener: Listener): void {
+    this.listeners.stderr.push(listener);
+    this.flush();
+  }
+
+  onEnd(listener: (exitCode: number | null) => void): void {
+    if (this.end === null) this.endListeners.push(listener);
+    else listener(this.end.code);
+  }
+
+  pause(): void {
+    this.isPaused = true;
+    this.socket.pause();
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    this.socket.resume();
+  }
+
+  async resize(cols: number, rows: number): Promise<void> {
+    if (this.closed) return;
+    try {
+      await this.control.resize?.(cols, rows);
+    } catch (error) {
+      // The command has ended, or is about to, so there is nothing to resize.
+      if (!(error instanceof LabError) || error.code === 'engine/unreachable') throw error;
+    }
+  }
+
+  kill(): Promise<void> {
+    this.killing ??= this.killOnce();
+    return this.killing;
+  }
+
+  private async killOnce(): Promise<void> {
+    // While paused, the stream would never end.
+    this.socket.resume();
+    try {
+      await this.control.kill(() => this.closed);
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+    } finally {
+      this.socket.destroy();
+    }
+  }
+
+  private deliver(stream: 'stdout' | 'stderr', bytes: Buffer): void {
+    if (this.buffer === null) {
+      for (const listener of this.listeners[stream]) listener(bytes);
+      return;
+    }
+    this.buffer.push({ stream, bytes });
+    this.bufferedBytes += bytes.length;
+    if (this.bufferedBytes > bufferLimit) this.socket.pause();
+  }
+
+  /** Delivers the buffered output. Does so in a microtask, so that the caller can add the listener of the other stream first. */
+  private flush(): void {
+    if (this.buffer === null || this.listeners.stdout.length + this.listeners.stderr.length > 1) return;
+    queueMicrotask(() => {
+      const buffered = this.buffer ?? [];
+      this.buffer = null;
+      for (const { stream, bytes } of buffered) this.deliver(stream, bytes);
+      if (!this.isPaused) this.socket.resume();
+    });
+  }
+
+  private async finish(): Promise<void> {
+    this.closed = true;
+    this.end = { code: await this.control.exitCode() };
+    for (const listener of this.endListeners.splice(0)) listener(this.end.code);
+  }
+}

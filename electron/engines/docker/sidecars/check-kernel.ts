@@ -1,0 +1,48 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { LabError } from '../../../../shared/errors.ts';
+import { kernelAbilities, type KernelCheck } from '../../../../shared/model/link.ts';
+import type { SidecarSpec } from '../../specs.ts';
+import type { DockerApi } from '../api.ts';
+import { startSidecar } from './run.ts';
+
+/** Milliseconds for all tries. */
+const checkTimeout = 30_000;
+
+/** Tries faults and a capture in a container that has no network and belongs to no lab. @throws LabError 'engine/*' */
+export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', image: string): Promise<KernelCheck[]> {
+  const run = async (needs: SidecarSpec['needs']) => {
+    const { attached } = await startSidecar(api, kind, {
+      name: `quorate-check-${randomUUID().slice(0, 6)}`,
+      node: { id: '', name: '', lab: '', node: '' },
+      isApart: true,
+      purpose: 'check',
+      image,
+      command: ['quorate-links', '--check'],
+      needs,
+    });
+    let output = '';
+    attached.onData((bytes) => (output += Buffer.from(bytes).toString()));
+    attached.onError((bytes) => (output += Buffer.from(bytes).toString()));
+    await Promise.race([
+      new Promise((resolve) => attached.onEnd(resolve)),
+      once(AbortSignal.timeout(checkTimeout), 'abort'),
+    ]);
+    await attached.kill();
+    return output;
+  };
+  const output = await run(['net-admin', 'net-raw', 'tun']).catch((error: unknown) => {
+    // An engine without the device starts no container that asks for it.
+    if (error instanceof LabError && error.detail?.includes('/dev/net/tun') === true)
+      return run(['net-admin', 'net-raw']);
+    throw error;
+  });
+  return readCheck(output);
+}
+
+/** @param output e.g. `drop ok`, `delay nft: Could not process rule`, a line each */
+export const readCheck = (output: string): KernelCheck[] =>
+  kernelAbilities.map((ability) => {
+    const [, result = `no result: ${output.trim()}`] = new RegExp(`^${ability} (.*)$`, 'm').exec(output) ?? [];
+    return result === 'ok' ? { ability, works: true } : { ability, works: false, why: result.trim() };
+  });

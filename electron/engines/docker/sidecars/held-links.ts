@@ -1,0 +1,95 @@
+import type { ContainerInspectInfo } from 'dockerode';
+import * as v from 'valibot';
+import { sortedLinks } from '../../../../shared/links/change.ts';
+import { linksIn, networkWith } from '../../../../shared/links/reach.ts';
+import { linkInput, type LabLink } from '../../../../shared/model/link.ts';
+import type { Found } from '../../found.ts';
+import { label } from '../../labels.ts';
+import type { DockerApi } from '../api.ts';
+import type { ListedSidecar } from './containers.ts';
+
+/** The faults that a sidecar applies to its node, or keeps for it while the node is not running. */
+export interface Held {
+  readonly sidecar: ListedSidecar;
+  /** Tag of its image. */
+  readonly image: string;
+  /** Including those that have ended since. */
+  readonly links: readonly LabLink[];
+}
+
+/** What is read of a sidecar and of its node. The times are `0001-01-01T00:00:00Z` if it was never started. */
+export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
+  readonly State: Pick<ContainerInspectInfo['State'], 'Status' | 'StartedAt'>;
+  readonly HostConfig: Pick<ContainerInspectInfo['HostConfig'], 'NetworkMode'>;
+}
+
+const storedLinks = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.array(v.object({ ...linkInput.entries, network: v.string(), until: v.optional(v.number()) })),
+);
+
+/** Whether it is a sidecar for faults. */
+export const hasLinks = ({ labels }: ListedSidecar): boolean => labels[label.links] !== undefined;
+
+/** Whether a container has a network that a sidecar can join. */
+export const isUp = ({ State: { Status: status } }: ContainerFacts): boolean =>
+  status === 'running' || status === 'paused';
+
+/**
+ * Whether the faults of a sidecar count. A node gets a new network at each start, while an older sidecar keeps running in the old one. A node
+ * that is not running can also have a sidecar that is never started, and only keeps its faults.
+ * @param node null between two containers of a node
+ */
+export function counts(sidecar: ContainerFacts, node: ContainerFacts | null): boolean {
+  const isAfterStart = (time: string) => node === null || Date.parse(time) >= Date.parse(node.State.StartedAt);
+  if (sidecar.HostConfig.NetworkMode === 'none') return (node === null || !isUp(node)) && isAfterStart(sidecar.Created);
+  return node !== null && isUp(sidecar) && isAfterStart(sidecar.State.StartedAt);
+}
+
+/** Null if there is no such container. @param id or its name */
+export async function inspectContainer(api: DockerApi, id: string): Promise<ContainerInspectInfo | null> {
+  const answer = await api.ask({ what: 'inspect a container', accept: [404] }, (docker) =>
+    docker.getContainer(id).inspect(),
+  );
+  return answer.State === undefined ? null : answer;
+}
+
+/** For each node the newest sidecar that counts: it ends the one before it. Asks nothing if there are no sidecars. */
+export async function readHeld(
+  api: DockerApi,
+  sidecars: readonly ListedSidecar[],
+  nodes: Found['nodes'],
+): Promise<readonly Held[]> {
+  const read = async (sidecar: ListedSidecar) => {
+    const { id, state } = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node) ?? {};
+    const [own, node] = await Promise.all([
+      inspectContainer(api, sidecar.id),
+      // The engine hangs for an unreachable node, which must not hide all labs.
+      id === undefined || state === 'unreachable' ? null : inspectContainer(api, id),
+    ]);
+    const links = v.safeParse(storedLinks, sidecar.labels[label.links]);
+    if (own === null || !links.success || !counts(own, node)) return [];
+    return [{ sidecar, image: own.Config.Image, links: links.output as LabLink[], createdAt: Date.parse(own.Created) }];
+  };
+  const all = (await Promise.all(sidecars.filter(hasLinks).map(read))).flat();
+  const oldestFirst = all.toSorted((a, b) => a.createdAt - b.createdAt);
+  return [...new Map(oldestFirst.map((held) => [`${held.sidecar.lab} ${held.sidecar.node}`, held])).values()];
+}
+
+/** The faults that have not ended. */
+export const lasting = (links: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
+  links.filter(({ until = Infinity }) => until > now);
+
+/** A listing with the faults between its nodes in their networks. */
+export function withHeldLinks(found: Found, held: readonly Held[]): Found {
+  if (held.length === 0) return found;
+  const networks = found.networks.map((network) => {
+    const { lab, labels } = network;
+    const nodes = new Set(found.nodes.filter((node) => node.lab === lab).map(({ node }) => node));
+    const ofLab = held.filter(({ sidecar }) => sidecar.lab === lab).flatMap(({ links }) => lasting(links));
+    const between = sortedLinks(ofLab).filter(({ from, to }) => nodes.has(from) && nodes.has(to));
+    return networkWith(network, linksIn(between, labels[label.role] ?? ''));
+  });
+  return { ...found, networks };
+}

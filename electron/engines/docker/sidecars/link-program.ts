@@ -1,0 +1,66 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabLink } from '../../../../shared/model/link.ts';
+import type { Attached } from '../../node-access.ts';
+import type { SidecarSpec } from '../../specs.ts';
+
+/** `SidecarSpec.purpose` of the sidecars that run `resources/images/net/root/usr/local/bin/quorate-links`. */
+export const linksPurpose = 'links';
+
+/** Milliseconds until the program has to say that its faults act. */
+const readyTimeout = 30_000;
+
+/**
+ * Whether the sender applies a fault. Frames can only be held back there, and tunnels of a userspace datapath pass all rules of a receiver.
+ * The receiver applies the other faults.
+ */
+const isAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
+  delayMs > 0 || rateKbit !== undefined || network === 'underlay';
+
+/** The node whose sidecar applies a fault. */
+export const holderOf = (link: LabLink): string => (isAtSender(link) ? link.from : link.to);
+
+/** What a sidecar runs for the faults of its node. @param addressOf of a node in the network with that role */
+export function linkProgram(
+  links: readonly LabLink[],
+  addressOf: (node: string, network: string) => string,
+): Pick<SidecarSpec, 'command' | 'needs'> {
+  const faults = links.map((link) => {
+    const { from, to, network, loss, delayMs: delay, jitterMs: jitter, rateKbit: rate, port, until } = link;
+    const peer = isAtSender(link) ? `to=${addressOf(to, network)}` : `from=${addressOf(from, network)}`;
+    const values = Object.entries({ loss, delay, jitter, rate, port, until }).filter(([, value = 0]) => value !== 0);
+    return [peer, ...values.map(([name, value]) => `${name}=${value}`)].join(',');
+  });
+  return {
+    command: ['quorate-links', ...faults],
+    needs: ['net-admin', 'net-raw', ...(links.some(isAtSender) ? (['tun'] as const) : [])],
+  };
+}
+
+/**
+ * Waits until the faults act, and tells the program the time.
+ * @throws LabError 'engine/refused' with its output
+ */
+export function untilReady(program: Attached, node: string, links: readonly LabLink[]): Promise<void> {
+  let output = '';
+  const fix = links.some(isAtSender)
+    ? 'Delays, rates and faults of an underlay need Linux 5.16; cuts and loss with `--network mgmt` need 5.13. `quorate doctor --links` tries both.'
+    : 'Cuts and loss need Linux 5.13 with nftables. `quorate doctor --links` tries this.';
+  return new Promise((resolve, reject) => {
+    const fail = (message: string, options = {}) => {
+      clearTimeout(timer);
+      reject(new LabError('engine/refused', message, { detail: output.trim(), ...options }));
+    };
+    const late = `The faults of ${node} did not begin within ${readyTimeout / 1000} s.`;
+    const timer = setTimeout(() => fail(late), readyTimeout);
+    const read = (bytes: Uint8Array) => {
+      output += Buffer.from(bytes).toString();
+      if (!/^ready\n/m.test(output)) return;
+      clearTimeout(timer);
+      program.write(Buffer.from(`${Date.now()}\n`));
+      resolve();
+    };
+    program.onData(read);
+    program.onError(read);
+    program.onEnd(() => fail(`The faults of ${node} could not be applied.`, { fix }));
+  });
+}

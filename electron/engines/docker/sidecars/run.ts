@@ -1,0 +1,57 @@
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import { json } from 'node:stream/consumers';
+import { LabError } from '../../../../shared/errors.ts';
+import { AttachedStream } from '../../commands/attached-stream.ts';
+import type { Attached } from '../../node-access.ts';
+import type { DockerApi } from '../api.ts';
+import { endWithCommand } from '../sessions.ts';
+import { createSidecar, removeSidecar, type NamedSidecar } from './containers.ts';
+
+export interface StartedSidecar {
+  readonly attached: Attached;
+  /** Closes the streams, and leaves it running. */
+  detach(): void;
+}
+
+/**
+ * Creates and starts a sidecar. Its streams are connected before it starts, so no output is missed.
+ * @throws LabError 'node/not-running' | 'engine/*'. Nothing is left then
+ */
+export async function startSidecar(
+  api: DockerApi,
+  kind: 'docker' | 'podman',
+  spec: NamedSidecar,
+): Promise<StartedSidecar> {
+  const id = await createSidecar(api, kind, spec);
+  const what = `start ${spec.name}`;
+  const path = `/containers/${id}`;
+  const open: (Socket | IncomingMessage)[] = [];
+  const detach = () => open.forEach((stream) => stream.destroy());
+  try {
+    const query = { stream: true, stdin: true, stdout: true, stderr: true };
+    const socket = await api.hijack({ method: 'POST', path: `${path}/attach`, query, what });
+    open.push(socket);
+    // It removes itself, so its exit code cannot be asked for afterwards.
+    const exit = await api.stream({ method: 'POST', path: `${path}/wait`, query: { condition: 'next-exit' }, what });
+    open.push(exit);
+    let isRunning = true;
+    const code = exitCodeIn(exit).finally(() => (isRunning = false));
+    const attached = new AttachedStream(socket, false, { kill: () => removeSidecar(api, id), exitCode: () => code });
+    await api.ask({ what }, (docker) => docker.getContainer(id).start());
+    if (api.isPipe) void endWithCommand(socket, () => Promise.resolve({ running: isRunning, code: null }));
+    return { attached, detach };
+  } catch (error) {
+    detach();
+    await removeSidecar(api, id);
+    if (!(error instanceof LabError && /non[- ]running container|is restarting/i.test(error.detail ?? ''))) throw error;
+    throw new LabError('node/not-running', `${spec.node.node} is not running.`, { cause: error });
+  }
+}
+
+/** Null if the connection ends first. */
+const exitCodeIn = (answer: IncomingMessage): Promise<number | null> =>
+  json(answer).then(
+    (value) => (value as { readonly StatusCode?: number }).StatusCode ?? null,
+    () => null,
+  );

@@ -1,0 +1,29 @@
+import { randomUUID } from 'node:crypto';
+import { LabError } from '../../../../shared/errors.ts';
+import type { EngineSidecars } from '../../links.ts';
+import type { DockerApi } from '../api.ts';
+import { inspectNode } from '../list.ts';
+import { listSidecars, removeSidecar } from './containers.ts';
+import { startSidecar } from './run.ts';
+
+/** Sidecars that last as long as their caller wants them. */
+export const dockerSidecars = (api: DockerApi, kind: 'docker' | 'podman'): EngineSidecars => ({
+  run: async (spec, signal) => {
+    // Podman would start a stopped node for its sidecar.
+    const state = (await inspectNode(api, spec.node.id))?.state;
+    if (state !== 'running' && state !== 'paused')
+      throw new LabError('node/not-running', `${spec.node.node} is not running.`);
+    const name = `${spec.node.name}-${spec.purpose}-${randomUUID().slice(0, 6)}`;
+    const { attached } = await startSidecar(api, kind, { ...spec, name });
+    if (signal.aborted) {
+      await attached.kill();
+      throw new LabError('cancelled', 'Cancelled.');
+    }
+    const onAbort = () => void attached.kill();
+    signal.addEventListener('abort', onAbort, { once: true });
+    attached.onEnd(() => signal.removeEventListener('abort', onAbort));
+    return attached;
+  },
+  list: async (lab) => (await listSidecars(api, lab)).map(({ name }) => name),
+  remove: (name) => removeSidecar(api, name),
+});
