@@ -9,6 +9,7 @@ import type { Found, FoundNode } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import { FirstWrites } from './first-writes.ts';
 import { linksOf, withPatience } from './found-links.ts';
+import { HealedLinks } from './healed-links.ts';
 import { labelledRequest, labView } from './lab-view.ts';
 import { withLostContainers } from './lost-containers.ts';
 import type { Observations, Observer } from '../observe/observer.ts';
@@ -69,6 +70,7 @@ export class LabWatch {
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
+  readonly #healed = new HealedLinks();
   readonly #quotes = new SteadyQuotes();
   #timer: NodeJS.Timeout | null = null;
   #closeTimer: NodeJS.Timeout | null = null;
@@ -162,7 +164,7 @@ export class LabWatch {
       endings,
       now: now(),
     });
-    const view = this.#proofs?.mark(seen) ?? seen;
+    const view = this.#healed.explain(this.#proofs?.mark(seen) ?? seen);
     if (recipe?.upgrade === undefined) return view;
     const roles = networks.map(({ role }) => role);
     const subnets = subnetsOf(this.#found, roles);

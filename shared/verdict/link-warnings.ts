@@ -22,6 +22,9 @@ const symptoms: readonly WarningCode[] = [
   'replica/unreachable',
 ];
 
+/** Whether a bad link can be the cause of a warning. */
+export const isSymptom = ({ code, peers }: Warning): boolean => symptoms.includes(code) || peers !== undefined;
+
 /**
  * The warnings of a lab whose links have faults: these first, and then the others, without those that only describe the effect of a cut.
  * @param lab its databases are marked by `markLinks`
@@ -30,13 +33,12 @@ export function withLinkWarnings(lab: Warned, links: KnownLinks): readonly Warni
   if (links.all.length === 0) return lab.warnings;
   const cut = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
   const others = lab.warnings.flatMap((warning): readonly Warning[] => {
-    const { code, peers } = warning;
+    const { code } = warning;
     const isOfCut = cut.some(({ id }) => id === warning.database);
     if (code === 'database/no-quorum' && isOfCut) return [];
     if (code === 'database/split' && isOfCut) return [afterHealing(lab, warning)];
-    const isSymptom = symptoms.includes(code) || peers !== undefined;
-    if (isSymptom && isExplained(warning, lab.databases, links)) return [];
-    return (isSymptom || code === 'client/unreachable') && isTouched(warning, links)
+    if (isSymptom(warning) && isExplained(warning, lab.databases, links)) return [];
+    return (isSymptom(warning) || code === 'client/unreachable') && isTouched(warning, links)
       ? [suspectLinks(lab, warning)]
       : [warning];
   });
