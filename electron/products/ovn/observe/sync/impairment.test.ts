@@ -67,3 +67,7 @@ it('reports an outage if the only active server cannot write, or has not respond
   expect(syncOutage([hung, second], 6001)).toEqual({ why: 'node-1 is active, but does not respond' });
   expect(syncOutage([{ ...hung, kind: 'gone' }, second], 6001)).toBeNull();
 });
+
+it('does not call it an unknown cause that a disconnected backup lacks rows', () => {
+  expect(backup && syncImpairment({ ...backup, cut: true }, { ...healthy, lagging: 2 })).toBeNull();
+});

@@ -20,7 +20,7 @@ export interface CopyFacts {
 }
 
 /** Why a copy that responds cannot be used, though its server reports no problem. Null if there is no known reason. */
-export function syncImpairment({ node, leads, sync }: Replica, facts: CopyFacts): Impairment | null {
+export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyFacts): Impairment | null {
   const { short, lagging, failedWrite } = facts;
   const failed = leads === true ? failedWrite : null;
   const isFull = (leads !== null && facts.isDiskFull) || failed?.text.includes(noSpace) === true;
@@ -34,7 +34,8 @@ export function syncImpairment({ node, leads, sync }: Replica, facts: CopyFacts)
       ...(failed === null ? {} : { quote: failed }),
     };
   }
-  if (leads !== false || lagging === 0) return null;
+  // A disconnected backup has a warning with that cause.
+  if (leads !== false || lagging === 0 || cut === true) return null;
   const rows = `${lagging} ${lagging === 1 ? 'row' : 'rows'}`;
   return {
     cause: 'behind',
