@@ -21,7 +21,7 @@ export function lxdFaults(dialect: Dialect): void {
     // Unlike the API, `sql` does not wait for another transaction.
     sh(
       on,
-      `for try in 1 2 3 4 5; do ${admin.join(' ')} sql global "UPDATE nodes SET api_extensions = api_extensions - 1 WHERE ${members}" && exit; sleep 1; done; exit 1`,
+      `for try in 1 2 3 4 5; do ${admin.join(' ')} sql global "UPDATE nodes SET schema = schema - 1 WHERE ${members}" && exit; sleep 1; done; exit 1`,
     );
   const faults: readonly Fault[] = [
     { title: 'nothing is broken', strike: async () => [], canLose: 1 },

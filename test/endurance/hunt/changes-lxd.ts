@@ -55,7 +55,7 @@ function changesOf(dialect: Dialect): readonly Change[] {
     change(
       'a follower seems to have an older version',
       follower,
-      `for try in 1 2 3; do timeout 20 ${admin.join(' ')} sql global "UPDATE nodes SET api_extensions = api_extensions - 1 WHERE name = '$(hostname)'" && exit; done; exit 1`,
+      `for try in 1 2 3; do timeout 20 ${admin.join(' ')} sql global "UPDATE nodes SET schema = schema - 1 WHERE name = '$(hostname)'" && exit; done; exit 1`,
     ),
   ];
 }
