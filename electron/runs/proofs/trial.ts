@@ -190,7 +190,9 @@ export class Trial {
   async #failureOverNetwork({ node }: Writer, signal: AbortSignal, limit: number): Promise<string | null> {
     const { database } = this.lab.canary;
     const written = this.#latest.databases.find(({ id }) => id === database);
-    const { leader = null, voting = [] } = written === undefined ? {} : quorumOf(written);
+    // Where every server takes writes, a client needs no way to the leader.
+    if (written === undefined || written.traits.forwardsWrites === true) return null;
+    const { leader, voting } = quorumOf(written);
     if (leader !== node) return null;
     const followers = writersWithout(this.#latest, database, [this.node, node]).filter((one) => voting.includes(one));
     let failure: string | null = null;
