@@ -18,7 +18,7 @@ export interface ClusterOptions {
   readonly now: () => Millis;
   /** Members whose API responds, the best one first. */
   readonly members: () => readonly DaemonSource[];
-  /** Members whose dqlite server has a steady leader. */
+  /** Members whose dqlite server has a steady leader, and that have opened the global database. */
   readonly steadyMembers: () => readonly DaemonSource[];
   readonly onChange: () => void;
 }

@@ -5,10 +5,12 @@ import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { readFile } from '../../../nodes/read-file.ts';
 import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
+import { lastLines } from '../../../recipes/causes.ts';
 import { askDaemon } from './ask-daemon.ts';
 import { DqliteSource, type DqliteStatus } from './dqlite-source.ts';
 import { LifecycleEvents } from './lifecycle-events.ts';
 import { localCommand, localQuestion, readLocalFacts, readLocalLines, type LocalFacts } from './local-database.ts';
+import { waitsForUpgrade } from './log-errors.ts';
 import type { RaftNode } from './raft-node.ts';
 import { readRaftMetadata, type RaftMetadata } from './raft-metadata.ts';
 import type { LxdSources } from './sources.ts';
@@ -60,6 +62,8 @@ export class DaemonSource extends PolledSource {
   /** Stays true until the daemon ends. */
   #isReady = false;
   #servedAt: Millis | null = null;
+  /** Its log says so. Stays true until the daemon ends. */
+  #waitsForUpgrade = false;
   /** Null until read. */
   #local: LocalFacts | null = null;
   #metadata: RaftMetadata | null = null;
@@ -88,6 +92,14 @@ export class DaemonSource extends PolledSource {
   /** Its API responds. While the daemon starts, or waits for the upgrade of other members, only its databases do. */
   get serves(): boolean {
     return this.answers && this.#isReady;
+  }
+
+  /**
+   * It can be asked for the global database, also while it waits for an upgrade. A daemon that has not opened that yet logs a stack trace for
+   * each query (`internalSQLPost` of Incus 6.0).
+   */
+  get hasGlobalDatabase(): boolean {
+    return this.dqlite?.steady === true && (this.serves || this.#waitsForUpgrade);
   }
 
   /** When its API last responded; null if it never did. */
@@ -158,12 +170,14 @@ export class DaemonSource extends PolledSource {
   }
 
   protected async ask(): Promise<void> {
-    const { sockets, sources } = this.options;
+    const { sockets, sources, now } = this.options;
     try {
       const timeout = this.asking ? pace.first : this.self === null ? pace.answerAlone : pace.answer;
       const answer = await askDaemon(sockets, sources.socket, { path: '/internal/sql', body: localQuestion, timeout });
       this.#local = readLocalFacts(answer);
       this.#isReady ||= await this.#asksReady();
+      if (!this.#isReady && this.self !== null)
+        this.#waitsForUpgrade ||= waitsForUpgrade((await lastLines(sockets, this.node, sources.log)) ?? [], now());
       this.#present();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -210,6 +224,7 @@ export class DaemonSource extends PolledSource {
     this.#hasRead &&= absent === this.#absent;
     this.#absent = absent;
     this.#isReady = false;
+    this.#waitsForUpgrade &&= !absent;
     this.#report();
     const { engine, nodeId, sources, since, now } = this.options;
     if (this.#hasRead || !this.open || now() - (since ?? 0) < starting) return;
@@ -264,9 +279,9 @@ export class DaemonSource extends PolledSource {
 
   #report(): void {
     if (this.closed) return;
-    const { answers, databaseAnswers, absent, serves, settled, raft, dqlite, metadata } = this;
-    if (this.isNews(answers, databaseAnswers, absent, serves, settled, this.#local, raft, dqlite, metadata))
-      this.options.onChange();
+    const { answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled, raft, dqlite, metadata } = this;
+    const state = [answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled];
+    if (this.isNews(state, this.#local, raft, dqlite, metadata)) this.options.onChange();
   }
 }
 

@@ -20,6 +20,10 @@ export function recentErrors(lines: readonly LogLine[], now: Millis): readonly L
     .toReversed();
 }
 
+/** Whether the daemon says that other members are older than itself. It repeats this once a minute. */
+export const waitsForUpgrade = (lines: readonly LogLine[], now: Millis): boolean =>
+  recentErrors(lines, now).some(({ text }) => text.includes('Wait for other cluster'));
+
 const failedStart = /Failed to start the daemon|^panic: |Assertion /;
 
 /** The error with which a daemon ends at each start. Null unless it did so twice in the last 15 s: its supervisor starts it once a second. */

@@ -56,7 +56,7 @@ class LxdWatch implements Watch {
         sources,
         now,
         members: () => this.#answeringMembers().filter(({ serves }) => serves),
-        steadyMembers: () => this.#answeringMembers().filter(({ dqlite }) => dqlite?.steady === true),
+        steadyMembers: () => this.#answeringMembers().filter(({ hasGlobalDatabase }) => hasGlobalDatabase),
         onChange,
       }),
     );
@@ -109,7 +109,7 @@ class LxdWatch implements Watch {
     const followers = this.#answeringMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
     this.#stuck.follow(leader !== null && this.#hanging().length > 0 ? followers : []);
     const members = this.#answeringMembers().map(
-      ({ node, dqlite, serves }) => `${node}${serves ? '' : '-'}${dqlite?.steady === true ? '' : '?'}`,
+      ({ node, serves, hasGlobalDatabase }) => `${node}${serves ? '' : '-'}${hasGlobalDatabase ? '' : '?'}`,
     );
     const askedFor = [leader ?? '', ...members].join(' ');
     if (askedFor !== this.#askedFor) {
