@@ -192,3 +192,17 @@ test('reports where a gateway is, that it has no node, and that it has moved', (
   ]);
   expect(changesIn(changes, {})).toEqual([{ action: 'removed', actor_id: 'gateway edge-public' }]);
 });
+
+test('reports the bad links of the first view, each change of them, and their end', () => {
+  const changes = new ViewChanges();
+  const slow = { from: 'node-1', to: 'node-2', delayMs: 50, loss: 0 };
+  const network = { name: 'a-mgmt', id: 'm', role: 'mgmt', title: 'Management', subnet: '' };
+  const events = [[slow], [slow], [slow, { ...slow, to: 'node-3', loss: 100 }], [], []].flatMap((links) =>
+    changes.next(view({ networks: [{ ...network, links }] })),
+  );
+  expect(events.map(({ type, action, actor_name, attributes }) => [type, action, actor_name, attributes])).toEqual([
+    ['link', 'change', 'node-1 → node-2: 50 ms', { is: 'node-1 → node-2: 50 ms' }],
+    ['link', 'change', '2 bad links', { is: 'node-1 → node-2: 50 ms; node-1 → node-3: cut' }],
+    ['link', 'heal', 'all links', { is: '' }],
+  ]);
+});

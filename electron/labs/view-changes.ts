@@ -1,3 +1,4 @@
+import { endsOf, overviewOf, summaryOf } from '../../shared/links/overview.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import { holdersOf } from '../../shared/model/holders.ts';
 import type { EntityView, LabView } from '../../shared/model/lab.ts';
@@ -6,9 +7,8 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 type Draft = Omit<LabEvent, 'timestamp'>;
 
 /**
- * Turns successive views of a lab into events. The first view only reports the leaders, and where moving addresses and gateways are; after that, every
- * change is an event. If something
- * stops responding, its last values are kept and compared with its next response.
+ * Turns successive views of a lab into events. The first view only reports the leaders, the bad links, and where moving addresses and
+ * gateways are; after that, every change is an event. If something stops responding, its last values are kept and compared with its next response.
  */
 export class ViewChanges {
   readonly #known = new Map<string, string>();
@@ -19,7 +19,25 @@ export class ViewChanges {
 
   next(view: LabView): readonly Draft[] {
     const objects = [...this.#entities(view), ...this.#gatewayMoves(view)];
-    return [...this.#databases(view), ...this.#memberList(view), ...objects, ...this.#nodes(view)];
+    return [
+      ...this.#links(view),
+      ...this.#databases(view),
+      ...this.#memberList(view),
+      ...objects,
+      ...this.#nodes(view),
+    ];
+  }
+
+  /** One event for all links, since a partition changes many at once. */
+  #links(view: LabView): readonly Draft[] {
+    const overview = overviewOf(view);
+    const is = overview.all.map((link) => `${endsOf(link)}: ${link.short}`).join('; ');
+    const was = this.#swap('links', is) ?? '';
+    if (was === is) return [];
+    const action = is === '' ? 'heal' : 'change';
+    return [
+      { type: 'link', action, actor_id: 'links', actor_name: summaryOf(overview) || 'all links', attributes: { is } },
+    ];
   }
 
   #databases(view: LabView): readonly Draft[] {

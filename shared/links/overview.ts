@@ -1,0 +1,137 @@
+import type { NetworkView, NodeView } from '../model/lab.ts';
+import type { LabLink, LinkState } from '../model/link.ts';
+import { compareNames } from '../text/name-order.ts';
+import { listed, plural } from '../text/sentences.ts';
+import { isWholeCut, labLinks, sidesOf } from './reach.ts';
+
+/** What an overview needs to know of a lab. A `LabView` has it. */
+export interface LinkedLab {
+  readonly nodes: readonly Pick<NodeView, 'name' | 'aside' | 'addresses'>[];
+  readonly networks: readonly Pick<NetworkView, 'name' | 'role' | 'title' | 'links'>[];
+}
+
+/** The same fault in one or both directions between two nodes, in all networks that have it. */
+export interface BadLink extends LinkState {
+  /** Unique in the lab. */
+  readonly key: string;
+  readonly isBothWays: boolean;
+  /** The titles of its networks. Empty if these are all that the two nodes share. */
+  readonly only: readonly string[];
+  /** E.g. `cut`, `50 ms, 10 % loss`, `cut on port 6643 in Management`. */
+  readonly short: string;
+}
+
+/** Groups of nodes that cannot reach each other. */
+export interface Sides {
+  readonly groups: readonly (readonly string[])[];
+  /** The members that reach all groups. */
+  readonly bridges: readonly string[];
+  /** See `BadLink.only`. */
+  readonly only: readonly string[];
+}
+
+/** The faults of a lab as a person would describe them. */
+export interface LinkOverview {
+  readonly all: readonly BadLink[];
+  /** Null if there is no partition. */
+  readonly sides: Sides | null;
+  /** Those that the sides do not explain. */
+  readonly others: readonly BadLink[];
+}
+
+/** A bridge with no more cuts than this is easier to understand as single links. */
+const fewCuts = 3;
+
+/** Joins the directions and networks of each fault, and finds the sides of a partition. */
+export function overviewOf(lab: LinkedLab): LinkOverview {
+  const all = badLinks(lab);
+  const walls = all.filter((link) => isWholeCut(link) && link.isBothWays);
+  for (const where of new Set(walls.map(({ only }) => only.join()))) {
+    const cuts = walls.filter(({ only }) => only.join() === where);
+    const sides = sidesBetween(cuts, lab.nodes);
+    if (sides === null) continue;
+    const sideOf = (node: string) => sides.groups.findIndex((group) => group.includes(node));
+    const explained = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
+    return { all, sides, others: all.filter((link) => !explained.has(link)) };
+  }
+  return { all, sides: null, others: all };
+}
+
+function sidesBetween(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Sides | null {
+  const ends = new Set(cuts.flatMap(({ from, to }) => [from, to]));
+  const links = cuts.map((link): LabLink => ({ ...link, network: '' }));
+  const groups = sidesOf(
+    links,
+    nodes.map(({ name }) => name).filter((name) => ends.has(name)),
+  );
+  const untouched = nodes.filter(({ name, aside }) => !ends.has(name) && aside === undefined);
+  const bridges = untouched.map(({ name }) => name);
+  if (groups.length < 2 || (bridges.length > 0 && cuts.length <= fewCuts)) return null;
+  return { groups, bridges, only: cuts[0]?.only ?? [] };
+}
+
+function badLinks(lab: LinkedLab): readonly BadLink[] {
+  const keyOf = (from: string, to: string, { delayMs, loss, jitterMs, rateKbit, port, until }: LinkState) =>
+    JSON.stringify([from, to, delayMs, loss, jitterMs, rateKbit, port, until]);
+  const directions = new Map<string, { readonly link: LinkState; readonly roles: readonly string[] }>();
+  for (const { network, ...link } of labLinks(lab)) {
+    const key = keyOf(link.from, link.to, link);
+    directions.set(key, { link, roles: [...(directions.get(key)?.roles ?? []), network] });
+  }
+  const joined = [...directions].flatMap(([key, { link, roles }]): BadLink[] => {
+    const { from, to } = link;
+    const isBothWays = directions.get(keyOf(to, from, link))?.roles.join() === roles.join();
+    if (isBothWays && compareNames(from, to) > 0) return [];
+    const isEverywhere = sharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
+    const only = isEverywhere ? [] : lab.networks.filter(({ role }) => roles.includes(role)).map(({ title }) => title);
+    return [{ ...link, key, isBothWays, only, short: `${effectOf(link)}${inNetworks(only)}` }];
+  });
+  return joined.toSorted((a, b) => compareNames(a.from, b.from) || compareNames(a.to, b.to));
+}
+
+/** The networks in which all these nodes have an address. */
+export function sharedNetworks(lab: LinkedLab, names: readonly string[]): LinkedLab['networks'] {
+  const nodes = lab.nodes.filter(({ name }) => names.includes(name));
+  return lab.networks.filter(({ name }) =>
+    nodes.every(({ addresses }) => addresses.some(({ network }) => network === name)),
+  );
+}
+
+const inNetworks = (only: readonly string[]): string => (only.length === 0 ? '' : ` in ${listed(only)}`);
+
+function effectOf({ delayMs, loss, jitterMs = 0, rateKbit, port }: LinkState): string {
+  const parts = [
+    ...(delayMs === 0 ? [] : [`${delayMs}${jitterMs === 0 ? '' : ` ± ${jitterMs}`} ms`]),
+    ...(loss === 0 ? [] : [`${loss} % loss`]),
+    ...(rateKbit === undefined ? [] : [rateKbit < 1000 ? `${rateKbit} kbit/s` : `${rateKbit / 1000} Mbit/s`]),
+  ];
+  const effect = loss === 100 ? 'cut' : parts.join(', ');
+  return port === undefined ? effect : `${effect} on port ${port}`;
+}
+
+/** E.g. `node-1 → node-2`. */
+export const endsOf = ({ from, to, isBothWays }: BadLink): string => `${from} ${isBothWays ? '↔' : '→'} ${to}`;
+
+const some = (nodes: readonly string[]): string => (nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(', '));
+
+/** One short line, e.g. `Partition node-1 | node-2, node-3`, `node-1 → node-2: 50 ms`. Empty without faults. */
+export function summaryOf({ sides, others }: LinkOverview): string {
+  if (sides === null) return linksSummary(others);
+  const { groups, bridges, only } = sides;
+  return [
+    groups.length > 3 ? `Partition into ${groups.length} sides` : `Partition ${groups.map(some).join(' | ')}`,
+    inNetworks(only),
+    bridges.length === 0 ? '' : `, bridged by ${some(bridges)}`,
+    others.length === 0 ? '' : `, and ${others.length} more bad ${plural(others.length, 'link', 'links')}`,
+  ].join('');
+}
+
+function linksSummary(links: readonly BadLink[]): string {
+  const [first] = links;
+  if (first === undefined) return '';
+  if (links.length === 1) return `${endsOf(first)}: ${first.short}`;
+  if (links.some(({ short }) => short !== first.short)) return `${links.length} bad links`;
+  const isOneWay = links.every(({ to, isBothWays }) => to === first.to && !isBothWays);
+  const senders = [...new Set(links.map(({ from }) => from))];
+  return `${isOneWay ? `${some(senders)} → ${first.to}` : `${links.length} links`}: ${first.short}`;
+}
