@@ -3,6 +3,7 @@ import Camera from '@lucide/svelte/icons/camera';
 import CircleDot from '@lucide/svelte/icons/circle-dot';
 import CircleStop from '@lucide/svelte/icons/circle-stop';
 import Copy from '@lucide/svelte/icons/copy';
+import ChartScatter from '@lucide/svelte/icons/chart-scatter';
 import FileText from '@lucide/svelte/icons/file-text';
 import History from '@lucide/svelte/icons/history';
 import Play from '@lucide/svelte/icons/play';
@@ -13,6 +14,7 @@ import type { LabTasks } from '../lib/lab-tasks.ts';
 import type { MenuEntry, MenuItem } from '../parts/kinds.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DrillTasks } from './drill/drill-tasks.svelte.ts';
+import type { ExperimentTasks } from './experiment/experiment-tasks.svelte.ts';
 import { isFor } from './actions/choices.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { words as pageWords } from '../lib/words.ts';
@@ -24,6 +26,7 @@ interface Parts {
   readonly tasks: NodeTasks;
   readonly labTasks: LabTasks;
   readonly drills: DrillTasks;
+  readonly experiments: ExperimentTasks;
   /** The top bar has no room for "Add node". */
   readonly withAdd: boolean;
   /** While a snapshot is taken, the nodes cannot be started or stopped. */
@@ -43,6 +46,7 @@ export function labItems({
   tasks,
   labTasks,
   drills,
+  experiments,
   withAdd,
   isSaving,
   onScript,
@@ -77,6 +81,17 @@ export function labItems({
         ]),
     ...(drills.areOffered
       ? [{ id: 'drills', title: labWords.drill.compare, icon: ChartNoAxesGantt, run: () => drills.compare() }]
+      : []),
+    ...experiments.startItem(),
+    ...(experiments.isOffered
+      ? [
+          {
+            id: 'reports',
+            title: labWords.experiment.kept.item,
+            icon: ChartScatter,
+            run: () => experiments.showReports(),
+          },
+        ]
       : []),
     ...walkthroughs,
     recording.isOn

@@ -15,7 +15,7 @@
   import { innerHeight, innerWidth } from 'svelte/reactivity/window';
   import { getLab } from './lab-state.svelte.ts';
   import { getNetwork } from './network/network-state.svelte.ts';
-  import { mostGateways } from './recorder/lanes.ts';
+  import { hasLinkLane, mostGateways } from './recorder/lanes.ts';
   import Splitter from './splitter.svelte';
   import { labWords } from './words.ts';
 
@@ -47,7 +47,9 @@
   const sideWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 296 : 344), Math.max(240, width - 480)));
   let aboveHeight = $state(0);
   const lanes = $derived(
-    (lab.recipe?.databases.length ?? 3) + Math.min(mostGateways, lab.live?.logical.gateways?.length ?? 0),
+    (lab.recipe?.databases.length ?? 3) +
+      Math.min(mostGateways, lab.live?.logical.gateways?.length ?? 0) +
+      Number(hasLinkLane(lab.events)),
   );
   /** What the bars, a canvas with a logical layer, and the recorder need. That has one line in a low window, else one for each lane. */
   const needed = $derived(height < 760 ? 542 : 534 + 22 * lanes + aboveHeight);

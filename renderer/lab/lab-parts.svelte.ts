@@ -8,10 +8,12 @@ import { DockState } from './dock/dock-state.svelte.ts';
 import { LogsState } from './dock/logs-state.svelte.ts';
 import { TerminalOptions } from './dock/terminal-options.svelte.ts';
 import { DrillTasks } from './drill/drill-tasks.svelte.ts';
+import { ExperimentTasks } from './experiment/experiment-tasks.svelte.ts';
 import { FirstState } from './first/first-state.svelte.ts';
 import { ActionTasks } from './actions/action-tasks.svelte.ts';
 import { LabKeys } from './keys.ts';
 import type { LabState } from './lab-state.svelte.ts';
+import { LinkTasks } from './links/link-tasks.svelte.ts';
 import { Made } from './made.svelte.ts';
 import { NetworkState } from './network/network-state.svelte.ts';
 import { RecordingState } from '../walkthrough/recording.svelte.ts';
@@ -30,6 +32,8 @@ export class LabParts {
   readonly flows: ActionTasks;
   readonly repairs: RepairTasks;
   readonly drills: DrillTasks;
+  readonly experiments: ExperimentTasks;
+  readonly links: LinkTasks;
   readonly proofs: ProofTasks;
   readonly tasks: NodeTasks;
   readonly breaks: BreakList;
@@ -61,6 +65,8 @@ export class LabParts {
     this.repairs = new RepairTasks(shell, lab, this);
     this.flows = new ActionTasks(shell, lab, this.repairs);
     this.drills = new DrillTasks(shell, lab);
+    this.experiments = new ExperimentTasks(shell, lab);
+    this.links = new LinkTasks(shell, lab);
     this.proofs = new ProofTasks(shell, lab);
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
@@ -70,7 +76,7 @@ export class LabParts {
       hasActions: (node) => this.flows.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),
     });
-    this.breaks = new BreakList(lab, this.tasks, this.drills);
+    this.breaks = new BreakList(lab, this.tasks, this.drills, this.links, this.experiments);
     this.menus = new PointMenus(lab, this);
     this.first = new FirstState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);

@@ -1,5 +1,6 @@
 import { createContext } from 'svelte';
 import type { WireError } from '../../shared/errors.ts';
+import { overviewOf, type LinkOverview } from '../../shared/links/overview.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import { followLab } from '../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../shared/model/lab.ts';
@@ -15,6 +16,8 @@ import { keepStored, layersSchema, readStored, sizesSchema } from './stored.ts';
 
 /** The views of the canvas. Only labs with OVN have the second one. */
 export type CanvasView = 'cluster' | 'network';
+
+const noFaults: LinkOverview = { all: [], sides: null, others: [] };
 
 /** In CSS pixels. Null for the default size. */
 interface Sizes {
@@ -42,6 +45,11 @@ export class LabState {
     return this.#cards;
   });
   readonly #links = $derived.by(() => (this.view === null ? [] : linksOf(this.view)));
+  #faults = noFaults;
+  readonly #shownFaults = $derived.by(() => {
+    this.#faults = this.view === null ? noFaults : sharedParts(this.#faults, overviewOf(this.view));
+    return this.#faults;
+  });
   #end = $state.raw<{ readonly error: WireError | null } | null>(null);
   #nodes = $state.raw<readonly string[]>([]);
   #database = $state.raw<string | null>(null);
@@ -138,6 +146,10 @@ export class LabState {
   get links(): readonly ReplicationLink[] {
     return this.#links;
   }
+  /** The bad links and the partition of the shown view. */
+  get faults(): LinkOverview {
+    return this.#shownFaults;
+  }
   /** Set when the lab was destroyed, or if there is none with this name. */
   get end(): { readonly error: WireError | null } | null {
     return this.#end;
@@ -202,6 +214,16 @@ export class LabState {
   selectDatabase(id: string | null, node: string | null = null): void {
     this.#database = id;
     this.selectNodes(node === null ? [] : [node]);
+  }
+  /** Selects two nodes, and so shows the link between them. */
+  selectPair(from: string, to: string): void {
+    this.selectDatabase(null);
+    this.selectNodes([from, to]);
+    this.resize({ sideShown: true });
+  }
+  /** Whether exactly these two nodes are selected. */
+  isPair(from: string, to: string): boolean {
+    return this.#nodes.length === 2 && this.#nodes.includes(from) && this.#nodes.includes(to);
   }
   selectLink(key: string): void {
     this.selectDatabase(null);

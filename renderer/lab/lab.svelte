@@ -16,6 +16,8 @@
   import CompareDialog from './drill/compare-dialog.svelte';
   import DrillPanel from './drill/drill-panel.svelte';
   import Ended from './ended.svelte';
+  import ReportsDialog from './experiment/reports-dialog.svelte';
+  import StartDialog from './experiment/start-dialog.svelte';
   import FirstSteps from './first/first-steps.svelte';
   import ActionDialog from './actions/action-dialog.svelte';
   import { labActions } from './lab-actions.ts';
@@ -24,6 +26,8 @@
   import LabLayout, { type LeftPlace } from './lab-layout.svelte';
   import { LabParts } from './lab-parts.svelte.ts';
   import { LabState, setLab } from './lab-state.svelte.ts';
+  import { setLinks } from './links/link-tasks.svelte.ts';
+  import PartitionDialog from './links/partition-dialog.svelte';
   import { setLogs } from './dock/logs-state.svelte.ts';
   import { setNetwork } from './network/network-state.svelte.ts';
   import Recorder from './recorder/recorder.svelte';
@@ -51,10 +55,11 @@
   setLab(lab);
   let recorder = $state<ReturnType<typeof Recorder> | null>(null);
   const parts = new LabParts(shell, lab, (way) => recorder?.step(way));
-  const { dock, flows, drills, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
+  const { dock, flows, drills, experiments, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
   setNetwork(parts.network);
+  setLinks(parts.links);
   setLogs(parts.logs);
   setCapture(parts.captures);
 
@@ -72,6 +77,7 @@
       lab,
       tasks,
       drills,
+      experiments,
       snapshots,
       onScript,
       onDocuments: showDocuments,
@@ -109,9 +115,11 @@
     shell.actions.offer(
       () => [
         ...labActions(lab, dock, tasks, flows, parts),
+        ...parts.links.actions(),
         ...parts.network.actions(),
         ...parts.captures.actions(),
         ...drills.actions(),
+        ...experiments.actions(),
         ...parts.proofs.actions(),
         ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
       ],
@@ -131,6 +139,7 @@
       runId={flow}
       {lab}
       onShell={parts.openShell}
+      onReport={experiments.showReports}
       coversPane={walkthrough.view !== null}
     />{/if}
 {/snippet}
@@ -192,6 +201,12 @@
   {/if}
   {#if parts.captures.asked !== null}<CaptureDialog asked={parts.captures.asked} />{/if}
   {#if drills.compares}<CompareDialog {drills} />{/if}
+  {#if parts.links.dialog !== null && lab.live !== null}<PartitionDialog
+      view={lab.live}
+      asked={parts.links.dialog}
+    />{/if}
+  {#if experiments.dialog?.of === 'start'}<StartDialog {experiments} />
+  {:else if experiments.dialog !== null}<ReportsDialog {experiments} ids={experiments.dialog.ids} />{/if}
   <PointMenu
     at={menu?.at ?? null}
     name={menu?.name ?? ''}

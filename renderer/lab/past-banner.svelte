@@ -1,5 +1,4 @@
 <script lang="ts">
-  import Button from '../parts/button.svelte';
   import Empty from '../parts/empty.svelte';
   import { getLab } from './lab-state.svelte.ts';
   import { labWords } from './words.ts';
@@ -8,13 +7,9 @@
   const words = labWords.past;
 </script>
 
-<!-- Shown on the canvas during a past view: a frame, the time, and a button back to live. -->
+<!-- Shown on the canvas during a past view: a frame, and why there is no view. -->
 {#if lab.past.shown !== null}
   <div class="frame"></div>
-  <div class="past-label" role="status">
-    <b>{(lab.past.why === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>
-    <Button small onclick={() => lab.past.live()}>{words.backToLive}</Button>
-  </div>
   {#if lab.past.why !== ''}
     <div class="why"><Empty title={words.notRecorded} text={lab.past.why} /></div>
   {/if}
@@ -27,21 +22,6 @@
     z-index: 6;
     border: 2px solid var(--accent);
     pointer-events: none;
-  }
-  .past-label {
-    position: absolute;
-    left: 50%;
-    top: 8px;
-    z-index: 7;
-    display: flex;
-    gap: 12px;
-    align-items: center;
-    padding: 4px 4px 4px 12px;
-    border: 1px solid var(--accent);
-    border-radius: var(--r-4);
-    background: var(--accent-soft);
-    white-space: nowrap;
-    transform: translateX(-50%);
   }
   .why {
     position: absolute;

@@ -4,9 +4,11 @@
   import Saving from '../snapshots/saving.svelte';
   import Canvas from './canvas/canvas.svelte';
   import { getLab } from './lab-state.svelte.ts';
+  import FaultNotice from './links/fault-notice.svelte';
   import NetworkView from './network/network-view.svelte';
   import ViewSwitch from './network/view-switch.svelte';
   import PastBanner from './past-banner.svelte';
+  import PastLabel from './past-label.svelte';
   import { labWords } from './words.ts';
 
   interface Props {
@@ -40,8 +42,13 @@
       onclick={() => lab.resize({ sideShown: !lab.sizes.sideShown })}
     />
   </span>
-  <Saving lab={lab.name} />
   <PastBanner />
+  <div class="notices" class:beside={lab.recipe?.hasNetwork}>
+    <PastLabel />
+    <Saving lab={lab.name} />
+    <!-- The Network view has its own controls there. -->
+    {#if lab.canvas === 'cluster'}<FaultNotice />{/if}
+  </div>
 </main>
 
 <style>
@@ -52,6 +59,20 @@
     min-height: 0;
     overflow: hidden;
     outline: none;
+  }
+  .notices {
+    position: absolute;
+    inset: 7px 40px auto 16px;
+    z-index: 7;
+    display: flex;
+    gap: 8px;
+    justify-content: center;
+    align-items: start;
+    pointer-events: none;
+  }
+  /* The switch between the views. */
+  .beside {
+    left: 168px;
   }
   .toggle {
     position: absolute;

@@ -2,8 +2,10 @@ import { ago } from '../lib/format.ts';
 import { breakWords } from './words/breaking.ts';
 import { drillWords } from './words/drill.ts';
 import { entityWords } from './words/entities.ts';
+import { experimentWords } from './words/experiment.ts';
 import { firstWords } from './words/first.ts';
 import { actionWords } from './words/actions.ts';
+import { linkWords } from './words/links.ts';
 import { madeWords } from './words/made.ts';
 import { measuredWords } from './words/measured.ts';
 import { proofWords } from './words/proof.ts';
@@ -24,8 +26,10 @@ export const labWords = {
   ...firstWords,
   ...actionWords,
   ...drillWords,
+  ...experimentWords,
   ...entityWords,
   ...replicationWords,
+  ...linkWords,
   ...madeWords,
   ...measuredWords,
   ...proofWords,

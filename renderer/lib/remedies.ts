@@ -11,6 +11,7 @@ export class Remedies {
   async apply(lab: string, remedy: Remedy): Promise<void> {
     const { shell } = this;
     if (remedy.do === 'snapshots') return shell.snapshotDialogs.open('list', lab);
+    if (remedy.do === 'heal') return void (await shell.attempt(shell.client.call('links.heal', { lab })));
     if ('nodes' in remedy && !asksFirst(remedy)) return this.act(lab, remedy);
     const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
     if (failed !== undefined && !(await this.#endFailedRun(failed))) return;

@@ -31,6 +31,7 @@ export interface MenuItem {
 export interface SubMenu {
   readonly id: string;
   readonly title: string;
+  readonly icon?: LucideIcon;
   readonly separator?: boolean;
   readonly items: readonly MenuEntry[];
 }

@@ -53,6 +53,7 @@
     {#if 'items' in item}
       <DropdownMenu.Sub>
         <DropdownMenu.SubTrigger class="menu-item" textValue={item.title}>
+          {#if item.icon}<span class="at"><Icon icon={item.icon} /></span>{/if}
           <span class="words">{item.title}</span>
           <Icon icon={ChevronRight} size={14} />
         </DropdownMenu.SubTrigger>

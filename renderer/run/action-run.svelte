@@ -3,6 +3,7 @@
   import type { WireError } from '../../shared/errors.ts';
   import type { RunView } from '../../shared/model/run.ts';
   import { resultOf } from '../lab/actions/result.ts';
+  import ExperimentPanel from '../lab/experiment/experiment-panel.svelte';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import ProofPanel from '../lab/proof/proof-panel.svelte';
   import { getShell } from '../lib/shell.svelte.ts';
@@ -15,10 +16,12 @@
     runId: string;
     lab: LabState;
     onShell: (node: string) => void;
+    /** Opens the report of an experiment. */
+    onReport: (id: string) => void;
     /** The steps are in the place of a walkthrough, which returns when they are done. */
     coversPane: boolean;
   }
-  let { runId, lab, onShell, coversPane }: Props = $props();
+  let { runId, lab, onShell, onReport, coversPane }: Props = $props();
   const shell = getShell();
   let run = $state.raw<RunView | null>(null);
   let ended = $state.raw<WireError | null>(null);
@@ -32,8 +35,8 @@
       { runId },
       (value) => {
         run = value;
-        // A proof stays until it is closed, however it has ended.
-        if (value.proof !== undefined) return;
+        // A proof or an experiment stays until it is closed, however it has ended.
+        if (value.proof !== undefined || value.experiment !== undefined) return;
         // After the user chose to keep the lab as is, there is nothing left to decide.
         if (value.state === 'kept') close();
         // The lab itself shows the result of a restore. The output of an action stays, so that the user can read it.
@@ -54,6 +57,8 @@
 <div class="action">
   {#if run?.proof !== undefined && run.id === runId}
     <ProofPanel {run} proof={run.proof} {lab} onClose={close} />
+  {:else if run?.experiment !== undefined && run.id === runId}
+    <ExperimentPanel {run} view={run.experiment} {lab} {onReport} onClose={close} />
   {:else if run !== null && run.id === runId}
     <Steps {run} {lab} {onShell} onClose={close} />
   {:else}

@@ -25,12 +25,11 @@
   // Plain values, so that a new list with the same run changes nothing.
   const runId = $derived(shell.runOf(lab)?.id ?? null);
   const kind = $derived(shell.runOf(lab)?.kind ?? null);
+  const isBeside = $derived(kind === 'flow' || kind === 'prove' || kind === 'experiment');
   /** Runs that keep the lab on the screen. The steps of an action and of a restore are shown beside it. */
-  const staysOnLab = $derived(kind === 'flow' || kind === 'prove' || kind === 'drill' || isAboutSnapshot(kind));
+  const staysOnLab = $derived(isBeside || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
-  const hasSteps = $derived(
-    kind === 'flow' || kind === 'prove' || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed),
-  );
+  const hasSteps = $derived(isBeside || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
   const flow = $derived(hasSteps ? runId : null);
   const isSetAside = $derived(runId !== null && setAside === runId);
   const drill = $derived(kind === 'drill' ? runId : null);

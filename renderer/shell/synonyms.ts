@@ -14,11 +14,15 @@ export const synonyms: readonly (readonly [typed: readonly string[], meant: read
     ['promote', 'move', 'drill'],
   ],
   [['lag', 'behind', 'delay'], ['replay']],
+  [['netsplit'], ['partition']],
   [
-    ['partition', 'isolate', 'netsplit', 'unplug', 'cut'],
+    ['unplug', 'cut'],
     ['disconnect', 'cut'],
   ],
-  [['heal', 'plug', 'connect'], ['reconnect']],
+  [
+    ['heal', 'plug', 'connect'],
+    ['heal', 'reconnect'],
+  ],
   [['crash', 'poweroff', 'break', 'fail'], ['kill']],
   [['freeze', 'suspend', 'hang'], ['pause']],
   [['unpause', 'unfreeze', 'thaw'], ['resume']],

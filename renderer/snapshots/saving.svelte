@@ -34,12 +34,7 @@
 
 <style>
   .place {
-    position: absolute;
-    inset: 8px 48px auto;
-    z-index: 6;
-    display: grid;
-    justify-items: center;
-    pointer-events: none;
+    display: contents;
   }
   .saving {
     display: flex;
@@ -51,11 +46,5 @@
     background: var(--surface);
     box-shadow: var(--e-2);
     pointer-events: auto;
-  }
-  /* Leaves room for the button at the right of a narrow canvas. */
-  @media (max-width: 1200px) {
-    .place {
-      inset: 8px 116px auto 8px;
-    }
   }
 </style>

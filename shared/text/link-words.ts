@@ -1,7 +1,7 @@
-import type { LinkInput, LinkState } from '../model/link.ts';
+import type { LinkInput } from '../model/link.ts';
 
 /** E.g. `node-1 to node-3: 50 ms later, 10 % lost`, or `node-1 to node-3, port 6643: everything lost`. */
-export const linkWords = (link: LinkState): string =>
+export const linkWords = (link: LinkInput): string =>
   `${link.from} to ${link.to}${link.port === undefined ? '' : `, port ${link.port}`}: ${faultWords(link)}`;
 
 /** E.g. `50 ± 10 ms later, 10 % lost, at most 1 Mbit/s`, or `normal`. */

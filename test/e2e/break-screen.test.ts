@@ -44,6 +44,8 @@ test('the Break menu shows one forecast, and each confirmation starts on the saf
     /^\s*Pause…/,
     /^\s*Disconnect…/,
     /^\s*Kill database server…/,
+    /^\s*Partition…/,
+    /^\s*Bad link to/,
   ]);
   const questions = [
     ['Kill…', 'Kill node-1?'],

@@ -4,13 +4,14 @@ import ServerOff from '@lucide/svelte/icons/server-off';
 import Square from '@lucide/svelte/icons/square';
 import Unplug from '@lucide/svelte/icons/unplug';
 import type { LucideIcon } from '@lucide/svelte';
-import { hasVotes } from '../../../shared/model/database.ts';
 import type { NodeView } from '../../../shared/model/lab.ts';
-import type { MenuHead, MenuItem } from '../../parts/kinds.ts';
+import type { MenuEntry, MenuHead, MenuItem } from '../../parts/kinds.ts';
 import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
+import type { ExperimentTasks } from '../experiment/experiment-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
+import type { LinkTasks } from '../links/link-tasks.svelte.ts';
 import { labWords } from '../words.ts';
-import { breaking, forecast, leadersOf } from './expect.ts';
+import { breaking, forecast, leaderNote } from './expect.ts';
 import type { NodeTasks } from './node-tasks.svelte.ts';
 
 const words = labWords.break;
@@ -33,6 +34,8 @@ export class BreakList {
     private readonly lab: LabState,
     private readonly tasks: NodeTasks,
     private readonly drills: DrillTasks,
+    private readonly links: LinkTasks,
+    private readonly experiments: ExperimentTasks,
   ) {}
 
   /** Whether this node can be broken now. */
@@ -55,8 +58,10 @@ export class BreakList {
   }
 
   /** The ways to break a node, or the nodes to choose from. @param onNode opens the list of a chosen node */
-  items(node: string | null, onNode: (node: string) => void): readonly MenuItem[] {
-    return node !== null && this.has(node) ? this.#waysOf(node) : this.#nodes(onNode);
+  items(node: string | null, onNode: (node: string) => void): readonly MenuEntry[] {
+    if (node !== null && this.has(node)) return [...this.#waysOf(node), ...this.links.items(node)];
+    const nodes = this.#nodes(onNode);
+    return nodes.length === 0 ? [] : [...nodes, ...this.links.items(null), ...this.experiments.startItem()];
   }
 
   #find(node: string): NodeView | undefined {
@@ -106,15 +111,11 @@ export class BreakList {
   #nodes(onNode: (node: string) => void): readonly MenuItem[] {
     const view = this.lab.live;
     if (view === null) return [];
-    const leaders = leadersOf(view);
     return view.nodes
       .filter(({ name }) => this.has(name))
       .map(({ name }) => {
-        const own = leaders.filter(({ node }) => node === name);
-        const named = own.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
-        const note =
-          own.length === 0 ? {} : { note: named?.traits.words.leader ?? words.leading(own.map(({ short }) => short)) };
-        return { id: name, title: name, ...note, run: () => onNode(name) };
+        const note = leaderNote(view, name);
+        return { id: name, title: name, ...(note === null ? {} : { note }), run: () => onNode(name) };
       });
   }
 }

@@ -53,6 +53,13 @@ export function leadersOf(
   return view.databases.map((one) => ({ short: one.short, traits: one.traits, node: quorumOf(one).leader }));
 }
 
+/** What a node leads, e.g. `leads OVN NB`, `primary`. Null if it leads nothing. */
+export function leaderNote(view: LabView, name: string): string | null {
+  const own = leadersOf(view).filter(({ node }) => node === name);
+  const named = own.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
+  return own.length === 0 ? null : (named?.traits.words.leader ?? words.leading(own.map(({ short }) => short)));
+}
+
 /**
  * What happens if these nodes stop responding, according to `canWrite`: sentences without a full stop, each for all databases it applies to,
  * e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, and then the reasons that these do not give. Empty if nothing changes.

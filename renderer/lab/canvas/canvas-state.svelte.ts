@@ -1,7 +1,11 @@
 import { createContext } from 'svelte';
+import type { BadLink } from '../../../shared/links/overview.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { keepStored, placesSchema, readStored } from '../stored.ts';
 import { boardOf, boardRoom, heightOf, type Board } from './entities.ts';
+import { depthOf, roomOf, textsOf } from './faults/room.ts';
+import { routesOf, type Route } from './faults/routes.ts';
+import { drawnLinks } from './faults/tags.ts';
 import { boxAt, formAt, sideMargin, type Form, type Size } from './form.ts';
 import { byHost } from './hosts.ts';
 import { drawsEntities, layersOf } from './layers.ts';
@@ -41,7 +45,13 @@ export class CanvasState {
   readonly box: Size;
   /** Scale of a node's content. Below a zoom of 100 %, nodes keep their size on the screen. */
   readonly inverse: number;
+  /** Size of a node as it is drawn now, in world units. */
+  readonly drawnBox: Size;
   readonly arrows: readonly Arrow<ReplicationLink>[];
+  /** The lines of bad links. Cells have no room for them. */
+  readonly routes: readonly Route<BadLink>[];
+  /** The height that these lines need below the nodes and their tunnels, in world units. */
+  readonly #depth: number;
   /** Null if no objects are drawn. */
   readonly board: PlacedBoard | null;
 
@@ -75,9 +85,21 @@ export class CanvasState {
         : layoutLinked(all, linked, this.#usable, { buses: shownBuses, arcs: shownArcs, below, belowTiles, frames });
     });
     this.places = $derived(withChosen(this.layout, this.#chosen));
-    this.floor = $derived(
-      Math.max(0, ...[...this.places.values()].map((at) => at.y)) + this.layout.box.height / 2 + arcsBelow(this.layout),
-    );
+    // Not for the present zoom, because the zoom that shows everything depends on this.
+    this.#depth = $derived.by(() => {
+      const { layout, places } = this;
+      const drawn = drawnLinks(lab.faults, [lab.faults.others[0]?.from ?? '']);
+      if (drawn.length === 0 || layout.base === 'cell') return 0;
+      const depthAt = (zoom: number): number => {
+        const drawnBox = { width: layout.box.width, height: layout.box.height / zoom };
+        const arrows = layout.links === undefined ? [] : arrowsOf(links, places, drawnBox, layout.links);
+        return depthOf(drawn, { layout, places, drawnBox, inverse: 1 / zoom, arrows }, frames);
+      };
+      // Lines keep their distances on the screen, so they need more room at the smaller zoom that they cause.
+      return depthAt(this.#zoomWith(depthAt(this.#zoomWith(0))));
+    });
+    const lowest = $derived(Math.max(0, ...[...this.places.values()].map((at) => at.y)));
+    this.floor = $derived(lowest + this.layout.box.height / 2 + arcsBelow(this.layout) + this.#depth);
     this.center = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
     this.form = $derived(formAt(this.layout.room, this.zoom));
     this.box = $derived.by(() => {
@@ -87,9 +109,14 @@ export class CanvasState {
       return this.form === base ? { ...size, width: Math.min(size.width, box.width) } : size;
     });
     this.inverse = $derived(this.zoom < 1 || this.form !== this.layout.base ? 1 / this.zoom : 1);
-    this.arrows = $derived.by(() => {
-      const drawn = { width: this.box.width * this.inverse, height: this.box.height * this.inverse };
-      return this.layout.links === undefined ? [] : arrowsOf(links, this.places, drawn, this.layout.links);
+    this.drawnBox = $derived({ width: this.box.width * this.inverse, height: this.box.height * this.inverse });
+    this.arrows = $derived(
+      this.layout.links === undefined ? [] : arrowsOf(links, this.places, this.drawnBox, this.layout.links),
+    );
+    this.routes = $derived.by(() => {
+      if (this.form === 'cell' || lab.faults.others.length === 0) return [];
+      const drawn = drawnLinks(lab.faults, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
+      return routesOf(drawn, this.places, roomOf(this, frames), textsOf(this));
     });
     this.board = $derived(hasBoard && objects > 0 && this.layout.beneath ? this.#placeBoard() : null);
   }
@@ -99,15 +126,21 @@ export class CanvasState {
     const { bounds, base, box, pitch, columns, rows } = this.layout;
     const isAligned = rows.length === 1 && (base === 'card' || base === 'small') && !this.arranged;
     const board = boardOf(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], isAligned);
-    const zoom = Math.min(1, this.#usable.width / bounds.width, this.#usable.height / bounds.height);
+    const zoom = this.#zoomWith(this.#depth);
     const width = isAligned ? (columns - 1) * pitch.width + box.width : this.#usable.width / zoom - 2 * sideMargin;
     const needed = heightOf(board, { stack: box.width * zoom, all: width * zoom });
     const wanted = this.floor + (needed + 8 + box.height / 2) / zoom - box.height / 2;
     const bottom = Math.max(
-      bounds.y + bounds.height - margin.belowLogical,
+      bounds.y + bounds.height + this.#depth - margin.belowLogical,
       Math.min(wanted, bounds.y + this.#usable.height / zoom),
     );
     return { ...board, left: this.center - width / 2, width, bottom };
+  }
+
+  /** The zoom at which the nodes in their default positions fit. @param depth further height below them, in world units */
+  #zoomWith(depth: number): number {
+    const { width, height } = this.layout.bounds;
+    return Math.min(1, this.#usable.width / width, this.#usable.height / (height + depth));
   }
 
   get #usable(): Size {
@@ -154,7 +187,13 @@ export class CanvasState {
     const left = Math.min(bounds.x, ...xs.map((x) => x - half.x));
     const top = Math.min(bounds.y, ...ys.map((y) => y - half.y));
     const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + half.x));
-    const bottom = Math.max(bounds.y + bounds.height, this.board?.bottom ?? -Infinity, ...ys.map((y) => y + half.y));
+    const lines = this.#depth === 0 ? -Infinity : Math.max(this.floor, bounds.y + bounds.height + this.#depth);
+    const bottom = Math.max(
+      bounds.y + bounds.height,
+      lines,
+      this.board?.bottom ?? -Infinity,
+      ...ys.map((y) => y + half.y),
+    );
     const { width, height } = this.#usable;
     const above = this.#aboveIn(width);
     const whole = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
@@ -167,9 +206,10 @@ export class CanvasState {
     };
   }
 
-  /** CSS pixels at the top for the switch between the views, or for the legend if the canvas is narrow (see controls.svelte). */
+  /** CSS pixels at the top for the switch between the views, for the notice of bad links, or for the legend if the canvas is narrow (see controls.svelte). */
   #aboveIn(width: number): number {
-    return this.lab.recipe?.hasNetwork === true || (width <= 800 && window.innerWidth > 1200) ? 32 : 0;
+    const hasBar = this.lab.recipe?.hasNetwork === true || this.lab.faults.all.length > 0;
+    return hasBar || (width <= 800 && window.innerWidth > 1200) ? 32 : 0;
   }
 }
 

@@ -57,7 +57,12 @@
     {/each}
   </Segments>
 </div>
-<div class="float right legend" class:crowded={layers.length > 3} aria-hidden="true">
+<div
+  class="float right legend"
+  class:crowded={layers.length > 3}
+  class:yields={lab.faults.all.length > 0}
+  aria-hidden="true"
+>
   {#if canvas.layout.links?.shape === 'tree'}
     {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}
       <span><i class={kind}></i>{word}</span>
@@ -129,12 +134,19 @@
       right: 40px;
       bottom: auto;
     }
+    /* The notice of bad links is there. */
+    .legend.yields {
+      display: none;
+    }
   }
   @container canvas (max-width: 1040px) {
     .crowded {
       top: 8px;
       right: 40px;
       bottom: auto;
+    }
+    .crowded.yields {
+      display: none;
     }
   }
   @media (max-width: 1200px) {

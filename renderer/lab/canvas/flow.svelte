@@ -9,6 +9,9 @@
   import { gridStep } from './layout.ts';
   import Controls from './controls.svelte';
   import Entities from './entities.svelte';
+  import FaultLabels from './faults/fault-labels.svelte';
+  import FaultLines from './faults/fault-lines.svelte';
+  import SideFrames from './faults/side-frames.svelte';
   import Hosts from './hosts.svelte';
   import { drawsEntities } from './layers.ts';
   import { hasLogical } from './logical/logical.ts';
@@ -205,12 +208,15 @@
   >
     <ViewportPortal target="back">
       <Hosts />
+      <SideFrames />
       <Wires />
       <ArrowLines />
+      <FaultLines />
       {#if beneath !== null && hasLogical(beneath)}<Logical />{/if}
     </ViewportPortal>
     <!-- After the nodes, as Tab reaches them. -->
     <ViewportPortal target="front">
+      <FaultLabels />
       <ArrowLabels />
       {#if beneath !== null && drawsEntities(beneath)}<Entities />{/if}
     </ViewportPortal>

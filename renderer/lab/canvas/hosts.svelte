@@ -5,8 +5,7 @@
 
   const lab = getLab();
   const canvas = getCanvas();
-  const box = $derived({ width: canvas.box.width * canvas.inverse, height: canvas.box.height * canvas.inverse });
-  const frames = $derived(hostFrames(lab.cards, canvas.places, box, canvas.layout.pitch));
+  const frames = $derived(hostFrames(lab.cards, canvas.places, canvas.drawnBox, canvas.layout.pitch));
 </script>
 
 {#each frames as { id, host, x, y, width, height, isAway } (id)}

@@ -6,13 +6,16 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { age } from '../words.ts';
   import type { Card } from './card.ts';
+  import NodeTag from './faults/node-tag.svelte';
+  import type { FaultTag } from './faults/tags.ts';
 
   interface Props {
     card: Card;
+    tag: FaultTag;
     /** Whether there is room for the whole address and for times. */
     whole: boolean;
   }
-  let { card, whole }: Props = $props();
+  let { card, tag, whole }: Props = $props();
 
   const lab = getLab();
   // A healthy card does not read the clock, so that it is not drawn again every second.
@@ -38,6 +41,7 @@
   {/if}
   <b class="cut" class:off={card.state === 'dead' || card.state === 'stopped' || card.state === 'paused'}>{card.name}</b
   >
+  <NodeTag {tag} {whole} />
   <!-- A small card has room for one of them, and what happened matters more. -->
   {#if card.domain !== '' && (whole || card.incident === null)}<span
       class="domain cut"

@@ -2,8 +2,11 @@
   import Glyph from '../../parts/glyph.svelte';
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import type { Card } from './card.ts';
+  import NodeTag from './faults/node-tag.svelte';
+  import { tagOf } from './faults/tags.ts';
   import NodeHead from './node-head.svelte';
   import NodeHistory from './node-history.svelte';
   import NodeHolds from './node-holds.svelte';
@@ -30,6 +33,14 @@
       ? card.footer
       : `${card.history.name} ${card.history.term} · ${card.footer}`,
   );
+  const tag = $derived(tagOf(lab.faults, id));
+  const label = $derived(
+    [
+      card.label,
+      ...(tag.side === null ? [] : [labWords.links.side(tag.side)]),
+      ...(tag.hidden === 0 ? [] : [labWords.links.badOf(tag.hidden)]),
+    ].join('; '),
+  );
   const selected = $derived(lab.nodes.includes(id));
   const focusable = $derived(canvas.focused === id);
 </script>
@@ -39,9 +50,9 @@
   class="node {form} {card.state}"
   class:selected
   data-node={id}
-  aria-label={card.label}
+  aria-label={label}
   aria-current={selected ? 'true' : undefined}
-  title={form === 'tile' || form === 'cell' ? card.label : undefined}
+  title={form === 'tile' || form === 'cell' ? label : undefined}
   tabindex={focusable ? 0 : -1}
 >
   {#if form === 'cell'}
@@ -56,9 +67,10 @@
         disagrees={card.weakest.tone === 'warn'}
       />{/if}
     <b class="cut" class:lead={card.weakest?.tone === 'lead'}>{id}</b>
+    <span class="corner"><NodeTag {tag} whole={false} /></span>
     {#if card.holds !== null && lab.layers.logical}<NodeHolds holds={card.holds} />{/if}
   {:else}
-    <NodeHead {card} whole={form === 'card'} />
+    <NodeHead {card} {tag} whole={form === 'card'} />
     <div class="roles" class:beside={card.member !== null} class:counted={history !== null}>
       {#each card.roles as role (role.id)}<NodeRole
           node={id}
@@ -140,6 +152,14 @@
   .tile b {
     font: var(--regular) 12px/16px var(--sans);
     color: var(--ink-2);
+  }
+  /* A tile has no room beside its name. */
+  .corner {
+    position: absolute;
+    top: -10px;
+    left: -3px;
+    display: flex;
+    gap: 2px;
   }
   .tile b.lead {
     color: var(--accent);

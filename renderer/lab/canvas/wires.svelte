@@ -50,8 +50,10 @@
   const hasGaps = $derived(
     canvas.form === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= formPitch.card.width,
   );
+  /** Whether the label of the network and the number of tunnels fit at the two ends of the line. */
+  const isLong = $derived(canvas.layout.bounds.width * canvas.zoom >= (detailed ? 440 : 560));
   // Whether there is room for a label next to every line.
-  const roomy = $derived(hasGaps && canvas.layout.rows.length === 1);
+  const roomy = $derived(hasGaps && lab.faults.sides === null && canvas.layout.rows.length === 1);
   /** Whether there is room for a label next to this line. */
   const hasRoom = (wire: TunnelWire): boolean => (wire.path.includes('C') ? canvas.zoom > 0.85 : hasGaps);
   const labels = $derived(canvas.form === 'card' || canvas.form === 'small');
@@ -62,6 +64,10 @@
   const wordOf = (wire: TunnelWire): string =>
     wire.state === 'up' ? type : wire.state === 'half' ? 'one end' : wire.state === 'down' ? 'down' : 'unknown';
 </script>
+
+{#snippet tunnelCount()}
+  {type}, {count(tunnels.length, 'tunnel')}{#if down > 0}, <b class="c-danger">{down} down</b>{/if}
+{/snippet}
 
 <Lines>
   {#each buses as bus (bus.network.name)}
@@ -109,15 +115,16 @@
         </span>
       {/each}
     {/if}
-    {#if index === 0 && (canvas.form === 'tile' || canvas.form === 'cell')}<span class="dim">{group}</span>{/if}
+    {#if index === 0 && (canvas.form === 'tile' || canvas.form === 'cell')}<span class="dim more">{group}</span>{/if}
+    {#if index === 0 && badge && !isLong}<span class="more">{@render tunnelCount()}</span>{/if}
   </span>
 {/each}
-{#if badge && buses[0]}
+{#if badge && isLong && buses[0]}
   <span
     class="label end"
     style="left:{canvas.layout.bounds.x + canvas.layout.bounds.width - 16}px;top:{buses[0].start.y}px"
   >
-    {type}, {count(tunnels.length, 'tunnel')}{#if down > 0}, <b class="c-danger">{down} down</b>{/if}
+    {@render tunnelCount()}
   </span>
 {/if}
 {#if labels}
@@ -224,6 +231,9 @@
     border-color: var(--edge);
     background: var(--sunken);
     color: var(--ink-2);
+  }
+  .more {
+    margin-left: 6px;
   }
   .label b {
     color: var(--ink);

@@ -114,3 +114,12 @@ it('has a lane for each gateway, and of many for those that have moved last', ()
     ['Gateway d', ['node-1', 'on no node', 'node-2']],
   ]);
 });
+
+it('has a bar for each state of the bad links, until they are healed', () => {
+  const events = [event(1, 'link', 'change', 'a → b: cut'), event(9, 'link', 'heal', 'all links')];
+  const [lane] = lanesOf(
+    events.map((one) => ({ ...one, actor_id: 'links' })),
+    [{ id: 'links', title: 'Links' }],
+  );
+  expect(lane?.bars).toEqual([{ kind: 'fault', from: start + 1000, to: start + 9000, label: 'a → b: cut' }]);
+});

@@ -8,9 +8,9 @@ const words = labWords.recorder;
 /** Milliseconds after a snapshot in which observers see that its nodes run again. */
 const resuming = 5000;
 
-/** A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several. `held`: only because of a snapshot. */
+/** A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several. `held`: only because of a snapshot. `fault`: the same links were bad. */
 export interface Bar {
-  readonly kind: 'lead' | 'gap' | 'held';
+  readonly kind: 'lead' | 'gap' | 'held' | 'fault';
   /** Milliseconds since 1970 by the backend's clock. */
   readonly from: number;
   /** Null while it lasts. */
@@ -19,7 +19,7 @@ export interface Bar {
   readonly label: string;
 }
 
-/** What a lane is about: a database, or an address or gateway that moves between nodes. */
+/** What a lane is about: a database, an address or gateway that moves between nodes, or the links. */
 export interface Subject {
   /** The `actor_id` of its events. */
   readonly id: string;
@@ -30,7 +30,7 @@ export interface Lane extends Subject {
   readonly bars: readonly Bar[];
 }
 
-/** The databases of a lab, then its moving addresses and its gateways. */
+/** The databases of a lab, then its moving addresses and its gateways, and its links once one was bad. */
 export function subjectsOf(
   view: Pick<LabView, 'databases' | 'entities' | 'logical'>,
   events: readonly LabEvent[],
@@ -41,8 +41,12 @@ export function subjectsOf(
     ...databases.map(({ id, title }) => ({ id, title })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
     ...gatewaysOf(logical, events),
+    ...(hasLinkLane(events) ? [{ id: 'links', title: labWords.links.lane }] : []),
   ];
 }
+
+/** Whether a link has been bad. */
+export const hasLinkLane = (events: readonly LabEvent[]): boolean => events.some(({ type }) => type === 'link');
 
 /** More lanes would take the room of the canvas. */
 export const mostGateways = 3;
@@ -72,6 +76,7 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
     for (const event of events) {
       if (event.type === 'recorder') close(Date.parse(event.timestamp));
       if (event.actor_id !== id) continue;
+      if (event.action === 'heal') close(Date.parse(event.timestamp));
       const last = bars.at(-1);
       if (event.action === 'leader' || event.action === 'active') leader = event.attributes['node'] ?? '';
       const isReelected = event.action === 'term' && last?.to === null && last.kind === 'lead';
@@ -86,10 +91,11 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
   });
 }
 
-/** Null for events that do not change who leads, or where an address is. */
+/** Null for events that do not change who leads, where an address is, or which links are bad. */
 function barOf(event: LabEvent): Bar | null {
   const { type, action, attributes } = event;
   const bar = (kind: Bar['kind'], label: string): Bar => ({ kind, from: Date.parse(event.timestamp), to: null, label });
+  if (type === 'link') return action === 'heal' ? null : bar('fault', event.actor_name);
   if (type === 'entity') {
     // When it is added, `is` is its state.
     const nodes = action === 'on' ? attributes['is'] : action === 'removed' ? '' : attributes['on'];

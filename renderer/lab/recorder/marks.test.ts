@@ -84,3 +84,16 @@ it('labels a command of a terminal with its beginning', () => {
   const entered = event(1, 'terminal', 'command', 'node-2', { command: 'ovn-nbctl --wait=hv ls-add my-switch' });
   expect(marksOf([entered]).map(({ words }) => words)).toEqual(['node-2: ovn-nbctl --wait=hv ls-…']);
 });
+
+it('labels a partition once, although its links change one after the other', () => {
+  const events = [
+    event(1, 'link', 'change', 'node-1 → node-2: cut'),
+    event(1.3, 'link', 'change', 'Partition node-1 | node-2'),
+    event(9, 'link', 'change', 'node-2 → node-1: cut'),
+    event(9.2, 'link', 'heal', 'all links'),
+  ];
+  expect(marksOf(events)).toEqual([
+    { at: start + 1000, words: 'Partition node-1 | node-2', danger: true },
+    { at: start + 9000, words: 'Links healed', danger: false },
+  ]);
+});

@@ -20,6 +20,7 @@ function eventWords(event: LabEvent): string | null {
     if (action === 'removed') return words.left(name);
     return words.nodeDid(name, attributes['is'] ?? action);
   }
+  if (type === 'link') return action === 'heal' ? labWords.links.healed : name;
   if (type === 'terminal') return words.entered(name, shortened(attributes['command'] ?? ''));
   if (type === 'run' && action === 'step') return null;
   const ofSnapshot = type === 'run' ? snapshotWords(event) : null;
@@ -58,6 +59,7 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
   const marks: Mark[] = [];
   const ended = new Map<string, { readonly at: number; readonly index: number; readonly isSilence: boolean }>();
   const parts = partsOfSnapshotRuns(events, together);
+  let links: { readonly at: number; readonly index: number } | null = null;
   for (const [index, event] of events.entries()) {
     if (parts.has(event)) continue;
     const label = isStop(events, index) ? words.nodeDid(event.actor_name, words.stopped) : eventWords(event);
@@ -84,6 +86,13 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
         continue;
       }
       ended.set(event.actor_name, { at, index: marks.length, isSilence });
+    }
+    if (event.type === 'link') {
+      // The nodes change one after the other, and only the result gets a label.
+      const place: number = links !== null && at - links.at < 1000 ? links.index : marks.length;
+      marks[place] = { at: marks[place]?.at ?? at, words: label, danger: event.action !== 'heal' };
+      links = { at, index: place };
+      continue;
     }
     marks.push({ at, words: label, danger: bad.has(event.action) });
   }

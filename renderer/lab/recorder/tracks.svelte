@@ -184,6 +184,11 @@
     background: var(--accent-soft);
     color: var(--accent);
   }
+  .fault {
+    border-left: 3px solid var(--warn-line);
+    background: var(--warn-soft);
+    color: var(--warn);
+  }
   .held {
     color: var(--ink-3);
   }

@@ -5,6 +5,7 @@
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { logicalWords } from '../canvas/logical/words.ts';
   import { getLab } from '../lab-state.svelte.ts';
+  import BadLinks from '../links/bad-links.svelte';
   import type { Made } from '../made.svelte.ts';
   import { labWords } from '../words.ts';
   import Documents from './documents.svelte';
@@ -61,6 +62,7 @@
 </PanelHead>
 
 <Warnings warnings={view.warnings} />
+<BadLinks />
 {#if isUnformed(view)}<Unformed />{/if}
 {#if lab.past.shown === null}<FollowUps {made} onContinue={isFree ? onFinish : null} />{/if}
 

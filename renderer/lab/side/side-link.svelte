@@ -1,9 +1,9 @@
 <script lang="ts">
   import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
   import { getLab } from '../lab-state.svelte.ts';
+  import LinkPanel from '../links/link-panel.svelte';
   import { labWords } from '../words.ts';
   import Facts from './facts.svelte';
-  import LinkQuality from './link-quality.svelte';
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
 
@@ -34,8 +34,7 @@
   />
   <p class="sub">{words.link[link.state]}</p>
 </Section>
-<!-- Only virtual machines have links that can be degraded. -->
-{#if view.request.on === 'vm'}<LinkQuality {view} ends={link} />{/if}
+<LinkPanel from={link.from} to={link.to} />
 
 <style>
   p {

@@ -4,6 +4,7 @@
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
+  import BadLinks from '../links/bad-links.svelte';
   import type { Made } from '../made.svelte.ts';
   import { labWords } from '../words.ts';
   import Age from './age.svelte';
@@ -59,6 +60,8 @@
 <Warnings
   warnings={(lab.view?.warnings ?? []).filter((warning) => warning.node === node.name || isAboutAll(warning))}
 />
+
+<BadLinks node={node.name} />
 
 {#if rows.length > 0}
   <Section title={words.replicas}>

@@ -2,10 +2,10 @@
   import { logSize } from '../../../shared/verdict/copy-words.ts';
   import type { ReplicationLink } from '../canvas/replication/links.ts';
   import { getLab } from '../lab-state.svelte.ts';
+  import LinkPanel from '../links/link-panel.svelte';
   import { labWords } from '../words.ts';
   import Age from './age.svelte';
   import Facts from './facts.svelte';
-  import LinkQuality from './link-quality.svelte';
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
   import { streamFacts } from './stream-facts.ts';
@@ -58,11 +58,8 @@
     {/if}
   </Section>
 {/each}
+{#if link.from !== null}<LinkPanel from={link.from} to={link.to} />{/if}
 {#each ends as { node, commands } (node)}<TryCommands {node} {commands} {onTry} />{/each}
-<!-- Only virtual machines have links that can be degraded. -->
-{#if lab.view?.request.on === 'vm' && link.from !== null}
-  <LinkQuality view={lab.view} ends={{ from: link.from, to: link.to }} />
-{/if}
 
 <style>
   table {

@@ -1,6 +1,5 @@
 <script lang="ts">
   import type { BreakList } from '../breaking/break-list.svelte.ts';
-  import { forecast } from '../breaking/expect.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { entitiesByKey } from '../canvas/entities.ts';
   import { tunnelKey } from '../canvas/wires.ts';
@@ -9,13 +8,12 @@
   import type { Made } from '../made.svelte.ts';
   import ObjectPanel from '../network/side/object-panel.svelte';
   import { labWords } from '../words.ts';
-  import PanelHead from './panel-head.svelte';
-  import Section from './section.svelte';
   import SideDatabase from './side-database.svelte';
   import SideEntity from './side-entity.svelte';
   import SideLab from './side-lab.svelte';
   import SideLink from './side-link.svelte';
   import SideNode from './side-node.svelte';
+  import SideNodes from './side-nodes.svelte';
   import SideReplication from './side-replication.svelte';
 
   interface Props {
@@ -55,18 +53,7 @@
   {:else if at !== null && lab.node !== null}
     <p class="wait">{labWords.past.notThere(lab.node, at)}</p>
   {:else if lab.nodes.length > 1}
-    <PanelHead title={words.selected(lab.nodes.length)} close={words.clear} onClose={() => lab.deselect()} />
-    <Section title={words.nodes}>
-      <ul>
-        {#each lab.nodes as name (name)}<li><button onclick={() => lab.selectNode(name)}>{name}</button></li>{/each}
-      </ul>
-    </Section>
-    {#if at === null}
-      <Section title={words.ifAllLost} note={words.arithmetic}>
-        {#each forecast(view, lab.nodes) as sentence (sentence)}<p>{words.sentence(sentence)}</p>
-        {:else}<p>{words.noVote}</p>{/each}
-      </Section>
-    {/if}
+    <SideNodes {view} />
   {:else if database !== undefined}
     <SideDatabase {view} {database} />
   {:else if link !== undefined}
@@ -105,12 +92,6 @@
   .wait {
     padding: 16px;
     color: var(--ink-2);
-  }
-  li button {
-    padding: 2px 0;
-    border: 0;
-    background: none;
-    cursor: pointer;
   }
   @media (max-width: 1200px) {
     .then {

@@ -20,7 +20,7 @@ export const breakWords = {
 
     item: 'Break…',
     choose: 'Break a node',
-    chooseWhich: 'Choose the node to break',
+    chooseWhich: 'Choose the node to break, or split the network',
     leading: (databases: readonly string[]) => `leads ${listed(databases)}`,
     measure: 'Measure the failover',
     notMeasured: 'not measured',

@@ -20,7 +20,6 @@ export const proofWords = {
     notBack: 'The lab is not as it began. Its snapshot was kept.',
     finish: 'Put the lab back',
     afterwards: 'The lab afterwards',
-    steps: (count: number) => `Steps (${count})`,
     close: 'Close the proof',
     cancel: {
       title: 'Cancel the proof?',

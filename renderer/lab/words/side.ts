@@ -46,25 +46,6 @@ export const sideWords = {
     } satisfies Record<TunnelView['state'], string>,
   },
 
-  link: {
-    title: 'Quality',
-    by: 'set by you',
-    normal: 'No delay or packet loss.',
-    inNetwork: (link: string, network: string) => `${link} (${network})`,
-    repair: 'Repair',
-    delay: 'Delay',
-    loss: 'Loss',
-    sender: 'Sent by',
-    both: 'both nodes',
-    only: (node: string) => `only ${node}`,
-    network: 'Network',
-    allNetworks: 'all networks',
-    change: 'Change the link…',
-    question: (from: string, to: string) => `Change the link between ${from} and ${to}?`,
-    cancel: 'Cancel',
-    go: 'Change the link',
-  },
-
   matrix: {
     answers: 'node',
     select: (node: string) => `Select ${node}`,

@@ -38,6 +38,7 @@ export const runWords = {
   },
 
   run: {
+    stepCount: (number: number) => `Steps (${number})`,
     /** After "Cancel" and "Undo". */
     what: {
       deploy: 'the deploy',
@@ -46,6 +47,7 @@ export const runWords = {
       'remove-node': 'removing the node',
       flow: 'the action',
       drill: 'the drill',
+      experiment: 'the experiment',
       prove: 'the proof',
       'take-snapshot': 'the snapshot',
       'restore-snapshot': 'the restore',
@@ -63,6 +65,7 @@ export const runWords = {
         'remove-node': 'Removed',
         flow: 'Done',
         drill: 'Measured',
+        experiment: 'Ended',
         prove: 'Ended',
         'take-snapshot': 'Saved',
         'restore-snapshot': 'Restored',

@@ -9,6 +9,7 @@ import type { LabHistory } from '../../../shared/model/history.ts';
 import type { LabSummary, LabView, PastView } from '../../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/rpc/frames.ts';
+import type { TopicName } from '../../../shared/rpc/rpc.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type { LogBatch } from '../../../shared/model/logs.ts';
@@ -34,7 +35,7 @@ export class Door {
   readonly complaints: string[] = [];
   /** The past view at a moment, in milliseconds since 1970. There is none unless a test defines it. */
   past: (at: number) => PastView = () => ({ view: null, from: null, until: Date.now() });
-  /** Responses defined by a test, by the name of the call. An error they throw is returned to the page. */
+  /** Responses defined by a test, by the name of the call. They can be promises. An error they throw is returned to the page. */
   readonly answers: Record<string, (input: unknown) => unknown> = {};
   /** What a page gets when it opens the command history. */
   history: LabHistory = { entries: [] };
@@ -54,6 +55,9 @@ export class Door {
   readonly #runsTopics = new Set<number>();
   readonly #labsTopics = new Set<number>();
   readonly #drillTopics = new Set<number>();
+  /** Of other topics: the values by their names, and the names by subscription. */
+  readonly #values = new Map<string, unknown>();
+  readonly #others = new Map<number, string>();
   readonly acked = new Map<number, number>();
   #logTopic = 0;
   #view: LabView;
@@ -150,6 +154,12 @@ export class Door {
     for (const id of this.#recordingTopics) this.#send({ t: 'value', id, value: since });
   }
 
+  /** Sends the value of a topic that has no method here, also to later subscribers. */
+  send(topic: TopicName, value: unknown): void {
+    this.#values.set(topic, value);
+    for (const [id, name] of this.#others) if (name === topic) this.#send({ t: 'value', id, value });
+  }
+
   /** Prints text in a terminal. */
   print(terminalId: string, text: string): void {
     const terminal = this.terminals.get(terminalId);
@@ -230,6 +240,10 @@ export class Door {
       this.#watched.set(id, input['runId'] ?? '');
       value(this.#runs.get(input['runId'] ?? ''));
     } else if (name === 'run') this.#send({ t: 'end', id, error: { code: 'input/unknown', message: 'No such run.' } });
+    else {
+      this.#others.set(id, name);
+      if (this.#values.has(name)) value(this.#values.get(name));
+    }
   }
 
   #info(terminalId: string) {
@@ -249,16 +263,14 @@ export class Door {
     const ok = (value: unknown): void => this.#send({ t: 'ok', id, value });
     const own = this.answers[name];
     if (own !== undefined) {
-      try {
-        return ok(own(input));
-      } catch (error) {
-        return this.#send({ t: 'error', id, error: error as WireError });
-      }
+      const refuse = (error: WireError): void => this.#send({ t: 'error', id, error });
+      return void new Promise((resolve) => resolve(own(input))).then(ok, refuse);
     }
     if (name === 'recipe.list') return ok([recipe, lxdRecipe('lxd')]);
     if (name === 'lab.script') return ok({ script: '#!/bin/sh\nset -eu\ndocker network create microovn-1-mgmt\n' });
     if (name === 'lab.documents') return ok({ request: this.#view.request, documents: [] });
     if (name === 'lab.nodeLines') return ok(dockerLines('docker').actions);
+    if (name === 'links.preview') return ok({ title: '', lines: ['docker run quorate/net'], buildsImage: false });
     if (name === 'lab.followUps') return ok([]);
     if (name === 'lab.past') return ok(this.past(Number(input['at'])));
     if (name === 'terminal.busy') return ok({ busy: false, command: '' });

@@ -1,0 +1,81 @@
+<script lang="ts">
+  import Gauge from '@lucide/svelte/icons/gauge';
+  import Percent from '@lucide/svelte/icons/percent';
+  import Timer from '@lucide/svelte/icons/timer';
+  import X from '@lucide/svelte/icons/x';
+  import { endsOf, type BadLink } from '../../../../shared/links/overview.ts';
+  import Icon from '../../../parts/icon.svelte';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { labWords } from '../../words.ts';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import { rove, tabStop } from '../roving.ts';
+
+  const lab = getLab();
+  const canvas = getCanvas();
+  const labelled = $derived(canvas.routes.flatMap(({ link, label }) => (label === null ? [] : [{ link, label }])));
+  let focused = $state<string | null>(null);
+  const stop = $derived(
+    tabStop(
+      labelled.map(({ link }) => link.key),
+      focused,
+    ),
+  );
+
+  const iconOf = ({ loss, delayMs }: BadLink) => (loss === 100 ? X : delayMs > 0 ? Timer : loss > 0 ? Percent : Gauge);
+</script>
+
+{#if labelled.length > 0}
+  <div role="group" aria-label={labWords.links.drawn}>
+    {#each labelled as { link, label } (link.key)}
+      {@const name = `${endsOf(link)}: ${link.short}`}
+      <button
+        class={['nopan', { lost: link.loss === 100, bare: !label.hasText }]}
+        style="left:{label.x}px;top:{label.y}px"
+        title={name}
+        aria-label={name}
+        aria-pressed={lab.isPair(link.from, link.to)}
+        tabindex={stop === link.key ? 0 : -1}
+        onkeydown={rove}
+        onfocus={() => (focused = link.key)}
+        onclick={(event) => {
+          event.stopPropagation();
+          lab.selectPair(link.from, link.to);
+        }}
+      >
+        <Icon icon={iconOf(link)} size={12} />{label.hasText ? link.short : ''}
+      </button>
+    {/each}
+  </div>
+{/if}
+
+<style>
+  button {
+    position: absolute;
+    transform: translate(-50%, -50%) scale(var(--inverse));
+    display: flex;
+    gap: 3px;
+    align-items: center;
+    height: 18px;
+    padding: 0 7px 0 5px;
+    border: 1px solid var(--warn-line);
+    border-radius: 9px;
+    background: var(--warn-soft);
+    color: var(--warn);
+    font: var(--strong) var(--t-11) var(--sans);
+    white-space: nowrap;
+    pointer-events: auto;
+    cursor: pointer;
+  }
+  .bare {
+    padding: 0 2px;
+  }
+  .lost {
+    border-color: var(--danger-line);
+    background: var(--danger-soft);
+    color: var(--danger);
+  }
+  button[aria-pressed='true'] {
+    border-color: var(--accent);
+    box-shadow: 0 0 0 1px var(--accent);
+  }
+</style>

@@ -1,0 +1,59 @@
+<script lang="ts">
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import Lines from '../lines.svelte';
+  import { pathsOf } from './routes.ts';
+
+  const lab = getLab();
+  const canvas = getCanvas();
+</script>
+
+<Lines>
+  {#each canvas.routes as { link, points } (link.key)}
+    {@const { line, heads } = pathsOf(points, link.isBothWays, 8 * canvas.inverse)}
+    <!-- Its label is a button, and the side panel lists it, for the keyboard. -->
+    <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
+    <g
+      class={['fault', { lost: link.loss === 100, selected: lab.isPair(link.from, link.to) }]}
+      onclick={(event) => {
+        event.stopPropagation();
+        lab.selectPair(link.from, link.to);
+      }}
+    >
+      <path class="hit" d={line} />
+      <path class="line" d={line} />
+      <path class="heads" d={heads} />
+    </g>
+  {/each}
+</Lines>
+
+<style>
+  .fault {
+    color: var(--warn-line);
+    stroke: currentColor;
+    stroke-linejoin: round;
+    pointer-events: stroke;
+    cursor: pointer;
+  }
+  .hit {
+    stroke: transparent;
+    stroke-width: 12;
+  }
+  .line {
+    stroke-width: 2;
+  }
+  .heads {
+    fill: currentColor;
+    stroke-width: 1;
+  }
+  .lost {
+    color: var(--danger-line);
+  }
+  .lost .line {
+    stroke-dasharray: 5 4;
+  }
+  .fault:hover,
+  .fault.selected {
+    color: var(--accent);
+  }
+</style>

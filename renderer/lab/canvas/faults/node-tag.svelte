@@ -1,0 +1,33 @@
+<script lang="ts">
+  import Unlink from '@lucide/svelte/icons/unlink';
+  import Icon from '../../../parts/icon.svelte';
+  import { labWords } from '../../words.ts';
+  import type { FaultTag } from './tags.ts';
+
+  interface Props {
+    tag: FaultTag;
+    /** Whether there is room for words. */
+    whole: boolean;
+  }
+  let { tag, whole }: Props = $props();
+
+  const words = labWords.links;
+</script>
+
+{#if tag.side !== null}<span title={words.side(tag.side)}>{whole ? words.side(tag.side) : tag.side}</span>{/if}
+{#if tag.hidden > 0}<span title={words.badOf(tag.hidden)}><Icon icon={Unlink} size={11} />{tag.hidden}</span>{/if}
+
+<style>
+  span {
+    flex: none;
+    display: flex;
+    gap: 2px;
+    align-items: center;
+    padding: 0 4px;
+    border: 1px solid var(--warn-line);
+    border-radius: var(--r-4);
+    background: var(--warn-soft);
+    color: var(--warn);
+    font: var(--strong) 11px/14px var(--sans);
+  }
+</style>

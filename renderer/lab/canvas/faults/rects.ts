@@ -1,0 +1,32 @@
+import type { Size } from '../form.ts';
+import type { Point } from '../layout.ts';
+
+/** An area of the canvas, in world units. */
+export interface Rect {
+  readonly left: number;
+  readonly top: number;
+  readonly right: number;
+  readonly bottom: number;
+}
+
+/** The area of this size with its middle at a point. */
+export function around({ x, y }: Point, { width, height }: Size): Rect {
+  return { left: x - width / 2, top: y - height / 2, right: x + width / 2, bottom: y + height / 2 };
+}
+
+/** The smallest area that contains all points, with a margin on each side. */
+export function spanning(points: readonly Point[], margin: Size = { width: 0, height: 0 }): Rect {
+  const xs = points.map(({ x }) => x);
+  const ys = points.map(({ y }) => y);
+  return {
+    left: Math.min(...xs) - margin.width,
+    top: Math.min(...ys) - margin.height,
+    right: Math.max(...xs) + margin.width,
+    bottom: Math.max(...ys) + margin.height,
+  };
+}
+
+/** Areas that only touch do not overlap. */
+export function overlap(a: Rect, b: Rect): boolean {
+  return a.left < b.right - 0.5 && b.left < a.right - 0.5 && a.top < b.bottom - 0.5 && b.top < a.bottom - 0.5;
+}

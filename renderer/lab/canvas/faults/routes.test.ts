@@ -1,0 +1,73 @@
+import { expect, it } from 'vitest';
+import { layoutNodes, type Layout } from '../layout.ts';
+import { layoutLinked } from '../replication/arrange.ts';
+import { arrowsOf } from '../replication/arrows.ts';
+import { around, overlap, spanning } from './rects.ts';
+import { roomOf, textsOf } from './room.ts';
+import { labelSize, routesOf } from './routes.ts';
+import { framesAround } from './side-frames.ts';
+
+const screen = { width: 1096, height: 400 };
+const names = (count: number) => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
+const streams = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to }));
+const alone = { buses: 0, arcs: false, below: 0, belowTiles: 0, frames: false };
+const layouts: Readonly<Record<string, Layout>> = {
+  'a row': layoutNodes(names(3), screen),
+  'two rows': layoutNodes(names(9), screen),
+  'a tree': layoutLinked(names(3), streams, screen, alone),
+  'a row with replication': layoutLinked(names(3), streams, screen, { ...alone, buses: 1 }),
+};
+
+function draw(layout: Layout, pairs: readonly (readonly [string, string])[]) {
+  const { places, box } = layout;
+  const arrows = layout.links === undefined ? [] : arrowsOf(streams, places, box, layout.links);
+  const drawn = { layout, places, drawnBox: box, inverse: 1, arrows };
+  const links = pairs.map(([from, to]) => ({ from, to, short: '50 ms' }));
+  const routes = routesOf(links, places, roomOf(drawn, false), textsOf(drawn));
+  return { routes, taken: [...[...places.values()].map((at) => around(at, box)), ...textsOf(drawn)] };
+}
+
+it.each(Object.entries(layouts))('joins any two nodes of %s without covering anything', (_name, layout) => {
+  const all = [...layout.places];
+  for (const [from, start] of all)
+    for (const [to, end] of all.filter(([name]) => name !== from)) {
+      const { routes, taken } = draw(layout, [[from, to]]);
+      const { points = [], label = null } = routes[0] ?? {};
+      const parts = points.slice(1).map((point, at) => spanning([points[at] ?? point, point]));
+      const areas = label === null ? parts : [...parts, around(label, labelSize('50 ms'))];
+      const touches = (at: number, node: typeof start) =>
+        overlap(around(points.at(at) ?? node, { width: 4, height: 4 }), around(node, layout.box));
+      expect(
+        {
+          ends: [touches(0, start), touches(-1, end)],
+          hasText: label?.hasText,
+          covered: taken.filter((one) => areas.some((area) => overlap(one, area))),
+        },
+        `${from} to ${to}`,
+      ).toEqual({ ends: [true, true], hasText: true, covered: [] });
+    }
+});
+
+it.each(Object.entries(layouts))('keeps the labels of several links in %s apart', (_name, layout) => {
+  const { routes } = draw(layout, [
+    ['node-1', 'node-2'],
+    ['node-2', 'node-1'],
+    ['node-1', 'node-3'],
+    ['node-2', 'node-3'],
+  ]);
+  const labels = routes.flatMap(({ label }) => (label ? [around(label, labelSize(label.hasText ? '50 ms' : ''))] : []));
+  expect(labels.map((one) => labels.filter((other) => overlap(one, other)).length)).toEqual([1, 1, 1, 1]);
+});
+
+it('frames neighbours of a side together, but never with a node of another side', () => {
+  const places = new Map(names(6).map((name, at) => [name, { x: (at % 3) * 100, y: Math.floor(at / 3) * 100 }]));
+  const frames = (...side: number[]) =>
+    framesAround(
+      side.map((number) => `node-${number}`),
+      places,
+      { width: 80, height: 40 },
+      4,
+    ).map(({ left, top, right, bottom }) => [left, top, right, bottom].join(' '));
+  expect(frames(1, 2, 4, 5)).toEqual(['-44 -24 144 124']);
+  expect(frames(1, 3, 5, 6)).toEqual(['-44 -24 44 24', '156 -24 244 24', '56 76 244 124']);
+});

@@ -1,0 +1,79 @@
+<script lang="ts">
+  import type { ExperimentView } from '../../../shared/model/experiment.ts';
+  import type { RunView } from '../../../shared/model/run.ts';
+  import Button from '../../parts/button.svelte';
+  import Failure from '../../parts/failure.svelte';
+  import ConductedPanel from '../../run/conducted-panel.svelte';
+  import type { LabState } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import Findings from './findings.svelte';
+  import Outcome from './outcome.svelte';
+  import Plot from './plot.svelte';
+
+  interface Props {
+    run: RunView;
+    view: ExperimentView;
+    lab: LabState;
+    onReport: (id: string) => void;
+    onClose: () => void;
+  }
+  let { run, view, lab, onReport, onClose }: Props = $props();
+
+  const words = labWords.experiment.panel;
+  /** While it runs, the time axis grows in steps of this many milliseconds, so that the dots stand still. */
+  const stretch = 30_000;
+  const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
+  const title = $derived.by(() => {
+    if (run.state === 'running' || run.state === 'done') return view.title;
+    if (run.state === 'undoing') return words.puttingBack;
+    return run.error === undefined ? words.cancelled : words.failed;
+  });
+  const results = ['acknowledged', 'refused', 'unknown', 'lost'] as const;
+</script>
+
+<ConductedPanel {run} {lab} {title} about={words.writes(view.database)} texts={words} {onClose}>
+  <div class="body">
+    {#if run.error !== undefined}<Failure error={run.error} />{/if}
+    <div class="result" aria-live="polite">
+      {#if view.verdict !== null}<Outcome {view} />{/if}
+    </div>
+    {#if view.at !== null}
+      <dl>
+        {#each results as result (result)}
+          {@const number = view.writes[result]}
+          <div>
+            <dt class="sub t12">{words.results[result]}</dt>
+            <dd class:c-danger={result === 'lost' && (number ?? 0) > 0}>{number ?? '?'}</dd>
+          </div>
+        {/each}
+      </dl>
+    {/if}
+    <Findings {view} />
+    {#if !isBusy && view.verdict !== null && view.at !== null}
+      <div><Button small onclick={() => onReport(view.id)}>{words.open}</Button></div>
+    {/if}
+    {#if view.at !== null}
+      <Plot {view} atLeast={isBusy ? (Math.floor(view.duration / stretch) + 1) * stretch : 1000} />
+    {/if}
+  </div>
+</ConductedPanel>
+
+<style>
+  .body {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+    padding: 12px 20px;
+  }
+  .result:not(:has(:global(p))) {
+    position: absolute;
+  }
+  dl {
+    display: flex;
+    justify-content: space-between;
+    gap: 12px;
+  }
+  dd {
+    font: var(--strong) 20px/24px var(--sans);
+  }
+</style>

@@ -1,0 +1,40 @@
+import { timeWords } from '../../../shared/experiment/report-words.ts';
+import type { ExperimentVerdict, ExperimentView, StoredExperiment } from '../../../shared/model/experiment.ts';
+import { moment } from '../../lib/format.ts';
+import type { MarkKind } from '../../parts/kinds.ts';
+import { experimentWords } from '../words/experiment.ts';
+
+const words = experimentWords.experiment;
+
+/** The mark of each verdict. */
+export const verdictMarks: Readonly<Record<ExperimentVerdict, MarkKind>> = {
+  kept: 'ok',
+  lost: 'danger',
+  unknown: 'warn',
+};
+
+/** A figure of an experiment. */
+export type Figure = Exclude<keyof typeof words.kept.figures, 'experiment'>;
+
+const times: readonly Figure[] = ['maxAge', 'withoutWrites', 'longestGap', 'latency'];
+
+/** A figure with its unit. Without a verdict, no number of lost writes or stale reads is shown, not even 0. */
+export function figureOf(stored: StoredExperiment, figure: Figure): string {
+  const value = stored[figure];
+  const needsCheck = figure === 'lost' || figure === 'staleReads' || figure === 'maxAge';
+  if (needsCheck && stored.verdict === 'unknown') return words.kept.notKnown;
+  if (value === null) return '-';
+  return times.includes(figure) ? timeWords(value) : String(value);
+}
+
+/** What tells an experiment from others with its title, e.g. `pg-1 (postgres, synchronous=true) · 12:18:07`. */
+export function aboutOf(
+  { lab, recipe, settings, seed, at }: Pick<ExperimentView, 'lab' | 'recipe' | 'settings' | 'seed' | 'at'>,
+  now: number,
+): string {
+  return [
+    `${lab} (${[recipe, ...settings].join(', ')})`,
+    ...(seed === undefined ? [] : [words.report.seed(seed)]),
+    ...(at === null ? [] : [moment(at, now)]),
+  ].join(' · ');
+}

@@ -1,0 +1,27 @@
+<script lang="ts">
+  import { findings } from '../../../shared/experiment/report-words.ts';
+  import type { ExperimentView } from '../../../shared/model/experiment.ts';
+  import RichText from '../../parts/rich-text.svelte';
+
+  interface Props {
+    view: ExperimentView;
+  }
+  let { view }: Props = $props();
+</script>
+
+<ul class="t12">
+  {#each findings(view) as finding, index (index)}<li><RichText text={finding} /></li>{/each}
+  {#each view.left as left, index (index)}<li class="c-warn"><RichText text={left} /></li>{/each}
+</ul>
+
+<style>
+  ul {
+    padding-left: 16px;
+    list-style: disc;
+    line-height: 18px;
+    overflow-wrap: anywhere;
+  }
+  ul:not(:has(li)) {
+    display: none;
+  }
+</style>

@@ -1,0 +1,35 @@
+<script lang="ts">
+  import { verdictWords } from '../../../shared/experiment/report-words.ts';
+  import type { ExperimentView } from '../../../shared/model/experiment.ts';
+  import Mark from '../../parts/mark.svelte';
+  import { labWords } from '../words.ts';
+  import { verdictMarks } from './figures.ts';
+
+  interface Props {
+    view: ExperimentView;
+  }
+  let { view }: Props = $props();
+</script>
+
+<p class={view.verdict ?? 'unknown'}>
+  <Mark kind={verdictMarks[view.verdict ?? 'unknown']} size={20} />
+  <b>{verdictWords(view) ?? labWords.experiment.report.unchecked}</b>
+</p>
+
+<style>
+  p {
+    display: flex;
+    gap: 8px;
+    padding: 8px 12px;
+    border-radius: var(--r-8);
+    background: var(--sunken);
+    font: var(--t-15) var(--sans);
+    overflow-wrap: anywhere;
+  }
+  .lost {
+    background: var(--danger-soft);
+  }
+  .unknown {
+    background: var(--warn-soft);
+  }
+</style>

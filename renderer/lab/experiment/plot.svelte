@@ -1,0 +1,136 @@
+<script lang="ts">
+  import { plotOf } from '../../../shared/experiment/plot.ts';
+  import type { ExperimentView, WritePoint } from '../../../shared/model/experiment.ts';
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    view: ExperimentView;
+    /** The shortest time axis, in milliseconds. */
+    atLeast?: number;
+  }
+  let { view, atLeast = 1000 }: Props = $props();
+
+  const words = labWords.experiment.plot;
+  let width = $state(0);
+  const plot = $derived(width === 0 ? null : plotOf(view, width, atLeast));
+
+  /** From the middle of a mark. Each result has a shape of its own, and later ones are drawn over earlier ones. */
+  const shapes: Readonly<Record<WritePoint['result'], string>> = {
+    refused: 'm-2 0h4',
+    acknowledged: 'h0',
+    unknown: 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
+    lost: 'm-2.5-2.5l5 5m0-5l-5 5',
+  };
+  const legend = $derived([
+    ...(['acknowledged', 'lost', 'unknown', 'refused'] as const).map((kind) => ({ kind, d: `M6 6${shapes[kind]}` })),
+    { kind: 'stale', d: 'M6 2v8' } as const,
+    { kind: 'gap', d: 'M0 6h12' } as const,
+  ]);
+  /** One path for each result, because an element for each of thousands of writes would be slow. */
+  const marks = $derived.by(() => {
+    const dots = plot?.lanes.flatMap((lane) => lane.dots) ?? [];
+    return Object.entries(shapes).map(([result, shape]) => ({
+      result,
+      d: dots.flatMap(({ x, y, result: own }) => (own === result ? `M${x} ${y}${shape}` : [])).join(''),
+    }));
+  });
+</script>
+
+<figure bind:clientWidth={width}>
+  {#if plot !== null}
+    <svg width={plot.width} height={plot.height} role="img" aria-label={words.name}>
+      {#each plot.faults as { kind, x, y, width: long }, index (index)}
+        <rect class={kind === 'action' ? 'action' : 'fault'} {x} {y} width={long} height={plot.bottom - y} />
+      {/each}
+      {#each plot.faults as { title, label }, index (index)}
+        <text class="name" x={label.x} y={label.y}>{title}</text>
+      {/each}
+      {#each plot.lanes as { node, titleY, ticks, stale } (node)}
+        <text class="lane" x={plot.left} y={titleY}>{node}</text>
+        {#each ticks as { y, label } (label)}
+          <line x1={plot.left} x2={plot.right} y1={y} y2={y} />
+          <text x={plot.left - 6} y={y + 4} text-anchor="end">{label}</text>
+        {/each}
+        <path class="stale" d={stale.map(({ x, y, height }) => `M${x} ${y}v${height}`).join('')} />
+      {/each}
+      {#each marks as { result, d } (result)}<path class={result} {d} />{/each}
+      <path class="gap" d={plot.gaps.map(({ x, width: long }) => `M${x} ${plot.bottom + 2}h${long}`).join('')} />
+      {#each plot.ticks as { x, y, label } (label)}<text {x} {y} text-anchor="middle">{label}</text>{/each}
+    </svg>
+  {/if}
+  <figcaption class="sub t11">
+    {#each legend as { kind, d } (kind)}
+      <span><svg width="12" height="12" aria-hidden="true"><path class={kind} {d} /></svg>{words.legend[kind]}</span>
+    {/each}
+  </figcaption>
+</figure>
+
+<style>
+  figure {
+    min-width: 0;
+  }
+  svg {
+    display: block;
+    overflow: visible;
+    font: var(--t-11) var(--sans);
+  }
+  text {
+    fill: var(--ink-3);
+  }
+  .name,
+  .lane {
+    fill: var(--ink);
+  }
+  .lane {
+    font-weight: var(--strong);
+  }
+  line {
+    stroke: var(--line);
+  }
+  /* Translucent, because faults overlap. */
+  .fault {
+    fill: var(--warn-line);
+    opacity: 0.16;
+  }
+  .action {
+    fill: var(--accent);
+    opacity: 0.16;
+  }
+  path {
+    fill: none;
+    stroke-width: 1.4;
+  }
+  .acknowledged {
+    stroke: var(--ok);
+    stroke-width: 3.4;
+    stroke-linecap: round;
+  }
+  .refused {
+    stroke: var(--ink-3);
+  }
+  .unknown {
+    stroke: var(--warn);
+  }
+  .lost {
+    stroke: var(--danger);
+  }
+  .stale {
+    stroke: var(--accent);
+    stroke-width: 2;
+  }
+  .gap {
+    stroke: var(--danger-line);
+    stroke-width: 4;
+  }
+  figcaption {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 2px 12px;
+    margin-top: 4px;
+  }
+  figcaption span {
+    display: flex;
+    gap: 4px;
+    align-items: center;
+  }
+</style>

@@ -1,0 +1,51 @@
+<script lang="ts">
+  import { endsOf } from '../../../shared/links/overview.ts';
+  import { words as pageWords } from '../../lib/words.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import Facts from '../side/facts.svelte';
+  import Rows from '../side/rows.svelte';
+  import Section from '../side/section.svelte';
+  import { labWords } from '../words.ts';
+  import { letterOf } from './sides.ts';
+
+  interface Props {
+    /** Only the links of this node. Without it, the sides of a partition stand for its cuts. */
+    node?: string;
+  }
+  let { node }: Props = $props();
+
+  const lab = getLab();
+  const words = labWords.links;
+  const most = 24;
+  const { all, sides, others } = $derived(lab.faults);
+  const shown = $derived(node === undefined ? others : all.filter(({ from, to }) => from === node || to === node));
+  const groups = $derived(
+    node !== undefined || sides === null
+      ? []
+      : [
+          ...sides.groups.map((nodes, index) => ({ name: words.sideTitle(letterOf(index)), nodes })),
+          ...(sides.bridges.length === 0 ? [] : [{ name: words.bridge, nodes: sides.bridges }]),
+        ],
+  );
+  const rows = $derived(
+    shown.slice(0, most).map((link) => ({
+      key: link.key,
+      title: endsOf(link),
+      note: link.until === undefined ? link.short : `${link.short}, ${words.endsIn(link.until - lab.now)}`,
+      isDown: link.loss === 100,
+    })),
+  );
+
+  function select(key: string): void {
+    const link = shown.find((one) => one.key === key);
+    if (link !== undefined) lab.selectPair(link.from, link.to);
+  }
+</script>
+
+{#if rows.length + groups.length > 0}
+  <Section title={words.bad}>
+    {#if groups.length > 0}<Facts facts={groups.map(({ name, nodes }) => ({ name, value: nodes.join(', ') }))} />{/if}
+    <Rows {rows} onSelect={select} />
+    {#if shown.length > most}<p class="dim t12">{pageWords.common.numberMore(shown.length - most)}</p>{/if}
+  </Section>
+{/if}

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { linkCommand, partitionCommand } from './commands.ts';
+import { askedOf, formOf, formProblem, repairOf, type LinkForm } from './link-form.ts';
+
+const command = (entered: Partial<LinkForm>) => linkCommand('a', askedOf({ ...formOf(), ...entered }, 'n1', 'n2'));
+
+it('has a command for each field, and leaves out what a cut makes pointless', () => {
+  const all = { jitterMs: 10, loss: 0.5, rateKbit: 800, port: 6643, sender: 'n2', network: 'mgmt', seconds: 30 };
+  const rest = '--port 6643 --one-way --network mgmt --for 30s';
+  expect(command(all)).toBe(`quorate link a n2 n1 --delay 100 --jitter 10 --loss 0.5 --rate 800kbit ${rest}`);
+  expect(command({ ...all, isCut: true })).toBe(`quorate link a n2 n1 --cut ${rest}`);
+  expect(linkCommand('a', repairOf('n1', 'n2'))).toBe('quorate link a n1 n2');
+});
+
+it('has a command for each shape of a partition', () => {
+  const scope = { network: '', seconds: null };
+  expect([
+    partitionCommand('a', { shape: 'groups', groups: [['n1'], ['n2', 'n3']] }, { network: 'mgmt', seconds: 5 }),
+    partitionCommand('a', { shape: 'one-way', node: 'n2' }, scope),
+    partitionCommand('a', { shape: 'ring' }, scope),
+  ]).toEqual([
+    'quorate partition a n1 n2,n3 --network mgmt --for 5s',
+    'quorate partition a --one-way n2',
+    'quorate partition a --ring',
+  ]);
+});
+
+it.each<[Partial<LinkForm>, string | null]>([
+  [{}, null],
+  [{ delayMs: null }, 'Enter a delay, a loss or a rate, or cut the link.'],
+  [{ delayMs: -1, isCut: true }, null],
+  [{ delayMs: 1.5 }, 'Delay must be a whole number from 0 to 60000.'],
+  [{ loss: 101 }, 'Loss must be a number from 0 to 100.'],
+  [{ port: 0, isCut: true }, 'Port must be a whole number from 1 to 65535.'],
+  [{ seconds: 0 }, 'Heal after must be a whole number from 1 to 86400.'],
+])('checks %j', (entered, problem) => {
+  expect(formProblem({ ...formOf(), ...entered })).toBe(problem);
+});
+
+it('begins with the fault that the link has', () => {
+  const link = { from: 'n2', to: 'n1', delayMs: 0, loss: 20, port: 5432 };
+  expect(askedOf(formOf({ ...link, isBothWays: false }), 'n1', 'n2').link).toEqual(link);
+});

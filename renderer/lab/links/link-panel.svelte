@@ -1,0 +1,86 @@
+<script lang="ts">
+  import Plug from '@lucide/svelte/icons/plug';
+  import { endsOf } from '../../../shared/links/overview.ts';
+  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import Button from '../../parts/button.svelte';
+  import Failure from '../../parts/failure.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import Section from '../side/section.svelte';
+  import { labWords } from '../words.ts';
+  import { linkCommand } from './commands.ts';
+  import LinkFields from './link-fields.svelte';
+  import { repairOf } from './link-form.ts';
+  import { getLinks } from './link-tasks.svelte.ts';
+
+  interface Props {
+    from: string;
+    to: string;
+  }
+  let { from, to }: Props = $props();
+
+  const lab = getLab();
+  const links = getLinks();
+  const words = labWords.links;
+  const failure = new OwnFailure();
+  const bad = $derived(
+    lab.faults.all.filter((link) => [link.from, link.to].every((end) => end === from || end === to)),
+  );
+  const repair = $derived(repairOf(from, to));
+</script>
+
+<!-- The link between two nodes: its faults, and the form that sets one. -->
+<Section title={words.form.title}>
+  <div class="stack">
+    <ul class="t12">
+      {#each bad as link (link.key)}
+        <li>
+          <b><Unbroken text="{endsOf(link)}: {link.short}" /></b>
+          {#if link.until !== undefined}<span class="sub">{words.endsIn(link.until - lab.now)}</span>{/if}
+        </li>
+      {/each}
+    </ul>
+    {#if bad.length === 0}<p class="dim t12">{words.form.normal}</p>{/if}
+    <!-- There are no actions for a past view. -->
+    {#if lab.past.shown === null}
+      {#if bad.length > 0 && links.canHeal}
+        <div>
+          <Button
+            small
+            icon={Plug}
+            title={linkCommand(lab.name, repair)}
+            busy={links.isChanging}
+            onclick={() => void failure.attempt(links.set(repair))}>{words.healOne}</Button
+          >
+        </div>
+      {/if}
+      {#if failure.error !== null}<Failure error={failure.error} />{/if}
+      {#key `${from} ${to}`}<LinkFields {from} {to} present={bad[0]} />{/key}
+    {/if}
+  </div>
+</Section>
+
+<style>
+  .stack,
+  ul {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 8px;
+  }
+  ul {
+    gap: 4px;
+  }
+  ul:not(:has(li)) {
+    display: none;
+  }
+  li {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: space-between;
+    column-gap: 8px;
+    padding: 4px 8px;
+    border-radius: var(--r-4);
+    background: var(--warn-soft);
+    overflow-wrap: anywhere;
+  }
+</style>

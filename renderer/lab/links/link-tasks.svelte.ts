@@ -1,0 +1,179 @@
+import Cable from '@lucide/svelte/icons/cable';
+import Plug from '@lucide/svelte/icons/plug';
+import Split from '@lucide/svelte/icons/split';
+import { createContext } from 'svelte';
+import type { Partition } from '../../../shared/model/link.ts';
+import type { Action } from '../../lib/actions.svelte.ts';
+import type { Shell } from '../../lib/shell.svelte.ts';
+import type { MenuEntry } from '../../parts/kinds.ts';
+import type { LabState } from '../lab-state.svelte.ts';
+import { labWords } from '../words.ts';
+import { healCommand, linkCall, partitionCall } from './commands.ts';
+import type { AskedLink, Scope } from './link-form.ts';
+
+const words = labWords.links;
+
+/** With more nodes, the palette has no entry for each pair. */
+const mostPaired = 12;
+
+/** Sets and heals the faults of a lab's links, for the side panel, the canvas, menus and the palette. */
+export class LinkTasks {
+  /** What the dialog for a partition begins with. Null while it is closed. */
+  dialog = $state.raw<Partition | null>(null);
+  /** Whether the form of the selected link is to take the keyboard. */
+  wantsFocus = $state(false);
+  #change = $state.raw<AbortController | null>(null);
+  #isHealing = $state(false);
+  #buildLine = $state<string | null>(null);
+
+  constructor(
+    private readonly shell: Shell,
+    private readonly lab: LabState,
+  ) {}
+
+  /** Whether this page is setting faults. */
+  get isChanging(): boolean {
+    return this.#change !== null;
+  }
+
+  get isHealing(): boolean {
+    return this.#isHealing;
+  }
+
+  /** The last line of the build that a change waits for. Null if it waits for none. */
+  get buildLine(): string | null {
+    return this.#buildLine;
+  }
+
+  /** Whether the lab has a fault now. An experiment ends its own. */
+  get canHeal(): boolean {
+    const { live, name } = this.lab;
+    const isExperiment = live?.runId !== null && this.shell.runOf(name)?.kind === 'experiment';
+    return live !== null && !isExperiment && live.networks.some(({ links = [] }) => links.length > 0);
+  }
+
+  /** @throws the backend's refusal */
+  set(asked: AskedLink): Promise<void> {
+    const { client, name: lab } = this.lab;
+    return this.#apply((signal) => client.call('links.set', linkCall(lab, asked), signal));
+  }
+
+  /** @throws the backend's refusal */
+  partition(partition: Partition, scope: Scope): Promise<void> {
+    const { client, name: lab } = this.lab;
+    return this.#apply((signal) => client.call('links.partition', partitionCall(lab, partition, scope), signal));
+  }
+
+  /** Gives up the change that waits for its image. */
+  cancel(): void {
+    this.#change?.abort();
+  }
+
+  /** Needs no confirmation, since it repairs. */
+  readonly heal = async (): Promise<void> => {
+    if (this.#isHealing) return;
+    this.lab.past.live();
+    this.#isHealing = true;
+    await this.shell.attempt(this.lab.client.call('links.heal', { lab: this.lab.name }));
+    this.#isHealing = false;
+  };
+
+  async #apply(call: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+    if (this.#change !== null) return;
+    this.lab.past.live();
+    this.#change = new AbortController();
+    const stop = this.lab.client.subscribe('netImage', {}, (line) => (this.#buildLine = line));
+    try {
+      await call(this.#change.signal);
+    } finally {
+      stop();
+      this.#change = null;
+      this.#buildLine = null;
+    }
+  }
+
+  /** Opens the dialog for a partition. */
+  ask(partition: Partition): void {
+    this.lab.past.live();
+    this.dialog = partition;
+  }
+
+  #edit(from: string, to: string): void {
+    this.lab.past.live();
+    this.lab.selectPair(from, to);
+    // A menu first closes and returns the focus.
+    requestAnimationFrame(() => (this.wantsFocus = true));
+  }
+
+  get #names(): readonly string[] {
+    return this.lab.live?.nodes.map(({ name }) => name) ?? [];
+  }
+
+  /** The end of the Break menu: for one node, or for the whole lab. */
+  items(node: string | null): readonly MenuEntry[] {
+    const others = this.#names.filter((name) => name !== node);
+    if (this.#names.length < 2) return [];
+    const partition: MenuEntry = {
+      id: 'partition',
+      title: words.partition.item,
+      icon: Split,
+      separator: true,
+      run: () => this.ask(node === null ? this.#usualPartition() : { shape: 'isolate', node }),
+    };
+    const link = (from: string): MenuEntry => ({
+      id: 'link',
+      title: words.to,
+      icon: Cable,
+      items: others.map((to) => ({ id: to, title: to, run: () => this.#edit(from, to) })),
+    });
+    const lines = [healCommand(this.lab.name)];
+    const heal: MenuEntry = { id: 'heal', title: words.healAll, icon: Plug, lines, run: () => void this.heal() };
+    return [partition, ...(node === null ? [] : [link(node)]), ...(this.canHeal ? [heal] : [])];
+  }
+
+  #usualPartition(): Partition {
+    const { nodes } = this.lab;
+    return nodes.length > 1 ? { shape: 'groups', groups: [[...nodes]] } : { shape: 'isolate' };
+  }
+
+  /** For the palette. */
+  actions(): readonly Action[] {
+    const names = this.#names;
+    if (names.length < 2) return [];
+    const { group } = words;
+    const shapes: readonly Partition[] = [
+      { shape: 'isolate' },
+      { shape: 'groups', groups: [[...this.lab.nodes]] },
+      { shape: 'bridge' },
+      { shape: 'ring' },
+      { shape: 'one-way' },
+    ];
+    const pairs =
+      names.length > mostPaired ? [] : names.flatMap((from, at) => names.slice(at + 1).map((to) => ({ from, to })));
+    return [
+      ...(this.canHeal ? [{ id: 'heal', title: words.healAll, group, run: () => void this.heal() }] : []),
+      ...shapes.map((partition): Action => ({
+        id: `partition:${partition.shape}`,
+        title: words.partition.palette[partition.shape],
+        group,
+        run: () => this.ask(partition),
+      })),
+      ...names.map((node): Action => ({
+        id: `isolate:${node}`,
+        title: words.partition.isolate(node),
+        group: node,
+        run: () => this.ask({ shape: 'isolate', node }),
+      })),
+      ...pairs.map(({ from, to }): Action => ({
+        id: `link:${from}:${to}`,
+        title: words.between(from, to),
+        group,
+        also: words.also,
+        run: () => this.#edit(from, to),
+      })),
+    ];
+  }
+}
+
+/** lab.svelte sets it, and the components below it call `getLinks()`. */
+export const [getLinks, setLinks] = createContext<LinkTasks>();

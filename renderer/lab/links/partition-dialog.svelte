@@ -1,0 +1,177 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { toWireError } from '../../../shared/errors.ts';
+  import { planPartition, type PlannedPartition } from '../../../shared/links/partition.ts';
+  import type { LabView } from '../../../shared/model/lab.ts';
+  import type { Partition } from '../../../shared/model/link.ts';
+  import { linkForecast } from '../../../shared/verdict/link-forecast.ts';
+  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
+  import Choice from '../../parts/choice.svelte';
+  import Dialog from '../../parts/dialog.svelte';
+  import Failure from '../../parts/failure.svelte';
+  import RichText from '../../parts/rich-text.svelte';
+  import { leaderNote, leadersOf } from '../breaking/expect.ts';
+  import { labWords } from '../words.ts';
+  import { partitionCall, partitionCommand } from './commands.ts';
+  import Entry from './entry.svelte';
+  import { scopeProblem, type Scope } from './link-form.ts';
+  import { getLinks } from './link-tasks.svelte.ts';
+  import Preview from './preview.svelte';
+  import Progress from './progress.svelte';
+  import ScopeFields from './scope-fields.svelte';
+  import SidePicker from './side-picker.svelte';
+
+  interface Props {
+    view: LabView;
+    /** What it begins with. Of groups, the first is set against all other members. */
+    asked: Partition;
+  }
+  let { view, asked }: Props = $props();
+
+  const links = getLinks();
+  const words = labWords.links.partition;
+  const shapes = Object.keys(words.shapes) as Partition['shape'][];
+  const failure = new OwnFailure();
+  const members = $derived(view.nodes.filter(({ aside }) => aside === undefined).map(({ name }) => name));
+
+  const begun = untrack(() => {
+    // By name, so that the partition is the one of the forecast even if another node leads by then.
+    const node = ('node' in asked ? asked.node : undefined) ?? leadersOf(view)[0]?.node ?? members[0] ?? '';
+    const [named = []] = asked.shape === 'groups' ? asked.groups : [];
+    const first = named.length > 0 ? named : [node];
+    const sides = [...members, ...first].map((name) => [name, first.includes(name) ? 0 : 1] as const);
+    return { shape: asked.shape, node, sides: Object.fromEntries<number | undefined>(sides) };
+  });
+  let shape = $state(begun.shape);
+  let node = $state(begun.node);
+  let sides = $state(begun.sides);
+  const scope = $state<Scope>({ network: '', seconds: null });
+  let safe = $state<HTMLButtonElement | null>(null);
+
+  function partitionOf(of: Partition['shape']): Partition {
+    if (of !== 'groups') return of === 'ring' ? { shape: of } : { shape: of, node };
+    const names = view.nodes.map(({ name }) => name);
+    const groups = names.map((_name, side) => names.filter((name) => sides[name] === side));
+    return { shape: of, groups: groups.filter((group) => group.length > 0) };
+  }
+
+  /** Its cuts, or why there can be none. */
+  function planOf(partition: Partition): PlannedPartition | string {
+    if (partition.shape === 'groups' && partition.groups.length < 2) return words.oneSide;
+    try {
+      return planPartition(view, partition);
+    } catch (thrown) {
+      return toWireError(thrown).message;
+    }
+  }
+
+  function forecastOf({ links: cuts }: PlannedPartition): readonly string[] {
+    const { network } = scope;
+    return linkForecast(view, network === '' ? cuts : cuts.map((cut) => ({ ...cut, network })), 'partition');
+  }
+
+  const partition = $derived(partitionOf(shape));
+  const plan = $derived(scopeProblem(scope) ?? planOf(partition));
+  const close = () => (links.dialog = null);
+
+  async function go(): Promise<void> {
+    if (!links.isChanging && (await failure.attempt(links.partition(partition, scope)))) close();
+  }
+</script>
+
+<Dialog open title={words.title(view.name)} lead={words.lead} width={760} onClose={close} focus={() => safe}>
+  <div class="columns">
+    <div role="radiogroup" aria-label={words.shape}>
+      {#each shapes as one (one)}
+        {@const [title, note] = words.shapes[one]}
+        {@const why = one === 'groups' ? null : planOf(partitionOf(one))}
+        <Choice
+          group="shape"
+          {title}
+          note={typeof why === 'string' ? why : note}
+          checked={shape === one}
+          disabled={typeof why === 'string'}
+          onChoose={() => (shape = one)}
+        />
+      {/each}
+    </div>
+    <div class="details">
+      {#if shape === 'groups'}<SidePicker nodes={view.nodes} bind:sides />{/if}
+      <div class="fields">
+        {#if shape !== 'groups' && shape !== 'ring'}
+          <Entry title={words.node} wide>
+            <select bind:value={node}>
+              {#each view.nodes as { name } (name)}
+                {@const note = leaderNote(view, name)}
+                <option value={name}>{note === null ? name : `${name} (${note})`}</option>
+              {/each}
+            </select>
+          </Entry>
+        {/if}
+        <ScopeFields networks={view.networks} bind:network={scope.network} bind:seconds={scope.seconds} />
+      </div>
+      <section aria-label={words.forecast} aria-live="polite">
+        {#if typeof plan === 'string'}
+          <p class="c-warn">{plan}</p>
+        {:else}
+          <h3><RichText text={plan.title} /></h3>
+          {#each forecastOf(plan) as sentence (sentence)}
+            <p><RichText text={labWords.side.sentence(sentence)} /></p>
+          {/each}
+        {/if}
+      </section>
+      {#if typeof plan !== 'string'}<Preview
+          command={partitionCommand(view.name, partition, scope)}
+          input={partitionCall(view.name, partition, scope)}
+          failure={failure.error?.message}
+        />{/if}
+    </div>
+  </div>
+  {#snippet actions()}
+    <div class="grow state">
+      <Progress />
+      {#if failure.error !== null}<Failure error={failure.error} />{/if}
+    </div>
+    <Button bind:element={safe} onclick={close}>{pageWords.common[links.isChanging ? 'close' : 'cancel']}</Button>
+    <Button kind="danger-primary" disabled={typeof plan === 'string'} busy={links.isChanging} onclick={() => void go()}
+      >{words.go(view.name)}</Button
+    >
+  {/snippet}
+</Dialog>
+
+<style>
+  /* A fixed height, so that the choices stay under the pointer when the forecast changes. */
+  .columns {
+    display: grid;
+    grid-template: min(360px, 100vh - 260px) / 280px minmax(0, 1fr);
+    gap: 16px;
+  }
+  .columns > * {
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
+  .details {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+    align-content: start;
+    padding: 6px 4px 4px 16px;
+    border-left: 1px solid var(--line);
+  }
+  .fields {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
+    gap: 6px 8px;
+  }
+  section {
+    overflow-wrap: anywhere;
+  }
+  section p {
+    margin-top: 2px;
+  }
+  .state {
+    align-self: center;
+  }
+</style>

@@ -1,0 +1,48 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { CallInput } from '../../../shared/rpc/rpc.ts';
+  import { latestAnswer } from '../../lib/latest-answer.svelte.ts';
+  import Failure from '../../parts/failure.svelte';
+  import TypedCommand from '../../parts/typed-command.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    /** The same change as a command of Quorate. */
+    command: string;
+    input: CallInput<'links.preview'>;
+    /** The failure of the change itself, which is not shown twice. */
+    failure: string | undefined;
+  }
+  let { command, input, failure }: Props = $props();
+
+  const lab = getLab();
+  const words = labWords.links;
+  /** A text, so that new views of the lab only ask again if the answer can differ. */
+  const question = $derived(
+    JSON.stringify([input, lab.faults.all.map(({ key }) => key), lab.live?.nodes.map(({ state }) => state)]),
+  );
+  const preview = latestAnswer(() => (question === '' ? null : untrack(() => lab.client.call('links.preview', input))));
+  const lines = $derived(preview.value?.lines);
+</script>
+
+<!-- The commands of a change of links, or why the backend would refuse it. -->
+<TypedCommand lines={[command]} />
+{#if preview.error === null}
+  <details class="t12">
+    <summary class="sub">{words.engine}</summary>
+    {#if lines === undefined}<p class="dim">{words.asking}</p>
+    {:else if lines.length === 0}<p class="dim">{words.noChange}</p>
+    {:else}<TypedCommand {lines} />{/if}
+  </details>
+  {#if preview.value?.buildsImage}<p class="sub t12">{words.willBuild}</p>{/if}
+{:else if preview.error.message !== failure}<Failure error={preview.error} />{/if}
+
+<style>
+  summary {
+    cursor: pointer;
+  }
+  details[open] summary {
+    margin-bottom: 4px;
+  }
+</style>

@@ -1,0 +1,34 @@
+<script lang="ts">
+  import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
+  import Mark from '../../parts/mark.svelte';
+  import { labWords } from '../words.ts';
+  import { getLinks } from './link-tasks.svelte.ts';
+
+  const links = getLinks();
+  const words = labWords.links;
+</script>
+
+{#if links.isChanging}
+  <div class="progress t12">
+    <Mark kind="run" size={14} />
+    <span role="status">{links.buildLine === null ? words.applying : words.building}</span>
+    {#if links.buildLine !== null}
+      <Button small onclick={() => links.cancel()}>{pageWords.common.cancel}</Button>
+      <code class="cut dim" title={links.buildLine}>{links.buildLine}</code>
+    {/if}
+  </div>
+{/if}
+
+<style>
+  .progress {
+    display: grid;
+    grid-template-columns: 14px minmax(0, 1fr) auto;
+    gap: 2px 6px;
+    align-items: center;
+  }
+  code {
+    grid-column: 2 / -1;
+    font-size: 11px;
+  }
+</style>

@@ -1,0 +1,25 @@
+<script lang="ts">
+  import type { LinkedLab } from '../../../shared/links/overview.ts';
+  import { labWords } from '../words.ts';
+  import Entry from './entry.svelte';
+  import type { Scope } from './link-form.ts';
+
+  interface Props extends Scope {
+    networks: LinkedLab['networks'];
+  }
+  let { networks, network = $bindable(), seconds = $bindable() }: Props = $props();
+
+  const words = labWords.links.scope;
+</script>
+
+<Entry title={words.seconds}>
+  <input type="number" min="1" placeholder={words.untilHealed} bind:value={seconds} />
+</Entry>
+{#if networks.length > 1}
+  <Entry title={words.network}>
+    <select bind:value={network}>
+      <option value="">{words.allNetworks}</option>
+      {#each networks as { role, title } (role)}<option value={role}>{title}</option>{/each}
+    </select>
+  </Entry>
+{/if}

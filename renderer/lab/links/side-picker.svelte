@@ -1,0 +1,59 @@
+<script lang="ts">
+  import type { NodeView } from '../../../shared/model/lab.ts';
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    nodes: readonly Pick<NodeView, 'name' | 'aside'>[];
+    /** The side of each node, from 0. An auxiliary node that has none reaches all sides. */
+    sides: Record<string, number | undefined>;
+  }
+  let { nodes, sides = $bindable() }: Props = $props();
+
+  const words = labWords.links.partition;
+  const id = $props.id();
+  /** One more than are in use, so that there can be as many as nodes. */
+  const offered = $derived(Math.min(nodes.length, Math.max(1, ...nodes.map(({ name }) => sides[name] ?? 0)) + 2));
+</script>
+
+<div class="nodes t12">
+  <p class="sub">{words.sameSide}</p>
+  {#each nodes as { name, aside } (name)}
+    <span class="cut" title={name}>{name}</span>
+    <div role="radiogroup" aria-label={words.sideOf(name)}>
+      {#each [...Array(offered).keys(), ...(aside === undefined ? [] : [undefined])] as side (side ?? -1)}
+        <label>
+          <input type="radio" name="{id} {name}" checked={sides[name] === side} onchange={() => (sides[name] = side)} />
+          {side === undefined ? words.allSides : side + 1}
+        </label>
+      {/each}
+    </div>
+  {/each}
+</div>
+
+<style>
+  .nodes {
+    display: grid;
+    grid-template-columns: minmax(0, max-content) minmax(120px, 1fr);
+    gap: 4px 16px;
+  }
+  p {
+    grid-column: 1 / -1;
+  }
+  [role='radiogroup'] {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 4px 12px;
+  }
+  label {
+    display: flex;
+    gap: 4px;
+    align-items: center;
+    cursor: pointer;
+  }
+  input {
+    width: 14px;
+    height: 14px;
+    margin: 0;
+    accent-color: var(--accent);
+  }
+</style>

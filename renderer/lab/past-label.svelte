@@ -1,0 +1,31 @@
+<script lang="ts">
+  import Button from '../parts/button.svelte';
+  import { getLab } from './lab-state.svelte.ts';
+  import { labWords } from './words.ts';
+
+  const lab = getLab();
+  const words = labWords.past;
+</script>
+
+<!-- The time of a past view, and a button back to live. -->
+{#if lab.past.shown !== null}
+  <div class="past-label" role="status">
+    <b>{(lab.past.why === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>
+    <Button small onclick={() => lab.past.live()}>{words.backToLive}</Button>
+  </div>
+{/if}
+
+<style>
+  .past-label {
+    display: flex;
+    flex: none;
+    gap: 12px;
+    align-items: center;
+    padding: 2px 2px 2px 12px;
+    border: 1px solid var(--accent);
+    border-radius: var(--r-4);
+    background: var(--accent-soft);
+    white-space: nowrap;
+    pointer-events: auto;
+  }
+</style>

@@ -1,0 +1,65 @@
+<script lang="ts">
+  import Split from '@lucide/svelte/icons/split';
+  import type { LabView } from '../../../shared/model/lab.ts';
+  import Button from '../../parts/button.svelte';
+  import { forecast } from '../breaking/expect.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import LinkPanel from '../links/link-panel.svelte';
+  import { getLinks } from '../links/link-tasks.svelte.ts';
+  import { labWords } from '../words.ts';
+  import PanelHead from './panel-head.svelte';
+  import Section from './section.svelte';
+
+  interface Props {
+    view: LabView;
+  }
+  let { view }: Props = $props();
+
+  const lab = getLab();
+  const links = getLinks();
+  const words = labWords.side;
+  const [from, to] = $derived(lab.nodes.length === 2 ? lab.nodes : []);
+  const isLive = $derived(lab.past.shown === null);
+</script>
+
+<!-- Several selected nodes. Two of them also stand for the link between them. -->
+<PanelHead title={words.selected(lab.nodes.length)} close={words.clear} onClose={() => lab.deselect()}>
+  <ul>
+    {#each lab.nodes as name (name)}<li><button onclick={() => lab.selectNode(name)}>{name}</button></li>{/each}
+  </ul>
+</PanelHead>
+{#if from !== undefined && to !== undefined}<LinkPanel {from} {to} />{/if}
+{#if isLive}
+  <Section title={words.ifAllLost} note={words.arithmetic}>
+    {#each forecast(view, lab.nodes) as sentence (sentence)}<p>{words.sentence(sentence)}</p>
+    {:else}<p>{words.noVote}</p>{/each}
+    {#if lab.nodes.length < view.nodes.length}
+      <div class="actions">
+        <Button small icon={Split} onclick={() => links.ask({ shape: 'groups', groups: [[...lab.nodes]] })}
+          >{labWords.links.partition.selected}</Button
+        >
+      </div>
+    {/if}
+  </Section>
+{/if}
+
+<style>
+  ul {
+    display: flex;
+    flex-wrap: wrap;
+    column-gap: 12px;
+  }
+  li button {
+    padding: 2px 0;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    text-align: left;
+    text-decoration: underline;
+    overflow-wrap: anywhere;
+    cursor: pointer;
+  }
+  .actions {
+    margin-top: 8px;
+  }
+</style>

@@ -1,0 +1,99 @@
+import { count, span } from '../../lib/format.ts';
+
+/** Experiments. The sentences of a report, which the command line also prints, are in `shared/experiment/report-words.ts`. */
+export const experimentWords = {
+  experiment: {
+    group: 'Experiments',
+    item: 'Run an experiment…',
+    /** Further words that find it in the palette. */
+    also: 'lost writes, split brain, consistency, seed',
+    busy: 'Another run is changing the lab',
+
+    start: {
+      title: (lab: string) => `Run an experiment on ${lab}`,
+      lead: 'A client on every node writes and reads while faults come and go. At the end, Quorate checks which acknowledged writes are still there.',
+      source: 'Schedule',
+      loading: 'Loading…',
+      seed: 'Random faults',
+      seedNote: 'The same seed gives the same schedule',
+      seedField: 'Seed',
+      badSeed: (most: number) => `A seed is a whole number from 0 to ${String(most)}.`,
+      draw: 'New seed',
+      file: 'From a file',
+      fileNote: 'Your own schedule, in YAML',
+      choose: 'Choose file…',
+      noFile: 'Choose a file to see its schedule.',
+      steps: 'What happens',
+      lasts: (ms: number) => `at least ${span(ms)}`,
+      mistakes: (number: number) => `This experiment cannot run: ${count(number, 'mistake')}`,
+      force: 'Allow it to erase your own data',
+      forceNote:
+        "A step can replace one node's data with another's. Otherwise it only erases rows of the test clients.",
+      go: 'Run the experiment',
+    },
+
+    panel: {
+      close: 'Close the experiment',
+      puttingBack: 'Ending the faults…',
+      failed: 'The experiment has failed',
+      cancelled: 'The experiment was cancelled',
+      writes: (database: string) => `Writes to ${database}`,
+      results: { acknowledged: 'acknowledged', refused: 'refused', unknown: 'unknown', lost: 'lost' },
+      open: 'Show the report',
+      cancel: {
+        title: 'Cancel the experiment?',
+        lead: 'Its faults are ended and its nodes are started again first.',
+        go: 'Cancel the experiment',
+      },
+    },
+
+    plot: {
+      title: 'Latency of each write',
+      name: 'The latency of each write over time, for each client',
+      legend: {
+        acknowledged: 'acknowledged',
+        lost: 'acknowledged and lost',
+        unknown: 'unknown',
+        refused: 'refused',
+        stale: 'stale read',
+        gap: 'no lasting write',
+      },
+    },
+
+    report: {
+      unchecked: 'The writes were not checked',
+      clients: 'Clients',
+      faults: 'Faults',
+      lastError: (node: string, why: string) => `Last error on ${node}: ${why}`,
+      seed: (seed: number) => `seed ${String(seed)}`,
+      saveJson: 'Save as JSON',
+      saveHtml: 'Save as HTML',
+    },
+
+    kept: {
+      item: 'Experiment reports',
+      palette: 'Show and compare the reports of experiments',
+      lead: 'The reports of all your labs, including those from the command line. Select two to compare them.',
+      none: 'No reports yet',
+      noneWhy: 'Each experiment leaves a report here, which stays when its lab is destroyed.',
+      select: (title: string, about: string) => `Compare ${title}, ${about}`,
+      incomplete: 'ended early',
+      compare: 'Compare',
+      comparison: 'Two experiments compared',
+      back: 'All reports',
+      figures: {
+        experiment: 'Experiment',
+        acknowledged: 'Acknowledged',
+        lost: 'Lost',
+        refused: 'Refused',
+        unknown: 'Unknown',
+        staleReads: 'Stale reads',
+        maxAge: 'Oldest stale read',
+        withoutWrites: 'Without writes',
+        longestGap: 'Longest gap',
+        latency: 'Median latency',
+      },
+      notKnown: 'unknown',
+    },
+  },
+} as const;

@@ -1,0 +1,107 @@
+import type { Partition } from '../../../shared/model/link.ts';
+import { count } from '../../lib/format.ts';
+
+/** A time that is left, e.g. `27 s`, `4 min 5 s`. It counts down, so it is rounded up. A line does not break before a unit. */
+function left(ms: number): string {
+  const seconds = Math.ceil(ms / 1000);
+  if (seconds < 60) return `${seconds}\u00a0s`;
+  const minutes = Math.floor(seconds / 60);
+  return minutes < 60
+    ? `${minutes}\u00a0min ${seconds % 60}\u00a0s`
+    : `${Math.floor(minutes / 60)}\u00a0h ${minutes % 60}\u00a0min`;
+}
+
+/** Bad links and partitions. What the command line also prints is in `shared/links/overview.ts`. */
+export const linkWords = {
+  links: {
+    group: 'Links',
+    bad: 'Bad links',
+    drawn: 'Bad links between the nodes',
+    lane: 'Links',
+    healed: 'Links healed',
+    badOf: (number: number) => count(number, 'bad link'),
+    side: (letters: string) => `side ${letters}`,
+    sideTitle: (letter: string) => `Side ${letter}`,
+    bridge: 'Bridge',
+    /** @param ms until it ends by itself */
+    endsIn: (ms: number) => (ms > 0 ? `ends in ${left(ms)}` : 'ending…'),
+    someEndIn: (ms: number) => (ms > 0 ? `next ends in ${left(ms)}` : 'ending…'),
+    heal: 'Heal',
+    healAll: 'Heal all links',
+    healOne: 'Heal this link',
+    applying: 'Changing the links…',
+    building: 'Building the image quorate/net. This is only needed once.',
+    willBuild: 'Quorate first builds the image quorate/net, which needs the internet.',
+    engine: 'What the engine runs',
+    asking: 'Loading…',
+    noChange: 'Nothing: the links are already like this.',
+    buildingShort: 'Building quorate/net…',
+    to: 'Bad link to',
+    between: (from: string, to: string) => `Delay or cut the link between ${from} and ${to}`,
+    /** Further words that find a link in the palette. */
+    also: 'latency, jitter, loss, rate',
+
+    scope: {
+      network: 'Network',
+      allNetworks: 'all networks',
+      seconds: 'Heal after (s)',
+      untilHealed: 'until healed',
+    },
+    range: (title: string, least: number, most: number, isWhole: boolean) =>
+      `${title.replace(/ \(.*/, '')} must be a ${isWhole ? 'whole ' : ''}number from ${least} to ${most}.`,
+
+    form: {
+      title: 'Link',
+      normal: 'No fault is set on this link.',
+      cut: 'Cut: lose all packets',
+      delayMs: 'Delay (ms)',
+      jitterMs: 'Jitter (± ms)',
+      loss: 'Loss (%)',
+      rateKbit: 'Rate (kbit/s)',
+      port: 'Port',
+      none: 'none',
+      noLimit: 'no limit',
+      allPorts: 'all',
+      direction: 'Direction',
+      both: 'both ways',
+      oneWay: (from: string, to: string) => `only ${from} → ${to}`,
+      nothing: 'Enter a delay, a loss or a rate, or cut the link.',
+      jitter: 'Jitter cannot be more than the delay.',
+      does: (isCut: boolean) => (isCut ? 'Cut the link' : 'Degrade the link'),
+      question: (does: string, from: string, to: string) => `${does} between ${from} and ${to}?`,
+      fault: 'Fault',
+      lasts: 'Lasts',
+      for: (seconds: number) => left(seconds * 1000),
+    },
+
+    partition: {
+      item: 'Partition…',
+      isolate: (node: string) => `Isolate ${node}…`,
+      selected: 'Cut them off from the others…',
+      title: (lab: string) => `Partition ${lab}`,
+      lead: 'The nodes keep running, and packets between the sides are dropped. This replaces earlier cuts.',
+      shape: 'Shape',
+      shapes: {
+        isolate: ['Isolate a node', 'One node against all others'],
+        groups: ['Choose the sides', 'No side reaches another'],
+        bridge: ['Bridge', 'Two halves, and one node that reaches both'],
+        ring: ['Ring', 'Each node reaches a majority, and no two the same one'],
+        'one-way': ['One way', 'A node can send, but receives nothing'],
+      } satisfies Record<Partition['shape'], readonly [title: string, note: string]>,
+      palette: {
+        isolate: 'Partition: isolate the leader…',
+        groups: 'Partition: choose the sides…',
+        bridge: 'Partition: bridge…',
+        ring: 'Partition: ring…',
+        'one-way': 'Partition: one way…',
+      } satisfies Record<Partition['shape'], string>,
+      node: 'Node',
+      sideOf: (node: string) => `Side of ${node}`,
+      sameSide: 'Nodes with the same number are on one side.',
+      allSides: 'all',
+      oneSide: 'Put at least one node on another side.',
+      forecast: 'Forecast',
+      go: (lab: string) => `Partition ${lab}`,
+    },
+  },
+} as const;

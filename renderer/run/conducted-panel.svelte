@@ -1,0 +1,113 @@
+<script lang="ts">
+  import X from '@lucide/svelte/icons/x';
+  import type { Snippet } from 'svelte';
+  import type { RunView } from '../../shared/model/run.ts';
+  import type { LabState } from '../lab/lab-state.svelte.ts';
+  import { seconds } from '../lib/clock.svelte.ts';
+  import { took } from '../lib/format.ts';
+  import type { Question } from '../lib/questions.svelte.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import StepRow from './step-row.svelte';
+
+  interface Props {
+    run: RunView;
+    lab: LabState;
+    /** What it is doing, or its result. */
+    title: string;
+    /** A line below the title. */
+    about: string;
+    texts: { readonly close: string; readonly cancel: Omit<Question, 'keep'> };
+    onClose: () => void;
+    /** Shown below the title while it runs. */
+    progress?: Snippet;
+    children: Snippet;
+  }
+  let { run, lab, title, about, texts, onClose, progress, children }: Props = $props();
+  const shell = getShell();
+  let showsSteps = $state(false);
+
+  const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
+  const step = $derived(run.steps.findLast(({ state }) => state !== 'todo'));
+  const time = $derived(took(Math.max(0, (run.endedAt ?? seconds.now) - run.startedAt)));
+
+  async function cancel(): Promise<void> {
+    const agreed = await shell.questions.ask({ ...texts.cancel, keep: words.ask.continue });
+    if (agreed && run.state === 'running') await shell.attempt(shell.client.call('run.cancel', { runId: run.id }));
+  }
+</script>
+
+<!-- A run that chooses its steps as it goes, and whose result matters more than they do: a proof or an experiment. -->
+<section class="panel" data-region="steps" aria-label={run.title} tabindex="-1">
+  <header>
+    <div class="row">
+      <div class="grow">
+        <h2 aria-live="polite">{title}</h2>
+        <p class="sub t12">{about}</p>
+        <p class="sub t12">{isBusy ? words.run.soFar(time) : words.run.inTotal(time)}</p>
+      </div>
+      {#if run.state === 'running'}
+        <Button small onclick={() => void cancel()}>{words.run.cancel}</Button>
+      {:else if !isBusy}
+        <Button small kind="quiet" icon={X} name={texts.close} onclick={onClose} />
+      {/if}
+    </div>
+    {#if isBusy}
+      {@render progress?.()}
+      <p class="step t12">
+        <span aria-live="polite">{step?.title ?? words.run.starting}</span>{step?.note ? `: ${step.note}` : ''}
+      </p>
+    {/if}
+  </header>
+  <div class="scroll">
+    {@render children()}
+    <details bind:open={showsSteps}>
+      <summary class="sub t12">{words.run.stepCount(run.steps.length)}</summary>
+      {#if showsSteps}
+        <ol>
+          {#each run.steps as one (one.id)}<StepRow {run} step={one} {lab} />{/each}
+        </ol>
+      {/if}
+    </details>
+  </div>
+</section>
+
+<style>
+  .panel {
+    container: steps / inline-size;
+    display: flex;
+    flex-direction: column;
+    min-width: 0;
+    min-height: 0;
+    border-right: 1px solid var(--line);
+    background: var(--surface);
+    outline: none;
+    overflow-wrap: break-word;
+  }
+  header {
+    padding: 14px 20px 12px;
+    border-bottom: 1px solid var(--line);
+  }
+  .row {
+    align-items: start;
+  }
+  .step {
+    /* Two lines, so that what is below does not jump. */
+    min-height: 32px;
+    margin-top: 8px;
+  }
+  .scroll {
+    flex: 1;
+    min-height: 0;
+    overflow: auto;
+  }
+  details {
+    border-top: 1px solid var(--line);
+  }
+  summary {
+    padding: 8px 20px;
+    cursor: pointer;
+    outline-offset: -2px;
+  }
+</style>
