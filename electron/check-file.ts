@@ -1,5 +1,8 @@
 import type { CheckedFile } from '../shared/model/checked-file.ts';
 import type { RequestInput } from '../shared/model/request.ts';
+import { plural } from '../shared/text/sentences.ts';
+import { checkWithoutLab } from './experiments/check-steps.ts';
+import { isExperiment, readExperiment } from './experiments/read-experiment.ts';
 import type { PlainText } from './files/decode-text.ts';
 import { problemsOf } from './files/mistakes.ts';
 import { notesOn, readWalkthrough } from './walkthroughs/parsing/read-walkthrough.ts';
@@ -8,7 +11,7 @@ import { AllErrors } from './lib/all-errors.ts';
 import { checkLabFile, readLabFile } from './requests/lab-file.ts';
 import { readRequest, type RequestContext } from './requests/request.ts';
 
-/** Checks a lab file, a preseed or a walkthrough without an engine, and finds all its mistakes. What it is depends on its contents. */
+/** Checks a lab file, a preseed, a walkthrough or an experiment without an engine, and finds all its mistakes. What it is depends on its contents. */
 export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
   const notes = note === null ? [] : [note];
   const context = { recipes, taken: [] };
@@ -24,6 +27,7 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
       ...(walkthrough && { size: sizeOf(walkthrough) }),
     };
   }
+  if (isExperiment(text, name)) return { ...checkExperiment(text, recipes), notes };
   const preseed = preseedIn(text, recipes);
   if (preseed !== null) {
     const errors = new AllErrors();
@@ -47,6 +51,18 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
 /** They are Markdown, and begin with lines `key: value` between `---`. */
 const isWalkthrough = (text: string, name: string) =>
   /\.(?:md|markdown)$/i.test(name) || /^title:/m.test(/^\s*---[ \t]*\n([^]*?)\n---[ \t]*\n/.exec(text)?.[1] ?? '');
+
+function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit<CheckedFile, 'notes'> {
+  const { experiment, mistakes } = readExperiment(text);
+  const { schedule } = experiment;
+  const steps = 'steps' in schedule ? schedule.steps : [];
+  const problems = problemsOf([...mistakes, ...checkWithoutLab(steps, recipes.values())]);
+  const size =
+    'seed' in schedule
+      ? `${schedule.faults} random ${plural(schedule.faults, 'fault', 'faults')}`
+      : `${steps.length} ${plural(steps.length, 'step', 'steps')}`;
+  return { kind: 'experiment', problems, lab: null, ...(problems.length === 0 ? { size } : {}) };
+}
 
 function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInput | null {
   for (const [recipe, { settingsFrom }] of recipes) {

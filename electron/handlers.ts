@@ -1,4 +1,3 @@
-import { LabError } from '../shared/errors.ts';
 import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
@@ -9,6 +8,7 @@ import type { DrillHistory } from './drills/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
 import type { EnginePlaces } from './engines/routing/engine-places.ts';
 import { netImage, type Images } from './images/images.ts';
+import type { KeptExperiments } from './experiments/kept-experiments.ts';
 import { watchImages } from './recipes/node-images.ts';
 import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './lib/all-errors.ts';
@@ -31,8 +31,6 @@ import type { Walkthroughs } from './walkthroughs/walkthroughs.ts';
 /** Milliseconds that `inspect` waits for sources that do not respond. */
 const inspectTimeout = 10_000;
 
-const noExperiments = () => Promise.reject(new LabError('input/invalid', 'Experiments cannot run yet.'));
-
 export interface HandlerParts {
   readonly engine: Engines;
   readonly health: {
@@ -48,6 +46,7 @@ export interface HandlerParts {
   readonly terminals: Terminals;
   readonly captures: Captures;
   readonly kept: Pick<DrillHistory, 'watch'>;
+  readonly experiments: Pick<KeptExperiments, 'watch' | 'report'>;
   readonly history: Pick<History, 'keep' | 'watch'>;
   readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
@@ -119,10 +118,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
       'lab.drill': ({ lab, ...asked }) => runs.drill(lab, asked),
       'drill.repair': ({ runId }) => runs.repair(runId),
-      'experiment.list': async () => [],
-      'experiment.preview': noExperiments,
-      'lab.experiment': noExperiments,
-      'experiment.report': noExperiments,
+      'experiment.list': ({ lab }) => runs.experiments(lab),
+      'experiment.preview': ({ lab, source }) => runs.previewExperiment(lab, source),
+      'lab.experiment': ({ lab, ...asked }) => runs.experiment(lab, asked),
+      'experiment.report': ({ id }) => parts.experiments.report(id),
       'proof.preview': ({ lab, nodes }) => runs.previewProof(lab, nodes),
       'lab.prove': ({ lab, ...asked }) => runs.prove(lab, asked),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
@@ -169,7 +168,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       history: ({ lab }, push) => parts.history.watch(lab, push),
       damaged: (_input, push) => parts.damaged.watch(push),
       drills: (_input, push) => kept.watch(push),
-      experiments: (_input, push) => (push([]), () => undefined),
+      experiments: (_input, push) => parts.experiments.watch(push),
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
       recording: ({ lab }, push) => walkthroughs.recorders.watch(lab, push),

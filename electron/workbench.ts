@@ -8,6 +8,7 @@ import type { EngineWatch } from './engines/routing/engine-watch.ts';
 import { thisHost } from './lib/host.ts';
 import { joinEngines } from './engines/routing/joined-engine.ts';
 import { KeptLabs } from './engines/routing/kept-labs.ts';
+import { KeptExperiments } from './experiments/kept-experiments.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
@@ -75,10 +76,21 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
   const drills = new DrillHistory(drillsFile(thisHost()));
   const saveDrill = drills.keep.bind(drills);
+  const experiments = new KeptExperiments(drillsFile(thisHost()));
   const holdTerminals = (lab: string) => terminals.hold(lab);
   const history = new History(join(stateFolder(thisHost()), 'history'));
   const onRun = (run: LiveRun) => keepRun(history, engine, run);
-  const runs = new Runs({ engine, labs, images, recipes, closeTerminals, holdTerminals, saveDrill, onRun });
+  const runs = new Runs({
+    engine,
+    labs,
+    images,
+    recipes,
+    closeTerminals,
+    holdTerminals,
+    saveDrill,
+    experiments,
+    onRun,
+  });
   const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
   const captures = new Captures(open);
   const health = {
@@ -115,6 +127,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     terminals,
     captures,
     kept: drills,
+    experiments,
     history,
     damaged: new DamagedFiles(stateFolder(thisHost())),
     walkthroughs,

@@ -12,6 +12,7 @@ const rows = [
   ['observe', 'steps', 'links'],
   ['recipes'],
   ['labs', 'requests', 'drills'],
+  ['experiments'],
   ['logs', 'captures', 'runs'],
   ['walkthroughs'],
   ['products'],

@@ -196,8 +196,8 @@ async function afterFault(fault: Fault, more: Partial<Canary> = {}, failing = ''
   const task = { signal: abort.signal, note: () => {}, changed: () => {} };
   // Cancels the first step once it has read the state of the lab, because the other steps need no canary.
   abort.abort();
-  await expect(step('baseline').run(task)).rejects.toMatchObject({ code: 'cancelled' });
-  await step('strike').run(task);
+  await expect(step('baseline').run(task, () => undefined)).rejects.toMatchObject({ code: 'cancelled' });
+  await step('strike').run(task, () => undefined);
   typed.length = 0;
   const undo = async () => {
     await step('strike').undo?.();
@@ -205,9 +205,9 @@ async function afterFault(fault: Fault, more: Partial<Canary> = {}, failing = ''
     return typed;
   };
   const { view } = planned;
-  const readBack = () => step('read-back').run({ ...task, signal: new AbortController().signal });
+  const readBack = () => step('read-back').run({ ...task, signal: new AbortController().signal }, () => undefined);
   return {
-    promote: () => step('promote').run(task),
+    promote: () => step('promote').run(task, () => undefined),
     readBack,
     undo,
     lines: step('restore').lines,

@@ -99,6 +99,10 @@ function timed(title: string, add: typeof withLinks, links: readonly LabLink[], 
   return { title: `${title}, for ${seconds} s`, editAt: (start) => (now) => add(now, ending(start)) };
 }
 
+/** Replaces the faults of links by those that `edit` makes of them. @throws LabError 'engine/*' | 'image/*' */
+export const editLinks = (deps: LinkDeps, lab: string, edit: LinkEdit, options?: LinkOptions): Promise<LinksChanged> =>
+  apply(deps, lab, { title: 'Change the links', editAt: () => edit }, options);
+
 async function apply(
   { engine, images }: LinkDeps,
   lab: string,

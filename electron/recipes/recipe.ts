@@ -5,7 +5,7 @@ import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Found } from '../engines/found.ts';
 import type { Subnets } from '../engines/subnets.ts';
-import type { NodeCommand, Step } from '../steps/step.ts';
+import type { NodeCommand, Operator, Step } from '../steps/step.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
 import type { ClientNode, TestClient } from './test-client.ts';
@@ -194,6 +194,24 @@ export interface Canary {
    * @param typed the commands of `promote` that were run: the broken node can still have the only active copy of a database that was not promoted
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
+  /** What experiments need if the product promotes no other server by itself. */
+  readonly byHand?: ByHand;
+}
+
+/** How an experiment promotes a standby, and repairs the split afterwards, with the recipe's actions. */
+export interface ByHand {
+  /** Id of the action that promotes its node. */
+  readonly promote: string;
+  /** The action that makes a node follow `keeper`. @param leads whether the node accepts writes, too */
+  follow(
+    node: string,
+    keeper: string,
+    leads: boolean,
+  ): { readonly flow: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
+  /** Ids of the actions without the setting `force` that lose nothing but what only some copies have. */
+  readonly replaceCopies: readonly string[];
+  /** A digest of the data on a node, apart from the rows of test clients. @throws LabError if it cannot be read */
+  digest(operator: Operator, node: string): Promise<string>;
 }
 
 /** A drill that was started on a lab. */

@@ -1,5 +1,7 @@
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { Engine } from '../engines/engine.ts';
+import type { KeptExperiments } from '../experiments/kept-experiments.ts';
+import type { OpenExperiments } from '../experiments/open-experiments.ts';
 import type { Images } from '../images/images.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Recipe } from '../recipes/recipe.ts';
@@ -13,6 +15,10 @@ export interface RunsDeps {
   readonly recipes: ReadonlyMap<string, Recipe>;
   /** Stores the result of a drill in the drill history. */
   readonly saveDrill?: (drill: DrillView) => Promise<void>;
+  /** Stores the reports of experiments, and what `finish` needs after one was interrupted. */
+  readonly experiments?: Pick<KeptExperiments, 'keep'> & {
+    readonly open: Pick<OpenExperiments, keyof OpenExperiments>;
+  };
   /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. @returns a function that ends this */
   readonly holdTerminals?: (lab: string) => () => void;
   /** @returns the number of closed terminals */

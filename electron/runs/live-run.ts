@@ -96,6 +96,7 @@ export class LiveRun {
         this.plan = await this.plan.becomes();
         this.record.replan(this.plan.steps);
         this.#steps = this.#stepsOf(this.plan);
+        if (this.plan.conducted !== undefined) return await this.#conduct(this.plan.conducted);
         await this.#steps.run(this.#abort.signal);
       }
       // Check that the engine has really removed everything.
@@ -105,7 +106,7 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       if (error.code !== 'cancelled') {
-        this.#error = await this.#goBack(error);
+        this.#error = await this.#steps.goBack(error);
         this.#end('failed');
       } else if (this.kind === 'destroy' || this.kind === 'remove-node' || this.kind === 'restore-snapshot') {
         this.#end('cancelled');
@@ -182,16 +183,6 @@ export class LiveRun {
       else if (error.code !== 'cancelled') this.#error = error;
       this.#end(conducted.isBack ? 'undone' : 'kept');
     }
-  }
-
-  /** Starts what a failed run has stopped. @returns the run's error, which also says if that has failed */
-  async #goBack(error: LabError): Promise<LabError> {
-    const [failure] = await undoExecution(this.record, this.deps, () => this.#changed(), 'at once').catch(
-      (thrown: unknown) => [{ why: toWireError(thrown).message }],
-    );
-    if (failure === undefined) return error;
-    const message = `${error.message} Going back failed, too: ${failure.why}`;
-    return new LabError('command/failed', message, { ...toWireError(error), cause: error });
   }
 
   #stepsOf(plan: RunPlan): PlannedSteps {
@@ -279,6 +270,7 @@ export class LiveRun {
       made: { containers: made('nodes'), networks: made('networks') },
       ...(this.#receipt === null ? {} : { receipt: this.#receipt }),
       ...(this.plan.drill === undefined ? {} : { drill: this.plan.drill() }),
+      ...(this.plan.experiment === undefined ? {} : { experiment: this.plan.experiment() }),
       ...(this.plan.proof === undefined ? {} : { proof: this.plan.proof() }),
     };
   }

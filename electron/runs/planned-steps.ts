@@ -1,4 +1,4 @@
-import { LabError } from '../../shared/errors.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
 import type { Found } from '../engines/found.ts';
 import type { ExecutionRecord, StepRecord } from '../steps/execution-record.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
@@ -47,11 +47,25 @@ export class PlannedSteps {
     }
   }
 
-  /** Adds steps, and runs only these. @throws LabError of the failed step, or 'cancelled' */
+  /** Adds steps, and runs only these. If one fails, what they have stopped is started again. @throws LabError of the failed step, or 'cancelled' */
   async add(steps: readonly Step[], signal: AbortSignal): Promise<void> {
     const from = this.record.steps.length;
     this.record.append(steps);
-    await execute(this.record, this.deps, { ...this.hooks, signal, from });
+    try {
+      await execute(this.record, this.deps, { ...this.hooks, signal, from });
+    } catch (thrown) {
+      throw await this.goBack(thrown, from);
+    }
+  }
+
+  /** Starts what failed steps have stopped. @returns their error, which also says if that has failed */
+  async goBack<E>(error: E, from = 0): Promise<E | LabError> {
+    const [failure] = await undoExecution(this.record, this.deps, this.hooks.changed, 'at once', from).catch(
+      (thrown: unknown) => [{ why: toWireError(thrown).message }],
+    );
+    if (failure === undefined) return error;
+    const message = `${toWireError(error).message} Going back failed, too: ${failure.why}`;
+    return new LabError('command/failed', message, { ...toWireError(error), cause: error });
   }
 
   /** Plans the remaining steps again, from what exists now. @throws LabError */

@@ -1,6 +1,7 @@
 import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import { actionTitle } from '../../shared/text/action-title.ts';
+import type { ExperimentAsked } from '../../shared/model/experiment.ts';
 import { memberActions } from '../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../shared/model/request.ts';
 import { planDrill } from '../drills/plan-drill.ts';
@@ -8,6 +9,7 @@ import { refuseLacking } from '../engines/lacks.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { destroySteps } from './destroy-steps.ts';
+import { planExperiment, planExperimentEnd } from './experiments/plan-experiment.ts';
 import { finishSteps, recreateMissing } from './recovery/finish.ts';
 import { nodeAddedBy, type ActionInput } from '../requests/read-next.ts';
 import { FollowUps } from './follow-ups.ts';
@@ -83,7 +85,9 @@ export class Plans {
 
   /** Completes a lab; `recovery/finish.ts` explains how. */
   async finish(lab: string, from?: number): Promise<RunPlan> {
-    const back = await planWayBack(this.deps, lab);
+    const back =
+      (await planWayBack(this.deps, lab)) ??
+      (await planExperimentEnd(this.deps, lab, (asked) => this.#actionPlan(lab, asked)));
     if (back !== null) return back;
     await clearInterrupted(this.deps.engine, lab);
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
@@ -203,6 +207,11 @@ export class Plans {
     return { ...common, title: planned.title, steps: planned.steps, replan };
   }
 
+  /** Runs a schedule of faults while clients write. @throws LabError 'input/*' | 'lab/busy' before anything is broken */
+  experiment(lab: string, asked: ExperimentAsked): Promise<RunPlan> {
+    return planExperiment(this.deps, lab, asked, (action) => this.#actionPlan(lab, action));
+  }
+
   async #actionPlan(
     lab: string,
     asked: ActionInput,
@@ -249,6 +258,7 @@ export class Plans {
     };
     const before = await look();
     if (before.found.nodes.length + before.found.networks.length === 0) await this.deps.labs.find(lab);
+    await this.deps.experiments?.open.remove(lab);
     return {
       kind: 'destroy',
       lab,

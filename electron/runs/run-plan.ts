@@ -1,5 +1,6 @@
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { LabError } from '../../shared/errors.ts';
+import type { ExperimentView } from '../../shared/model/experiment.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import type { RunKind } from '../../shared/model/run.ts';
 import type { Found } from '../engines/found.ts';
@@ -53,6 +54,8 @@ export interface RunPlan {
   readonly drill?: () => DrillView;
   /** For a drill: a run that repairs the broken node; null if nothing is broken. */
   readonly after?: () => RunPlan | null;
+  /** For an experiment: its report so far. */
+  readonly experiment?: () => ExperimentView;
   /** For a proof: its results so far. */
   readonly proof?: () => ProofView;
   /** Closes the terminals that cannot be used after this run. @returns their number */

@@ -1,11 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
+import type {
+  ExperimentAsked,
+  ExperimentCard,
+  ExperimentPreview,
+  ExperimentSource,
+} from '../../shared/model/experiment.ts';
 import { proofTitle, type ProofAsked, type ProofPreview } from '../../shared/model/proof.ts';
 import type { FollowUp, LabRequest, RequestInput } from '../../shared/model/request.ts';
 import type { RunKind, RunView } from '../../shared/model/run.ts';
 import { takeTitle, type Snapshot } from '../../shared/model/snapshot.ts';
 import type { Engine, Engines } from '../engines/engine.ts';
+import { cardOf, readShipped } from '../experiments/sources.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
 import { readRequest } from '../requests/request.ts';
@@ -18,6 +25,8 @@ import type { RunsDeps } from './deps.ts';
 import type { ActionInput } from '../requests/read-next.ts';
 import { engineFor } from './engine-for.ts';
 import { takenNames } from './engine-names.ts';
+import { refuseDuringExperiment } from './experiments/plan-experiment.ts';
+import { fittingExperiments, previewExperiment } from './experiments/preview.ts';
 import { freeNode } from './free-node.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
 import { labScript, planDeploy } from './lab-script.ts';
@@ -136,6 +145,24 @@ export class Runs {
     return { runId: await this.#begin(run.lab, () => Promise.resolve(after)) };
   }
 
+  /** The experiments that are part of Quorate: all, or those that can run in a lab. */
+  async experiments(lab?: string): Promise<readonly ExperimentCard[]> {
+    if (lab === undefined) return (await readShipped()).map(cardOf);
+    return fittingExperiments({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab);
+  }
+
+  /** What an experiment would do, or its mistakes. @throws LabError 'input/*' */
+  async previewExperiment(lab: string, source: ExperimentSource): Promise<ExperimentPreview> {
+    return previewExperiment({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab, source);
+  }
+
+  /** Runs a schedule of faults while a client on every node writes. @throws LabError 'input/*' | 'lab/busy' before anything is changed */
+  async experiment(lab: string, asked: ExperimentAsked): Promise<{ readonly runId: string }> {
+    return {
+      runId: await this.#change('experiment', lab, `Experiment on ${lab}`, (plans) => plans.experiment(lab, asked)),
+    };
+  }
+
   /** @throws LabError that {@link prove} would throw */
   async previewProof(lab: string, nodes: readonly string[]): Promise<ProofPreview> {
     this.#refuseBusy(lab);
@@ -238,6 +265,7 @@ export class Runs {
   #change(kind: RunKind, lab: string, title: string, plan: Prepare): Promise<string> {
     return this.#begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
+      await refuseDuringExperiment(deps, lab);
       const planned = await planWhenIdle(deps, { kind, lab, title }, () => plan(plans, deps));
       await forgetRestore(deps.engine, lab);
       return planned;

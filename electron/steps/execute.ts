@@ -101,6 +101,7 @@ async function runOne(
 /**
  * Undoes the steps of this record, newest first, as far as there is a way back. A failure does not stop it.
  * @param which `at once`: only the steps with `undoAtOnce`
+ * @param from index of the first step to undo
  * @returns the steps that could not be undone, with the reason
  */
 export async function undoExecution(
@@ -108,8 +109,9 @@ export async function undoExecution(
   deps: ExecutionDeps,
   changed: () => void,
   which: 'all' | 'at once' = 'all',
+  from = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
-  const begun = record.steps.filter(({ state, made }) => state !== 'todo' || made.length > 0);
+  const begun = record.steps.slice(from).filter(({ state, made }) => state !== 'todo' || made.length > 0);
   const isDue = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : which === 'all');
   if (which === 'at once' && !begun.some(isDue)) return [];
   const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });

@@ -3,12 +3,12 @@ import { assertNever, LabError } from '../../shared/errors.ts';
 import { prepareImage } from '../images/prepare-image.ts';
 import { allEnded } from '../lib/all-ended.ts';
 import { idOf, type Execution } from './execution.ts';
-import { addOutput, begin, end, type StepRecord } from './execution-record.ts';
+import { addOutput, begin, end, freshCommand, type StepRecord } from './execution-record.ts';
 import { makeNetworks } from './make-networks.ts';
 import { makeNodes } from './make-nodes.ts';
 import { runChains } from './run-chains.ts';
 import { runProcedure } from './run-procedure.ts';
-import type { StepOf } from './step.ts';
+import type { OnCommand, StepOf } from './step.ts';
 import { track } from './track.ts';
 
 /** Runs one step. Nothing is still running when it returns or throws. @throws LabError */
@@ -118,15 +118,22 @@ async function doWork(step: StepOf<'work'>, record: StepRecord, execution: Execu
     record.note = words;
     changed();
   };
-  record.commands.forEach(begin);
+  const onCommand: OnCommand = (line, done) => {
+    const command = freshCommand({ on: 'engine', line }, false);
+    record.commands.push(command);
+    // The step gets the failure from its own call.
+    track(command, execution, () => done).catch(() => undefined);
+  };
+  const planned = [...record.commands];
+  planned.forEach(begin);
   try {
-    await step.run({ signal, note, changed });
-    for (const command of record.commands) {
+    await step.run({ signal, note, changed }, onCommand);
+    for (const command of planned) {
       command.exitCode = 0;
       end(command);
     }
   } catch (error) {
-    record.commands.forEach((command) => end(command, error));
+    planned.forEach((command) => end(command, error));
     throw error;
   }
 }

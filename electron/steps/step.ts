@@ -43,6 +43,9 @@ export interface Task {
   changed(): void;
 }
 
+/** Adds a call of the engine to a `work` step when it begins, with the line that does the same. */
+export type OnCommand = (line: string, done: Promise<unknown>) => void;
+
 /** What a command in a node has printed, and how it has ended. */
 export interface Printed {
   readonly exitCode: number;
@@ -159,7 +162,7 @@ export type Step =
   | (StepBase & {
       readonly kind: 'work';
       readonly lines: readonly { readonly on: string; readonly line: string }[];
-      readonly run: (task: Task) => Promise<void>;
+      readonly run: (task: Task, onCommand: OnCommand) => Promise<void>;
       /** Must work when it is called twice. */
       readonly undo?: () => Promise<void>;
     })

@@ -60,7 +60,9 @@ export function plotOf(view: Plotted, width: number, atLeast = 1000): Plot {
   const x = (ms: number) => rounded(left + (Math.min(Math.max(ms, 0), end) / end) * (right - left));
   const stretch = (from: number, to: number) => ({ x: x(from), width: Math.max(1, rounded(x(to) - x(from))) });
   const rowEnds: number[] = [];
-  const faults = view.faults.map(({ kind, title, from, to }) => {
+  // What happened after the last write is only in the table.
+  const shown = view.faults.filter(({ from }) => from <= view.duration);
+  const faults = shown.map(({ kind, title, from, to }) => {
     const length = title.length * characterWidth;
     const start = Math.max(0, Math.min(x(from) + 4, width - length));
     const free = rowEnds.findIndex((taken) => taken + 8 <= start);

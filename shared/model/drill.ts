@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import type { ClientSummary } from './experiment.ts';
 import type { Millis } from './lab.ts';
 
 /**
@@ -75,6 +74,17 @@ export interface LostWrite {
   readonly node?: string;
 }
 
+/** The numbers of the writes of the client on one node. */
+export interface DrillClient {
+  readonly node: string;
+  readonly acknowledged: number;
+  readonly refused: number;
+  /** Without an answer in time. */
+  readonly unknown: number;
+  /** Null until the writes were checked. */
+  readonly lost: number | null;
+}
+
 /** Whether a server has the canary's last acknowledged row. `stale`: it responds, but does not have it. */
 export interface ReadState {
   readonly node: string;
@@ -141,7 +151,7 @@ export interface DrillView {
     readonly why: string | null;
   };
   /** The client on each node, which only uses the server there. Missing in results of earlier versions. */
-  readonly clients?: readonly Pick<ClientSummary, 'node' | 'acknowledged' | 'refused' | 'unknown' | 'lost'>[];
+  readonly clients?: readonly DrillClient[];
   readonly reads: readonly ReadState[];
   readonly canary: {
     /** The node that it writes from. */

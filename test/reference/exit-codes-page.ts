@@ -41,6 +41,10 @@ export function exitCodesPage(wireError: JsonType): string {
           '`drill`',
           '0 even if writes were lost or the limit was reached: see [its JSON](../drills.md#in-a-script). 1 if a step failed, e.g. that of `--restore`.',
         ],
+        [
+          '`experiment`',
+          '1 if an acknowledged write was lost, if that is unknown, or if the lab could not be put back. 2 if the file has mistakes.',
+        ],
         ['`trace`', '1 if the packet is not delivered.'],
         ['`logs`', 'Without `--follow`, 1 if a log could not be read.'],
         ['`validate`, `walkthrough validate`', '2 if the file has mistakes.'],

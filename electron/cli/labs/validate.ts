@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { CheckedFile } from '../../../shared/model/checked-file.ts';
 import { plural } from '../../../shared/text/sentences.ts';
+import { shippedExperiments } from '../../experiments/sources.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
 import { recipes } from '../../products/index.ts';
 import { checkFile } from '../../check-file.ts';
@@ -10,11 +11,11 @@ import { pathOf, shippedNames } from '../../walkthroughs/storage/shipped.ts';
 import { note, print, type Cli } from '../cli.ts';
 
 /**
- * Checks a lab file, a preseed or a walkthrough, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
- * @param name a file, or a walkthrough that is part of Quorate
+ * Checks a lab file, a preseed, a walkthrough or an experiment, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
+ * @param name a file, or a walkthrough or experiment that is part of Quorate
  */
 export async function validate(cli: Cli, name: string): Promise<number> {
-  const path = !existsSync(name) && (await shippedNames()).includes(name) ? await pathOf(name) : name;
+  const path = existsSync(name) ? name : await shippedPath(name);
   const checked = checkFile(await readTextFile(path, 'the file'), path, recipes);
   const { kind, problems, warnings = [], notes } = checked;
   const file = basename(path);
@@ -24,6 +25,10 @@ export async function validate(cli: Cli, name: string): Promise<number> {
     ...(problems.length > 0 ? [] : [`${file}: ${summaryOf(checked)}`]),
   ]);
   return problems.length > 0 ? 2 : 0;
+}
+
+async function shippedPath(name: string): Promise<string> {
+  return (await shippedNames()).includes(name) ? pathOf(name) : ((await shippedExperiments()).get(name) ?? name);
 }
 
 function summaryOf({ kind, lab, size, warnings = [] }: CheckedFile): string {

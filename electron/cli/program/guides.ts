@@ -164,9 +164,27 @@ export const guides: Readonly<Record<string, Guide>> = {
       'prove demo node-2 --yes --json': 'only one node, for a script',
     },
   },
+  experiment: {
+    notes: [
+      "A client on every node writes to that node's server, and reads all rows from it. Each write is acknowledged, refused or unknown. After the schedule, Quorate ends the faults, repairs a split, looks for every acknowledged write, and removes the rows. It also does that after Ctrl-C. If Quorate is killed, `quorate finish` ends the faults and removes the rows.",
+      'The exit code is 1 if an acknowledged write was lost, if that is unknown, or if the lab could not be put back. Without `--force`, no action erases anything but the rows of the clients.',
+    ],
+    examples: {
+      experiment: 'list the experiments that are part of Quorate',
+      'experiment demo split-brain --html report.html': 'isolate the leader, and save the report with its plot',
+      'experiment demo --seed 7': 'three random faults',
+      'experiment demo my.experiment.yaml --yes --json': 'your own schedule, for a script',
+    },
+  },
+  report: {
+    examples: {
+      report: 'compare all experiments',
+      'report 3fa9c2d1 --html report.html': 'save one with its plot',
+    },
+  },
   drill: {
     notes: [
-      "A test client, the canary, writes to the database every 200 ms. Once its writes succeed, the node is broken. The result has the last good write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault. The drill ends when writes work again and the roles are stable, or at the limit. Then it removes the canary's rows.",
+      "A test client, the canary, writes to the database every 200 ms. So does a client on every node, to that node's own server. Once the canary's writes succeed, the node is broken. The result has the last good write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault. The drill ends when writes work again and the roles are stable, or at the limit. Then it removes the canary's rows.",
       'Faults: `kill`, `pause`, `cut` (disconnect from the networks), `process` (kill only the database server).',
     ],
     examples: {

@@ -1,4 +1,5 @@
 import { Command, type Argument } from 'commander';
+import { addExperimentVerbs } from './experiment-verbs.ts';
 import { addFaultVerbs } from './fault-verbs.ts';
 import { addFileVerbs } from './file-verbs.ts';
 import { exampleLines, guides, type Guide } from './guides.ts';
@@ -23,6 +24,7 @@ export function createProgram(runner: Runner, version: string): Command {
   addWorkVerbs(program.commandsGroup('Work in a lab:'), runner);
   addNetworkVerbs(program, runner);
   addFaultVerbs(program.commandsGroup('Break and repair:'), runner);
+  addExperimentVerbs(program, runner);
   addFileVerbs(program.commandsGroup('Files and walkthroughs:'), runner);
   addMachineVerbs(program.commandsGroup('This machine:'), runner);
   program.helpCommand('help [command]', 'describe a command');

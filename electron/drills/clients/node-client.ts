@@ -31,6 +31,10 @@ export class NodeClient {
   readonly server: OwnServer;
   /** The message of the last write that was not acknowledged. */
   why: string | null = null;
+  /** When its last acknowledged write was sent. */
+  lastGoodWrite: Millis = 0;
+  /** While this is set, it only reads. */
+  isHeld = false;
   readonly #writes: Write[] = [];
   readonly #reads: Read[] = [];
   #reader: OwnServer | null = null;
@@ -85,6 +89,7 @@ export class NodeClient {
   }
 
   async #write(): Promise<number> {
+    if (this.isHeld) return pauses.write;
     const { now } = this.options;
     const n = this.#writes.length + 1;
     let ms = now();
@@ -105,6 +110,7 @@ export class NodeClient {
         if (!(await send())) throw new LabError('source/unreadable', 'The mark of the client is missing.');
       }
       end('acknowledged');
+      this.lastGoodWrite = ms;
       return pauses.write;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;

@@ -65,9 +65,17 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       .filter(({ state }) => state === 'running' || state === 'paused' || state === 'unreachable')
       .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
 
+  const whyNoLinks = 'Links between nodes on an Incus cluster cannot be changed.';
   return {
     get traits() {
-      return { kind: 'incus', cli: 'incus', lines: incusLines, script, timeoutFactor: api.timeoutFactor } as const;
+      return {
+        kind: 'incus',
+        cli: 'incus',
+        lines: incusLines,
+        script,
+        whyNoLinks,
+        timeoutFactor: api.timeoutFactor,
+      } as const;
     },
     health: () => health(api, place),
 
@@ -77,7 +85,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       remove: (name) => removeNetwork(api, name, attachedNodes),
       subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
     },
-    links: noLinks('Links between nodes on an Incus cluster cannot be changed.'),
+    links: noLinks(whyNoLinks),
     sidecars: noSidecars('Nodes on an Incus cluster'),
     nodes: {
       create: (spec, signal) => maker.create(spec, signal),

@@ -3,6 +3,7 @@ import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../steps/step.ts';
 import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import { digestOf } from './own-data.ts';
 import { sqlClient } from './test-client.ts';
 import {
   anyStandby,
@@ -31,6 +32,7 @@ export const canaryOf = (
   client: (from) => sqlClient(from, client),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
+  byHand: { promote: 'promote', follow: (node) => ({ flow: 'rejoin', node }), replaceCopies: [], digest: digestOf },
   promote: (drill) => {
     const successor = heirOf(drill);
     if (successor === null) return [];

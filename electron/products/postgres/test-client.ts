@@ -14,7 +14,7 @@ import { passwordIn } from './password-file.ts';
 import { hostOf } from './server-state.ts';
 
 /** The canary's own table. The first mark creates it, and it is dropped with its last row. */
-const table = 'quorate_canary';
+export const canaryTable = 'quorate_canary';
 
 /** SQLSTATE of a table that does not exist (PostgreSQL 17 documentation, appendix A). */
 const noTable = '42P01';
@@ -74,18 +74,24 @@ function connectionOf(session: PostgresClient): Connection {
     });
   return {
     mark: async (series) => {
-      await query(`CREATE TABLE IF NOT EXISTS ${table} (drill text, n text)`);
-      await query(`INSERT INTO ${table} VALUES ($1, 'mark')`, series);
+      await query(`CREATE TABLE IF NOT EXISTS ${canaryTable} (drill text, n text)`);
+      await query(`INSERT INTO ${canaryTable} VALUES ($1, 'mark')`, series);
     },
     write: async (series, n) => {
-      const isMarked = `EXISTS (SELECT FROM ${table} WHERE drill = $1 AND n = 'mark')`;
-      return (await onRows(`INSERT INTO ${table} SELECT $1::text, $2::text WHERE ${isMarked}`, series, n)).count > 0;
+      const isMarked = `EXISTS (SELECT FROM ${canaryTable} WHERE drill = $1 AND n = 'mark')`;
+      return (
+        (await onRows(`INSERT INTO ${canaryTable} SELECT $1::text, $2::text WHERE ${isMarked}`, series, n)).count > 0
+      );
     },
-    read: async (series, n) => (await onRows(`SELECT FROM ${table} WHERE drill = $1 AND n = $2`, series, n)).count > 0,
-    list: async () => bySeries((await onRows(`SELECT * FROM ${table}`)).rows.map(({ drill, n }) => [String(drill), n])),
+    read: async (series, n) =>
+      (await onRows(`SELECT FROM ${canaryTable} WHERE drill = $1 AND n = $2`, series, n)).count > 0,
+    list: async () =>
+      bySeries((await onRows(`SELECT * FROM ${canaryTable}`)).rows.map(({ drill, n }) => [String(drill), n])),
     cleanUp: async (series) => {
-      await onRows(`DELETE FROM ${table} WHERE drill = ANY ($1)`, series);
-      await onRows(`DO $$ BEGIN IF NOT EXISTS (SELECT FROM ${table}) THEN DROP TABLE ${table}; END IF; END $$`);
+      await onRows(`DELETE FROM ${canaryTable} WHERE drill = ANY ($1)`, series);
+      await onRows(
+        `DO $$ BEGIN IF NOT EXISTS (SELECT FROM ${canaryTable}) THEN DROP TABLE ${canaryTable}; END IF; END $$`,
+      );
     },
     close: () => session.close(),
   };

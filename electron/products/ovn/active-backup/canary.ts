@@ -17,6 +17,7 @@ import {
 } from './commands.ts';
 import { placeFor } from './actions/guards.ts';
 import { activeAfter, demote, saveRoles, promote, repoint, sourcesNow } from './actions/change.ts';
+import { digestOf } from './own-data.ts';
 import { activeNodes, reaches } from './server-state.ts';
 
 /** Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an operator. */
@@ -26,6 +27,13 @@ export const canary: Canary = {
   workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
   startServer: startWithSavedOptions,
+  byHand: {
+    promote: 'promote',
+    follow: (node, keeper, leads) =>
+      leads ? { flow: 'mend', node: keeper } : { flow: 'repoint', node, settings: { source: keeper } },
+    replaceCopies: ['mend', 'demote'],
+    digest: digestOf,
+  },
   promote: (drill) => {
     const found = promotionOf(drill);
     return found === null ? [] : takeOver(drill, found);

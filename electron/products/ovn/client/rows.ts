@@ -64,6 +64,10 @@ export const recordsIn = (result: Json | undefined) =>
     return series === undefined ? [] : [[series, entries.get('n')] as const];
   });
 
+/** Whether a row of any table is one of the canary's. */
+export const isCanaryRow = (inTable: string, row: { readonly external_ids?: unknown }): boolean =>
+  inTable === table && stringMap(row.external_ids as Json | undefined).has(key);
+
 /**
  * The results of a transaction (RFC 7047 section 4.1.3).
  * @throws LabError 'source/unreadable' with the server's message if it refused one

@@ -1,0 +1,92 @@
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
+import { LabError } from '../../../shared/errors.ts';
+import { timeWords } from '../../../shared/experiment/report-words.ts';
+import { maxSeed, type ExperimentPreview, type ExperimentSource } from '../../../shared/model/experiment.ts';
+import type { RunView } from '../../../shared/model/run.ts';
+import { shippedExperiments } from '../../experiments/sources.ts';
+import { readTextFile } from '../../files/read-text-file.ts';
+import { readInteger } from '../../requests/read-settings.ts';
+import { problemLines } from '../../walkthroughs/parsing/problems.ts';
+import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
+import { followRun } from './follow-run.ts';
+import { checkWritable, showReport, type ReportOptions } from './report.ts';
+
+export interface ExperimentOptions extends ReportOptions {
+  readonly seed?: string;
+  readonly dryRun?: true;
+  readonly force?: true;
+  readonly yes?: true;
+}
+
+/**
+ * Runs an experiment and prints its report, also if it ends early. Without one, lists those that are part of Quorate.
+ * @returns the exit code: 1 if an acknowledged write was lost, if that is unknown, or if the lab is not as it was; 2 for mistakes in the file
+ * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
+ */
+export async function experiment(
+  cli: Cli,
+  lab: string | undefined,
+  name: string | undefined,
+  options: ExperimentOptions,
+): Promise<number> {
+  const source = await sourceOf(name, options.seed);
+  if (source === null) return list(cli, lab);
+  if (lab === undefined) throw new LabError('input/invalid', 'An experiment needs a lab.', { field: 'lab' });
+  if (options.html !== undefined) await checkWritable(options.html);
+  await needEngine(cli);
+  const preview = await cli.client.call('experiment.preview', { lab, source });
+  const { problems, title } = preview;
+  if (problems.length > 0) {
+    for (const line of problemLines(basename(name ?? preview.name), problems, [])) note(cli, line);
+    if (cli.json) print(cli, preview, () => []);
+    return 2;
+  }
+  if (options.dryRun === true) {
+    print(cli, preview, () => scheduleLines(preview));
+    return 0;
+  }
+  for (const line of scheduleLines(preview)) note(cli, line);
+  const force = options.force === true;
+  const warning = force && preview.mayErase ? ' It can erase your own data.' : '';
+  await requireConsent(cli, options, `Run "${title}" on ${lab}?${warning}`, 'Nothing was changed.');
+  const { runId } = await cli.client.call('lab.experiment', { lab, source, force });
+  let ended: RunView | undefined;
+  try {
+    ended = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (ended = run) });
+  } finally {
+    const view = ended?.experiment;
+    // Only the stored report has every operation. If it could not be stored, the view says so.
+    const stored = () => cli.client.call('experiment.report', { id: view?.id ?? '' }).catch(() => null);
+    if (view !== undefined && view.verdict !== null) await showReport(cli, (await stored()) ?? view, options);
+  }
+  return ended.experiment?.verdict === 'kept' && ended.experiment.left.length === 0 ? 0 : 1;
+}
+
+/** Null if neither is given. @throws LabError 'input/*' */
+async function sourceOf(name: string | undefined, seed: string | undefined): Promise<ExperimentSource | null> {
+  if (seed !== undefined && name !== undefined)
+    throw new LabError('input/invalid', '--seed draws its own schedule, so it cannot be used with an experiment.', {
+      field: 'seed',
+    });
+  if (seed !== undefined) return { seed: readInteger(seed, { field: '--seed', unit: '', min: 0, max: maxSeed }) };
+  if (name === undefined) return null;
+  const isFile = /[./\\]/.test(name) || (existsSync(name) && !(await shippedExperiments()).has(name));
+  if (!isFile) return { shipped: name };
+  const { text } = await readTextFile(name, 'the experiment');
+  return { content: Buffer.from(text).toString('base64'), fileName: basename(name) };
+}
+
+async function list(cli: Cli, lab: string | undefined): Promise<number> {
+  if (lab !== undefined) await needEngine(cli);
+  const cards = await cli.client.call('experiment.list', lab === undefined ? {} : { lab });
+  print(cli, cards, () =>
+    table([['NAME', 'WHAT IT DOES'], ...cards.map(({ name, description }) => [name, description])]),
+  );
+  return 0;
+}
+
+const scheduleLines = ({ title, steps, waits }: ExperimentPreview) => [
+  `${title} (${timeWords(waits)} of waits)`,
+  ...steps.map((step) => `  ${step}`),
+];

@@ -1,0 +1,221 @@
+import { vi } from 'vitest';
+import { busyError, type OpenExperiment } from '../../../electron/experiments/open-experiments.ts';
+import { recipes } from '../../../electron/products/index.ts';
+import { procedureStep } from '../../../electron/recipes/commands.ts';
+import { acceptLosses, consentTo, forceParameter } from '../../../electron/recipes/losses.ts';
+import { recipeOf } from '../../../electron/recipes/recipe-of.ts';
+import { defineRecipe, nodeAction, type NodeActionRequest, type Recipe } from '../../../electron/recipes/recipe.ts';
+import { bySeries, type Connection, type TestClient } from '../../../electron/recipes/test-client.ts';
+import type { RunsDeps } from '../../../electron/runs/deps.ts';
+import { Runs } from '../../../electron/runs/runs.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { canTalk } from '../../../shared/links/reach.ts';
+import type { ExperimentReport } from '../../../shared/model/experiment.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { RunView } from '../../../shared/model/run.ts';
+import { labView } from '../../e2e/lab/views.ts';
+import { activeBackup } from '../shared/replicas.ts';
+import { RunsOnFake } from './runs-on-fake.ts';
+
+const names = ['node-1', 'node-2', 'node-3'];
+
+/** `rows` are `SERIES/N` for clients, and anything else for the user. `source` is null for a primary. */
+interface Server {
+  rows: Set<string>;
+  source: string | null;
+}
+
+/** The lab `a` on a fake engine: a primary and two standbys that copy it at once, as far as they reach it. Uses fake timers. */
+export class ExperimentLab {
+  readonly servers = new Map<string, Server>(
+    names.map((node, index) => [node, { rows: new Set(['mine']), source: index === 0 ? null : 'node-1' }]),
+  );
+  readonly reports: ExperimentReport[] = [];
+  record: OpenExperiment | null = null;
+  runs: Runs;
+
+  private constructor(readonly engine: RunsOnFake['engine']) {
+    this.runs = this.backend();
+  }
+
+  static async open(): Promise<ExperimentLab> {
+    const fake = new RunsOnFake();
+    await fake.deploy('ovn-raft');
+    vi.useFakeTimers();
+    return new ExperimentLab(fake.engine);
+  }
+
+  /** @param steps each a step in YAML's flow style */
+  start(steps: readonly string[], force = false): Promise<{ readonly runId: string }> {
+    const text = ['experiment: Test', 'steps:', ...steps.map((step) => `  - ${step}`)].join('\n');
+    return this.runs.experiment('a', { source: { content: btoa(text), fileName: 'test.yaml' }, force });
+  }
+
+  /** Lets time pass until a run has ended, or until a step with this title is running. */
+  async follow({ runId }: { readonly runId: string }, title?: string): Promise<RunView> {
+    for (let tick = 0; tick < 3000; tick++) {
+      const seen: RunView[] = [];
+      this.runs.watch(runId, (run) => seen.push(run))();
+      const [run] = seen;
+      const isThere = run?.steps.some((step) => step.title === title && step.state === 'running') === true;
+      if (run !== undefined && (isThere || run.endedAt !== null)) return run;
+      await vi.advanceTimersByTimeAsync(200);
+    }
+    throw new Error('The run does not end.');
+  }
+
+  server(node: string): Server {
+    const server = this.servers.get(node);
+    if (server === undefined) throw new Error(`There is no ${node}.`);
+    return server;
+  }
+
+  /** All that an experiment can leave behind. */
+  async state() {
+    const { nodes, networks } = await this.engine.list('a');
+    return {
+      states: nodes.map(({ state }) => state),
+      links: networks.flatMap(({ links = [] }) => links),
+      primaries: names.filter((node) => this.server(node).source === null),
+      rows: names.map((node) => [...this.server(node).rows].join()),
+      record: this.record,
+    };
+  }
+
+  /** The runs of another backend. */
+  backend(): Runs {
+    const labs: RunsDeps['labs'] = {
+      find: (lab) => this.engine.list(lab),
+      inspect: () => this.#view(),
+      hold: () => () => undefined,
+      waitFor: async (_lab, unmet, { timeout }) => {
+        const end = Date.now() + timeout;
+        for (let left = unmet(await this.#view()); left !== null; left = unmet(await this.#view())) {
+          if (Date.now() > end) throw new LabError('step/timeout', left);
+          await new Promise((resolve) => setTimeout(resolve, 500));
+        }
+      },
+      setRun: () => undefined,
+      record: () => undefined,
+    };
+    const experiments: RunsDeps['experiments'] = {
+      keep: async (report) => void this.reports.push(report),
+      open: {
+        has: async () => this.record !== null,
+        of: async () => this.record && { record: this.record, runs: false },
+        begin: async (lab, _found, record) => {
+          if (this.record !== null) throw busyError(lab, false);
+          this.record = record;
+        },
+        write: async (_lab, record) => void (this.record = record),
+        remove: async () => void (this.record = null),
+      },
+    };
+    const tag = async (name: string) => `quorate/${name}:1`;
+    const own = new Map([['ovn-raft', this.#recipe()]]);
+    const images = { tag, ensure: tag };
+    return new Runs({ engine: this.engine, labs, images, recipes: own, experiments, closeTerminals: () => 0 });
+  }
+
+  #recipe(): Recipe {
+    const action = (id: string, run: (asked: NodeActionRequest) => unknown, more: object = {}) =>
+      nodeAction({
+        info: { id, title: `${id} NODE`, help: '', group: '', parameters: [forceParameter], ...more },
+        plan: (asked) => [procedureStep(id, id, async () => (await run(asked), ''))],
+      });
+    const promote = async ({ node }: NodeActionRequest) => {
+      for (const other of await this.#reached(node)) this.server(other).source = other === node ? null : node;
+    };
+    const rejoin = (asked: NodeActionRequest) => {
+      const keeper = names.find((node) => node !== asked.node && this.server(node).source === null) ?? '';
+      const only = [...this.server(asked.node).rows].filter((row) => !this.server(keeper).rows.has(row));
+      acceptLosses(
+        [only.length === 0 ? null : `${asked.node} has ${only.length} rows`],
+        consentTo('rejoin', asked),
+        '',
+      );
+      this.server(asked.node).source = keeper;
+    };
+    return defineRecipe({
+      ...recipeOf(recipes, 'ovn-raft'),
+      actions: [
+        action('promote', promote),
+        action('rejoin', rejoin, { repairs: 'old primary' }),
+        action('wipe', () => undefined, { parameters: [], loses: 'Everything.' }),
+      ],
+      canary: {
+        database: 'nb',
+        client: ({ node }) => this.#client(node),
+        killServer: (node) => ({ node, words: [] }),
+        byHand: {
+          promote: 'promote',
+          follow: (node) => ({ flow: 'rejoin', node }),
+          replaceCopies: [],
+          digest: async (_operator, node) => [...this.server(node).rows].filter((row) => !row.includes('/')).join(),
+        },
+      },
+    });
+  }
+
+  /** The running nodes that this one reaches, including itself. None if it is down. */
+  async #reached(node: string): Promise<readonly string[]> {
+    const { nodes, networks } = await this.engine.list('a');
+    const links = networks.flatMap(({ links: all = [] }) => all.map((link) => ({ ...link, network: '' })));
+    const up = nodes.filter(({ state }) => state === 'running').map((one) => one.node);
+    return up.includes(node) ? up.filter((other) => canTalk(links, node, other)) : [];
+  }
+
+  async #replicate(): Promise<void> {
+    for (const [node, server] of this.servers)
+      if (server.source !== null && (await this.#reached(node)).includes(server.source))
+        server.rows = new Set(this.server(server.source).rows);
+  }
+
+  async #view(): Promise<LabView> {
+    const { nodes, networks } = await this.engine.list('a');
+    const stateOf = (name: string) => nodes.find(({ node }) => node === name)?.state ?? 'gone';
+    const conditions = names.map((node) => {
+      const [isUp, leads] = [stateOf(node) === 'running', this.server(node).source === null];
+      return isUp ? (leads ? 'active' : 'backup') : leads ? 'dead' : 'silent';
+    });
+    const database = activeBackup(conditions);
+    const replicas = database.replicas.map(({ sync, ...one }) =>
+      sync === undefined ? one : { ...one, sync: { ...sync, node: this.server(one.node).source } },
+    );
+    const view = labView({ name: 'a', nodes: 3 });
+    return {
+      ...view,
+      nodes: view.nodes.map((node) => ({ ...node, state: stateOf(node.name) })),
+      networks: networks.map((network) => ({ ...network, role: network.name.slice(2), title: network.name })),
+      databases: [{ ...database, replicas }],
+    };
+  }
+
+  #client(node: string): TestClient {
+    const ask = async <T>(writes: boolean, work: (rows: Set<string>) => T): Promise<T> => {
+      if ((await this.#reached(node)).length === 0) throw new LabError('source/silent', 'no answer');
+      if (writes && this.server(node).source !== null) throw new LabError('source/unreadable', 'read-only');
+      await this.#replicate();
+      const result = work(this.server(node).rows);
+      await this.#replicate();
+      return result;
+    };
+    const records = (rows: Set<string>) => [...rows].filter((row) => row.includes('/')).map((row) => row.split('/'));
+    const connection: Connection = {
+      mark: (series) => ask(true, (rows) => void rows.add(`${series}/mark`)),
+      write: (series, n) => ask(true, (rows) => rows.has(`${series}/mark`) && rows.add(`${series}/${n}`).size > 0),
+      read: (series, n) => ask(false, (rows) => rows.has(`${series}/${n}`)),
+      list: () => ask(false, (rows) => bySeries(records(rows).map(([series = '', n]) => [series, n]))),
+      cleanUp: (all) =>
+        ask(true, (rows) => records(rows).forEach((row) => all.includes(row[0] ?? '') && rows.delete(row.join('/')))),
+      close: () => undefined,
+    };
+    return {
+      remotes: [{ address: node, node }],
+      connect: (_remote, events) => {
+        void this.#reached(node).then(({ length }) => (length > 0 ? events.serves('standalone') : events.ended()));
+        return connection;
+      },
+    };
+  }
+}
