@@ -1,5 +1,5 @@
-import { LabError } from '../../../shared/errors.ts';
-import { linkLimits, type LinkState, type Partition } from '../../../shared/model/link.ts';
+import { LabError } from '../../shared/errors.ts';
+import { linkLimits, type LinkState, type Partition } from '../../shared/model/link.ts';
 
 interface CommonOptions {
   readonly network?: string;
