@@ -11,7 +11,7 @@ import { forceParameter } from '../recipes/losses.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { readRequestedAction, type RecipeRules } from '../requests/read-next.ts';
 import { shorten } from '../requests/read-settings.ts';
-import { groupsOf, roleOf, type ScheduleStep } from './schedule.ts';
+import { partitionOf, roleOf, type ScheduleStep } from './schedule.ts';
 
 /** What the steps of an experiment are checked against. */
 export interface StepsLab {
@@ -100,10 +100,8 @@ function checkShape(step: Extract<ScheduleStep, { kind: 'partition' }>, { view }
   const all = view.nodes.map(({ name }) => name);
   const free = all.filter((name) => !step.nodes.includes(name));
   const nodes = step.nodes.map((word) => (all.includes(word) ? word : (free.shift() ?? word)));
-  const { shape, sizes } = step;
   try {
-    const partition = shape === 'groups' ? { shape, groups: groupsOf(nodes, sizes) } : { shape, node: nodes[0] };
-    planPartition({ ...view, databases: [] }, partition);
+    planPartition({ ...view, databases: [] }, partitionOf({ ...step, nodes }));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     refuse('step', error.message);

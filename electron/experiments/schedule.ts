@@ -1,11 +1,11 @@
 import type { TextPosition } from '../../shared/errors.ts';
 import { targetWords } from '../../shared/model/drill.ts';
-import type { LinkInput, PartitionShape } from '../../shared/model/link.ts';
+import type { LinkInput, Partition, PartitionShape } from '../../shared/model/link.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Setting } from '../../shared/model/request.ts';
 import { actionTitle } from '../../shared/text/action-title.ts';
-import { faultWords } from '../../shared/text/link-words.ts';
+import { faultWords, nodeOrRole, partitionWords } from '../../shared/text/link-words.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 
 /** `waits`: of all steps together, in ms. `faults`: that are drawn from a seed. */
@@ -51,35 +51,23 @@ export const roleOf = (word: string) => (Object.hasOwn(targetWords, word) ? targ
 export const waitsOf = (steps: readonly ScheduleStep[]): number =>
   steps.reduce((sum, step) => sum + (step.kind === 'wait' ? step.ms : 0), 0);
 
-/** The nodes of a partition into groups, side by side. */
-export function groupsOf(nodes: readonly string[], sizes: readonly number[]): string[][] {
+/** The partition of a step. */
+export function partitionOf({ shape, sizes, nodes }: Extract<ScheduleStep, { kind: 'partition' }>): Partition {
   const rest = [...nodes];
-  return sizes.map((size) => rest.splice(0, size));
+  return shape === 'groups' ? { shape, groups: sizes.map((size) => rest.splice(0, size)) } : { shape, node: nodes[0] };
 }
 
 /** E.g. `Isolate the leader`, or `Isolate node-1` if its nodes are names. @param actions of the recipe */
 export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo, 'id' | 'title'>[]): string {
-  const nodes = step.nodes.map((word) => {
-    const role = roleOf(word);
-    return role === undefined ? word : `${role === 'leader' ? 'the' : /^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
-  });
+  const nodes = step.nodes.map(nodeOrRole);
   const [first = '', second] = nodes;
   switch (step.kind) {
     case 'wait':
       return `Wait ${step.ms / 1000} s`;
     case 'node':
       return `${nodeVerbs[step.action]} ${first}`;
-    case 'partition': {
-      const sides = groupsOf(nodes, step.sizes).map((side) => side.join(', '));
-      const words = {
-        isolate: `Isolate ${first}`,
-        bridge: `Partition with ${first} as a bridge`,
-        'one-way': `Drop everything sent to ${first}`,
-        ring: 'Partition as a ring',
-        groups: `Partition ${[...sides, ...(sides.length === 1 ? ['the others'] : [])].join(' | ')}`,
-      };
-      return `${words[step.shape]}${whereWords(step)}`;
-    }
+    case 'partition':
+      return `${partitionWords(partitionOf(step))}${whereWords(step)}`;
     case 'link': {
       const pair = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
       return `${second === undefined ? 'All links' : pair}${whereWords(step.fault)}: ${faultWords(step.fault)}`;

@@ -1,4 +1,4 @@
-import { readdir } from 'node:fs/promises';
+import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import type { ExperimentCard, ExperimentSource } from '../../shared/model/experiment.ts';
@@ -19,14 +19,16 @@ export interface NamedExperiment extends ExperimentFile {
 }
 
 /** The paths of the experiments that are part of Quorate, by name. */
-export async function shippedExperiments(): Promise<ReadonlyMap<string, string>> {
-  const files = (await readdir(shippedFolder)).filter((file) => file.endsWith(ending)).toSorted();
+export function shippedExperiments(): ReadonlyMap<string, string> {
+  const files = readdirSync(shippedFolder)
+    .filter((file) => file.endsWith(ending))
+    .toSorted();
   return new Map(files.map((file) => [basename(file, ending), join(shippedFolder, file)]));
 }
 
 /** All that are part of Quorate. */
 export async function readShipped(): Promise<readonly NamedExperiment[]> {
-  return Promise.all([...(await shippedExperiments()).keys()].map((shipped) => readSource({ shipped })));
+  return Promise.all([...shippedExperiments().keys()].map((shipped) => readSource({ shipped })));
 }
 
 /** How lists show an experiment. */
@@ -53,15 +55,18 @@ export async function readSource(source: ExperimentSource): Promise<NamedExperim
     const { text } = readText(Buffer.from(source.content, 'base64'), `the experiment ${file}`);
     return { ...readExperiment(text), name: file.replace(/(?:\.experiment)?\.\w+$/, ''), file };
   }
-  const all = await shippedExperiments();
-  const path = all.get(source.shipped);
-  if (path !== undefined) {
-    const { text } = await readTextFile(path, 'the experiment');
-    return { ...readExperiment(text), name: source.shipped, file: basename(path) };
-  }
-  const near = didYouMean(source.shipped, [...all.keys()]);
-  throw new LabError('input/unknown', `There is no experiment "${shorten(source.shipped)}".`, {
+  const path = shippedExperiments().get(source.shipped);
+  if (path === undefined) throw unknownExperiment(source.shipped);
+  const { text } = await readTextFile(path, 'the experiment');
+  return { ...readExperiment(text), name: source.shipped, file: basename(path) };
+}
+
+/** The error for a name that no experiment of Quorate has. */
+export function unknownExperiment(name: string): LabError {
+  const all = [...shippedExperiments().keys()];
+  const near = didYouMean(name, all);
+  return new LabError('input/unknown', `There is no experiment "${shorten(name)}".`, {
     field: 'experiment',
-    fix: near === null ? `Name a file, or one of these: ${[...all.keys()].join(', ')}.` : `Did you mean ${near}?`,
+    fix: near === null ? `Available: ${all.join(', ')}.` : `Did you mean ${near}?`,
   });
 }

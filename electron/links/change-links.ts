@@ -9,7 +9,7 @@ import type { Found } from '../engines/found.ts';
 import { auxiliaryRole } from '../engines/labels.ts';
 import type { LinkEdit, LinkWork } from '../engines/links.ts';
 import { netImage, type Images } from '../images/images.ts';
-import { linksTitle } from './titles.ts';
+import { linksTitle } from '../../shared/links/titles.ts';
 import { wantedLinks } from './wanted-links.ts';
 
 /** `RunsDeps` has all of this. */

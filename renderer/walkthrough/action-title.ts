@@ -1,6 +1,7 @@
 import { assertNever } from '../../shared/errors.ts';
 import { actionTitle as recipeActionTitle } from '../../shared/text/action-title.ts';
 import { capturePlace } from '../../shared/text/capture-words.ts';
+import { partitionWords } from '../../shared/text/link-words.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
@@ -30,6 +31,14 @@ export function actionTitle(action: LabAction, names: ActionNames): string {
       return text.capture(capturePlace(action.request));
     case 'drill':
       return text.drill(action.asked);
+    case 'link':
+      return text.link(action.links);
+    case 'partition':
+      return partitionWords(action.partition);
+    case 'heal':
+      return text.heal;
+    case 'experiment':
+      return text.experiment(action.source);
     case 'deploy':
       return text.deploy(names.recipe(action.needs.recipe) ?? action.needs.recipe, action.needs.nodes);
     default:

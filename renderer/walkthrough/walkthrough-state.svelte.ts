@@ -157,7 +157,7 @@ export class WalkthroughState {
 
   /** Whether a question comes before an action, because it can break something. */
   asks(action: LabAction): boolean {
-    return action.verb === 'node' ? isHarm(action.action) : action.verb !== 'add-member' && action.verb !== 'capture';
+    return action.verb === 'node' ? isHarm(action.action) : !['add-member', 'capture', 'heal'].includes(action.verb);
   }
 
   /** Runs one of Quorate's own commands. Asks first, as the menus do. */

@@ -1,4 +1,5 @@
-import type { LinkInput } from '../model/link.ts';
+import { targetWords } from '../model/drill.ts';
+import type { LinkInput, Partition } from '../model/link.ts';
 
 /** E.g. `node-1 to node-3: 50 ms later, 10 % lost`, or `node-1 to node-3, port 6643: everything lost`. */
 export const linkWords = (link: LinkInput): string =>
@@ -13,4 +14,22 @@ export function faultWords(fault: Omit<LinkInput, 'from' | 'to'>): string {
     rateKbit === undefined ? '' : `at most ${rateKbit < 1000 ? `${rateKbit} kbit/s` : `${rateKbit / 1000} Mbit/s`}`,
   ].filter((part) => part !== '');
   return words.length === 0 ? 'normal' : words.join(', ');
+}
+
+/** The name of a node, or a role with its article, e.g. `the leader` or `a standby`. */
+export function nodeOrRole(word: string): string {
+  if (!Object.hasOwn(targetWords, word)) return word;
+  return `${targetWords[word] === 'leader' ? 'the' : /^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
+}
+
+/** A partition as it is asked for, before it is known who has which role, e.g. `Isolate the leader`. */
+export function partitionWords(partition: Partition): string {
+  if (partition.shape === 'ring') return 'Partition as a ring';
+  if (partition.shape === 'groups') {
+    const sides = partition.groups.map((side) => side.map(nodeOrRole).join(', '));
+    return `Partition ${[...sides, ...(sides.length === 1 ? ['the others'] : [])].join(' | ')}`;
+  }
+  const node = nodeOrRole(partition.node ?? 'leader');
+  if (partition.shape === 'isolate') return `Isolate ${node}`;
+  return partition.shape === 'bridge' ? `Partition with ${node} as a bridge` : `Drop everything sent to ${node}`;
 }

@@ -1,5 +1,6 @@
 import type { CaptureRequest } from '../model/capture.ts';
 import type { DrillAsked } from '../model/drill.ts';
+import type { LinkInput, Partition } from '../model/link.ts';
 import type { LabRequest, RequestInput } from '../model/request.ts';
 import type { NodeAction } from '../model/node-action.ts';
 import type { Privilege } from '../model/recipe.ts';
@@ -113,6 +114,11 @@ export type LabAction =
       readonly settings: Readonly<Record<string, string>>;
     }
   | { readonly verb: 'drill'; readonly asked: DrillAsked }
+  | { readonly verb: 'link'; readonly links: readonly LinkInput[]; readonly seconds?: number }
+  | { readonly verb: 'partition'; readonly partition: Partition; readonly network?: string; readonly seconds?: number }
+  | { readonly verb: 'heal' }
+  /** One that is part of Quorate, or from a seed. */
+  | { readonly verb: 'experiment'; readonly source: { readonly shipped: string } | { readonly seed: number } }
   /** Starts the capture of the app, and does not wait for its end. */
   | { readonly verb: 'capture'; readonly request: CaptureRequest }
   /** Replaces the lab by a new one with the same name. */

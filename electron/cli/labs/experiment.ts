@@ -71,7 +71,7 @@ async function sourceOf(name: string | undefined, seed: string | undefined): Pro
     });
   if (seed !== undefined) return { seed: readInteger(seed, { field: '--seed', unit: '', min: 0, max: maxSeed }) };
   if (name === undefined) return null;
-  const isFile = /[./\\]/.test(name) || (existsSync(name) && !(await shippedExperiments()).has(name));
+  const isFile = /[./\\]/.test(name) || (existsSync(name) && !shippedExperiments().has(name));
   if (!isFile) return { shipped: name };
   const { text } = await readTextFile(name, 'the experiment');
   return { content: Buffer.from(text).toString('base64'), fileName: basename(name) };

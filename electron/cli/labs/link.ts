@@ -1,7 +1,13 @@
 import type { LinksChanged } from '../../../shared/model/link.ts';
 import { linkWords } from '../../../shared/text/link-words.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
-import { readFault, readPartition, readSeconds, type LinkOptions, type PartitionOptions } from '../../links/link-input.ts';
+import {
+  readFault,
+  readPartition,
+  readSeconds,
+  type LinkOptions,
+  type PartitionOptions,
+} from '../../links/link-input.ts';
 import { linkLines } from './link-lines.ts';
 
 export type { LinkOptions, PartitionOptions };

@@ -28,7 +28,7 @@ export async function validate(cli: Cli, name: string): Promise<number> {
 }
 
 async function shippedPath(name: string): Promise<string> {
-  return (await shippedNames()).includes(name) ? pathOf(name) : ((await shippedExperiments()).get(name) ?? name);
+  return (await shippedNames()).includes(name) ? pathOf(name) : (shippedExperiments().get(name) ?? name);
 }
 
 function summaryOf({ kind, lab, size, warnings = [] }: CheckedFile): string {

@@ -4,7 +4,7 @@ import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
 import { actOnNode } from '../../engines/node-actions.ts';
-import { groupsOf, stepWords, type ScheduleStep } from '../../experiments/schedule.ts';
+import { partitionOf, stepWords, type ScheduleStep } from '../../experiments/schedule.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import { editLinks, partitionLab, setLinks } from '../../links/change-links.ts';
 import { labelledAddresses } from '../../nodes/addresses.ts';
@@ -75,11 +75,8 @@ export class Faults {
 
   async #change(step: LinkStep, onCommand: OnCommand): Promise<LinksChanged> {
     const { deps, name: lab } = this.stage;
-    if (step.kind === 'partition') {
-      const { shape, nodes, sizes, network } = step;
-      const partition = shape === 'groups' ? { shape, groups: groupsOf(nodes, sizes) } : { shape, node: nodes[0] };
-      return partitionLab(deps, { lab, partition, network }, { onCommand });
-    }
+    if (step.kind === 'partition')
+      return partitionLab(deps, { lab, partition: partitionOf(step), network: step.network }, { onCommand });
     const ends = step.nodes.length > 0 ? step.nodes : this.stage.record.clients;
     const links = (step.oneWay ? ends.slice(0, 1) : ends).flatMap((from) =>
       ends.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),

@@ -24,8 +24,15 @@ export class Takeover {
     const { stage } = this;
     const { byHand } = stage.lab.canary;
     if (byHand === undefined) return stage.work('failover', title, (task) => this.#awaitWrites(task));
-    const heir = await stage.work('failover', title, (task) => this.#chooseHeir(task));
-    if (heir !== null) await this.actions.runAsItIs({ flow: byHand.promote, node: heir });
+    const heirs = await stage.work('failover', title, (task) => this.#heirs(task));
+    for (const node of heirs) {
+      try {
+        return await this.actions.runAsItIs({ flow: byHand.promote, node });
+      } catch (error) {
+        // A standby can have received more than it shows. The promotion of another one is refused then.
+        if (node === heirs.at(-1) || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
+      }
+    }
   }
 
   /** Starts the servers that a promotion has stopped. To be called before nodes are started, whose servers start by themselves. */
@@ -78,8 +85,8 @@ export class Takeover {
     }
   }
 
-  /** The standby with most rows on the largest side. Null if the leader is there, and no other side is as large. */
-  async #chooseHeir(task: Task): Promise<string | null> {
+  /** The standbys of the largest side, those with most rows first. None if the leader is there, and no other side is as large. */
+  async #heirs(task: Task): Promise<readonly string[]> {
     const { stage } = this;
     const view = await stage.look();
     const leader = stage.leaderIn(view) ?? '';
@@ -88,7 +95,7 @@ export class Takeover {
     const other = sides.find((side) => side !== own) ?? [];
     if (own.length > other.length) {
       task.note(`${leader} still leads`);
-      return null;
+      return [];
     }
     const standbys = (stage.databaseIn(view)?.replicas ?? []).filter(
       ({ answers, leads }) => answers && leads === false,
@@ -101,9 +108,10 @@ export class Takeover {
       const own = [...(rows ?? [])].filter(([series]) => ownerOf(series) === stage.record.id);
       return { node, count: own.reduce((sum, [, numbers]) => sum + numbers.size, 0) };
     });
-    const [best] = (await Promise.all(counted)).toSorted((a, b) => b.count - a.count);
-    task.note(best === undefined ? 'no standby can take over' : `no standby there has more rows than ${best.node}`);
-    return best?.node ?? null;
+    const heirs = (await Promise.all(counted)).toSorted((a, b) => b.count - a.count).map(({ node }) => node);
+    const [best] = heirs;
+    task.note(best === undefined ? 'no standby can take over' : `no standby there has more rows than ${best}`);
+    return heirs;
   }
 
   async #awaitWrites(task: Task): Promise<void> {

@@ -6,7 +6,7 @@ import { waitForRun } from './wait-for-run.ts';
 
 /**
  * Does with a lab what one of Quorate's own commands does. Returns when it is done.
- * @param onRun gets each run, except that of a drill, which has its own panel
+ * @param onRun gets each run, except those of drills and experiments, which have their own panels
  * @throws LabError as the command would
  */
 export async function performAction(
@@ -17,7 +17,7 @@ export async function performAction(
   onRun?: Parameters<typeof replaceLab>[4],
 ): Promise<void> {
   const done = async ({ runId }: { readonly runId: string }) => {
-    if (action.verb !== 'drill') onRun?.(`Changing ${lab}`, runId);
+    if (action.verb !== 'drill' && action.verb !== 'experiment') onRun?.(`Changing ${lab}`, runId);
     await waitForRun(client, runId, signal);
   };
   switch (action.verb) {
@@ -40,6 +40,16 @@ export async function performAction(
       return client.call('capture.start', { lab, ...action.request }, signal);
     case 'drill':
       return done(await client.call('lab.drill', { lab, ...action.asked }));
+    case 'link':
+      return void (await client.call('links.set', { lab, links: [...action.links], seconds: action.seconds }, signal));
+    case 'partition': {
+      const { partition, network, seconds } = action;
+      return void (await client.call('links.partition', { lab, partition, network, seconds }, signal));
+    }
+    case 'heal':
+      return void (await client.call('links.heal', { lab }, signal));
+    case 'experiment':
+      return done(await client.call('lab.experiment', { lab, source: action.source, force: false }));
     default:
       assertNever(action);
   }

@@ -11,7 +11,7 @@ export const course: readonly { readonly title: string; readonly names: readonly
     names: ['ovn-leaders', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
   },
   { title: 'LXD: run a cluster, and recover it', names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum'] },
-  { title: 'PostgreSQL: replicate and fail over', names: ['postgres-failover', 'shared-database'] },
+  { title: 'PostgreSQL: replicate and fail over', names: ['postgres-failover', 'split-brain', 'shared-database'] },
 ];
 
 /** The steps that had another title in a release: by the name of the walkthrough, today's id for each earlier one. */

@@ -1,3 +1,4 @@
+import { linksTitle } from '../../../shared/links/titles.ts';
 import { targetWords, type DrillAsked } from '../../../shared/model/drill.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import { count } from '../format.ts';
@@ -123,6 +124,10 @@ export const walkthroughWords = {
         const article = targetWords[target] === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
         return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
       },
+      link: linksTitle,
+      heal: 'Heal all links',
+      experiment: (source: { readonly shipped: string } | { readonly seed: number }) =>
+        'seed' in source ? `Run random faults from the seed ${source.seed}` : `Run the experiment ${source.shipped}`,
       capture: (place: string) => `Capture packets ${place}`,
       deploy: (recipe: string, nodes: number) => `Replace this lab with a new one (${recipe}, ${count(nodes, 'node')})`,
     },
@@ -132,6 +137,11 @@ export const walkthroughWords = {
       'remove-member': 'The node leaves the cluster, and its data is removed.',
       flow: 'This is an action of the recipe.',
       drill: 'A test client keeps writing, and Quorate measures how long its writes stop.',
+      link: 'The fault lasts until the link is repaired or healed.',
+      partition: 'The nodes keep running, but packets between the sides are dropped.',
+      heal: 'All faults of links end.',
+      experiment:
+        'A client on every node writes while the faults run. Afterwards, the faults are ended and the rows removed.',
       capture: 'This replaces the last capture of the lab.',
       deploy: 'The nodes of this lab and their data are removed. The walkthrough continues in the new lab.',
     },

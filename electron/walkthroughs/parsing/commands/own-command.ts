@@ -6,6 +6,7 @@ import { readRequestedAction } from '../../../requests/read-next.ts';
 import { readRequest } from '../../../requests/request.ts';
 import { isAside, nodeNames, refuseUnknownNode } from '../node-names.ts';
 import type { Add } from '../problems.ts';
+import { nodesOfLinks } from './fault-actions.ts';
 import { readAction } from './quorate-action.ts';
 import type { Reading } from '../reading.ts';
 import { variablesIn } from '../../variables.ts';
@@ -34,13 +35,16 @@ export function readOwn(
     if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
   } else if (action.verb === 'capture') {
     for (const node of action.request.nodes) if (!isAside(node, reading)) refuseUnknownNode(node, reading, add);
+  } else if (action.verb === 'link' || action.verb === 'partition') {
+    for (const node of nodesOfLinks(action)) if (!isAside(node, reading)) refuseUnknownNode(node, reading, add);
   } else if (action.verb === 'drill') {
     const { target } = action.asked;
     if (!Object.hasOwn(targetWords, target) && target !== 'gateway' && !isAside(target, reading))
       refuseUnknownNode(target, reading, (message, fix) =>
         add(message, `Use leader, follower, gateway or a node. ${fix ?? ''}`),
       );
-  } else if (action.node !== null && !isAside(action.node, reading)) refuseUnknownNode(action.node, reading, add);
+  } else if ('node' in action && action.node !== null && !isAside(action.node, reading))
+    refuseUnknownNode(action.node, reading, add);
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);
   return action;
 }

@@ -1,14 +1,28 @@
-import { parseArgs, type ParseArgsConfig } from 'node:util';
 import * as v from 'valibot';
+import { LabError } from '../../../../shared/errors.ts';
 import { drillInput, drillLimit, faults } from '../../../../shared/model/drill.ts';
 import type { RequestInput } from '../../../../shared/model/request.ts';
 import { nodeActions } from '../../../../shared/model/node-action.ts';
 import { captureNodes } from '../../../../shared/text/capture-words.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
+import { experimentOf, linkOf, partitionOf } from './fault-actions.ts';
+import { parse, tooMany } from './options.ts';
 import { shellWords } from './shell-text.ts';
 
-const verbs = [...nodeActions, 'reconnect', 'member', 'do', 'drill', 'capture', 'deploy'] as const;
+const verbs = [
+  ...nodeActions,
+  'reconnect',
+  'member',
+  'do',
+  'drill',
+  'link',
+  'partition',
+  'heal',
+  'experiment',
+  'capture',
+  'deploy',
+] as const;
 
 /** An action as it is written. What a deploy asks for is checked later, because that needs the recipes. */
 export type AskedAction =
@@ -45,6 +59,7 @@ function checked(read: () => AskedAction | string): AskedAction | string {
   } catch (error) {
     // `parseArgs` throws TypeErrors whose messages name the option.
     if (error instanceof TypeError) return `${error.message.split('. ')[0]}.`;
+    if (error instanceof LabError) return `${error.message}${error.fix === undefined ? '' : ` ${error.fix}`}`;
     throw error;
   }
 }
@@ -57,6 +72,10 @@ function actionOf(verb: string, sub: string, args: string[]): AskedAction | stri
   }
   if (verb === 'member') return memberOf(sub, args);
   if (verb === 'capture') return captureOf(args);
+  if (verb === 'link') return linkOf(args);
+  if (verb === 'partition') return partitionOf(args);
+  if (verb === 'heal') return args.length > 0 ? tooMany(args) : { verb };
+  if (verb === 'experiment') return experimentOf(args);
   if (verb === 'do') return recipeActionOf(args);
   const { values, positionals } = parse(args, {
     fault: { type: 'string' },
@@ -141,13 +160,3 @@ function settingsIn(set: unknown): Record<string, string> {
   });
   return Object.fromEntries(pairs) as Record<string, string>;
 }
-
-function parse(args: string[], options: NonNullable<ParseArgsConfig['options']>) {
-  const parsed = parseArgs({ args, options, allowPositionals: true, strict: true, tokens: true });
-  const names = parsed.tokens.flatMap((token) => (token.kind === 'option' && token.name !== 'set' ? token.name : []));
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) throw new TypeError(`\`--${twice}\` appears twice`);
-  return parsed;
-}
-
-const tooMany = (words: readonly string[]) => `This command has no place for "${words.join(' ')}".`;

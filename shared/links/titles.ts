@@ -1,6 +1,6 @@
-import { isNormal } from '../../shared/links/reach.ts';
-import type { LinkInput } from '../../shared/model/link.ts';
-import { faultWords } from '../../shared/text/link-words.ts';
+import { isNormal } from './reach.ts';
+import type { LinkInput } from '../model/link.ts';
+import { faultWords } from '../text/link-words.ts';
 
 /** E.g. `Set the link between node-1 and node-2: 50 ms later`, or `Repair 6 links`. */
 export function linksTitle(links: readonly LinkInput[]): string {
