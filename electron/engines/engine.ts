@@ -10,7 +10,7 @@ import type {
   SnapshotId,
   SnapshotWork,
 } from './found.ts';
-import type { EngineLinks, EngineSidecars } from './links.ts';
+import type { EngineLinks, EngineSidecars, LinkWork } from './links.ts';
 import type { NodeAccess } from './node-access.ts';
 import type { NetworkSpec, NodeSpec } from './specs.ts';
 import type { EngineTraits } from './traits.ts';
@@ -72,8 +72,11 @@ export interface EngineNetworks {
 export interface EngineNodes {
   /** Creates a node without starting it. Returns its id. @throws LabError 'engine/conflict' */
   create(spec: NodeSpec, signal: AbortSignal): Promise<string>;
-  /** Resolves when the first process runs. Starting a running node succeeds. */
-  start(id: string): Promise<void>;
+  /**
+   * Resolves when the first process runs. Starting a running node succeeds.
+   * @param onCommand gets the further calls that give the node its faults of links again
+   */
+  start(id: string, onCommand?: LinkWork['onCommand']): Promise<void>;
   /** SIGTERM, then SIGKILL after `graceSeconds`. */
   stop(id: string, graceSeconds: number): Promise<void>;
   kill(id: string): Promise<void>;

@@ -1,6 +1,9 @@
 import { LabError } from '../../shared/errors.ts';
+import { labLinks } from '../../shared/links/reach.ts';
 import type { KernelCheck, LabLink } from '../../shared/model/link.ts';
 import { withProcessLock } from '../state/process-lock.mjs';
+import type { Found } from './found.ts';
+import { label } from './labels.ts';
 import type { Attached } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
@@ -31,6 +34,10 @@ export interface EngineLinks {
   /** Tries what sidecars need of the kernel. Empty for an engine without sidecars. @param image tag of the image `net`, which has to exist */
   check(image: string): Promise<readonly KernelCheck[]>;
 }
+
+/** The faults in the listing of one lab. */
+export const linksFound = ({ networks }: Pick<Found, 'networks'>): readonly LabLink[] =>
+  labLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[label.role] ?? '' })) });
 
 /** Milliseconds that another change of the same lab can take. */
 const turnTimeout = 180_000;

@@ -76,6 +76,7 @@ export const parts = [
     files: 'endurance/faults-links-*',
     images: 'ovn ovn-active-backup pacemaker haproxy lxd postgres net',
   },
+  { name: 'links', files: 'engine/links* endurance/links-*', images: 'ovn net', packages: `${podman} ${keyring}` },
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {

@@ -4,6 +4,7 @@ import { benchIdle } from './bench-backend.ts';
 import { benchCanvas } from './bench-canvas.ts';
 import { benchCli } from './bench-cli.ts';
 import { benchHosts } from './bench-hosts.ts';
+import { benchLinks } from './bench-links.ts';
 import { benchLxd } from './bench-lxd.ts';
 import { benchMachines } from './bench-machines.ts';
 import { benchNetwork } from './bench-network.ts';
@@ -38,6 +39,7 @@ export const allParts: readonly Parts[] = [
   { names: ['deploy-ovn-active-backup'], run: benchActiveBackup },
   { names: ['deploy-ovn-pacemaker'], run: benchPacemaker },
   { names: ['snapshot', 'restore'], run: benchSnapshots },
+  { names: ['links'], run: benchLinks },
   { names: ['jump', 'walkthrough'], run: benchWalkthrough },
   { names: ['parsers'], run: benchParsers },
   { names: ['deploy-postgres'], run: benchPostgres },

@@ -90,7 +90,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         };
         return createNode(api, kind, { ...spec, ...limits }, signal);
       },
-      start: (id) => links.startNode(id, () => start(api, id)),
+      start: (id, onCommand) => links.startNode(id, () => start(api, id), onCommand),
       stop: (id, graceSeconds) => stop(api, id, graceSeconds),
       kill: (id) => kill(api, id),
       pause: async (id) => {

@@ -88,7 +88,7 @@ export class ConnectedEngine {
       }),
       nodes: forward(() => now().nodes, {
         create: (spec, signal) => inTurn(() => now().nodes.create(spec, signal)),
-        start: (id) => inTurn(() => now().nodes.start(id)),
+        start: (id, onCommand) => inTurn(() => now().nodes.start(id, onCommand)),
         stop: (id, graceSeconds) => inTurn(() => now().nodes.stop(id, graceSeconds)),
         remove: (id, options) => inTurn(() => now().nodes.remove(id, options)),
       }),

@@ -1,20 +1,21 @@
 import { sortedLinks } from '../../../shared/links/change.ts';
-import { labLinks, linksIn } from '../../../shared/links/reach.ts';
+import { linksIn } from '../../../shared/links/reach.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import type { DockerApi } from '../docker/api.ts';
 import { listNetworks } from '../docker/networks.ts';
 import { label } from '../labels.ts';
-import { linksInTurn, type EngineLinks, type LinkEdit } from '../links.ts';
+import { linksFound, linksInTurn, type EngineLinks, type LinkEdit } from '../links.ts';
 
 /** Faults in the switches between virtual machines. @param socketPath where `api` leads */
 export function switchLinks(api: DockerApi, socketPath: string): EngineLinks {
   /** A call for each network whose faults would change. */
   const plan = async (lab: string, edit: LinkEdit) => {
-    const networks = (await listNetworks(api, lab)).map((one) => ({ ...one, role: one.labels[label.role] ?? '' }));
-    const before = sortedLinks(labLinks({ networks }));
+    const networks = await listNetworks(api, lab);
+    const before = sortedLinks(linksFound({ networks }));
     const wanted = sortedLinks(edit(before));
-    const calls = networks.flatMap(({ name, role }) => {
+    const calls = networks.flatMap(({ name, labels }) => {
+      const role = labels[label.role] ?? '';
       const body = { Links: linksIn(wanted, role) };
       if (JSON.stringify(body.Links) === JSON.stringify(linksIn(before, role))) return [];
       const path = `/networks/${encodeURIComponent(name)}/links`;

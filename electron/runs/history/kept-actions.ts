@@ -66,7 +66,12 @@ export class KeptActions {
       return calling;
     };
     const noting: NodeActionDeps['engine']['nodes'] = {
-      start: (id) => call('start', id, nodes.start(id)),
+      start: (id) =>
+        call(
+          'start',
+          id,
+          nodes.start(id, (line, done) => entry.add([line], done)),
+        ),
       stop: (id, seconds) => call('stop', id, nodes.stop(id, seconds)),
       kill: (id) => call('kill', id, nodes.kill(id)),
       pause: (id) => call('pause', id, nodes.pause(id)),

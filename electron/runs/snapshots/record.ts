@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
+import type { LabLink } from '../../../shared/model/link.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { SnapshotNode } from '../../../shared/model/snapshot.ts';
 import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
@@ -17,6 +18,8 @@ export interface SnapshotRecord {
   readonly networks: readonly NetworkSpec[];
   readonly nodes: readonly SavedNode[];
   readonly settled: Settled;
+  /** The faults of links that had no end. Missing if there were none. */
+  readonly links?: readonly LabLink[];
   /** The process whose proof took it, and removes it at its end. If that is killed, `finish` restores it. */
   readonly proof?: { readonly host: string; readonly pid: number };
 }

@@ -1,11 +1,13 @@
 import { LabError } from '../../../shared/errors.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
+import type { LabLink } from '../../../shared/model/link.ts';
 import { restoreTitle } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { SnapshotId } from '../../engines/found.ts';
 import type { NetworkSpec } from '../../engines/specs.ts';
 import { label } from '../../engines/labels.ts';
 import { snapshotNote } from '../../engines/snapshot-names.ts';
+import { netImage } from '../../images/images.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import { overlaps } from '../../engines/subnets.ts';
@@ -59,7 +61,7 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
 
 /** The steps of a restore until its nodes run. @throws LabError of {@link planRestore} */
 export async function stepsToRestore(
-  { engine }: Pick<RunsDeps, 'engine'>,
+  { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
 ): Promise<readonly Step[]> {
   const found = await findSnapshot(engine, lab, name);
@@ -78,7 +80,7 @@ export async function stepsToRestore(
     );
   const inventory = await takeInventory(engine, lab);
   await refuseTaken(engine, record.networks, inventory);
-  return restoreSteps(engine, found, record, inventory);
+  return restoreSteps({ engine, images }, found, record, inventory);
 }
 
 /** Removes the snapshot of a proof, also if taking it was interrupted. */
@@ -97,7 +99,7 @@ export function removeStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'w
 }
 
 function restoreSteps(
-  engine: Engine,
+  { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
   record: SnapshotRecord,
   { found }: Inventory,
@@ -139,6 +141,7 @@ function restoreSteps(
         labels: { ...spec.labels, ...(state === 'stopped' ? { [label.idle]: 'yes' } : {}) },
       })),
     },
+    ...linkSteps({ engine, images }, lab, record.links ?? []),
     ...faultSteps(engine, nodes),
     endStep(engine, { lab, name }),
   ];
@@ -166,6 +169,30 @@ function endStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
     lines: [{ on: 'engine', line }],
     run: () => engine.snapshots.note(snapshot, null),
   };
+}
+
+/** Sets the faults of links that the lab had when the snapshot was taken. The current ones have ended with their nodes. */
+function linkSteps(
+  { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
+  lab: string,
+  links: readonly LabLink[],
+): readonly Step[] {
+  if (links.length === 0) return [];
+  return [
+    {
+      kind: 'work',
+      id: 'links',
+      title: 'Set the faults of links as before',
+      timeout: nodesTimeout,
+      lines: [],
+      run: async ({ signal, note }) => {
+        await engine.links.change(lab, () => links, {
+          signal,
+          image: () => images.ensure(netImage, note, signal, engine),
+        });
+      },
+    },
+  ];
 }
 
 /** Disconnects and pauses the nodes that were disconnected or paused when the snapshot was taken. */

@@ -10,6 +10,7 @@ import { refuseLacking } from '../../engines/lacks.ts';
 import { recordVolume, savedVolume } from '../../engines/snapshot-names.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import type { StepOf } from '../../steps/step.ts';
+import { linksFound } from '../../engines/links.ts';
 import { labelledAddresses } from '../../nodes/addresses.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab, type LabWithRecipe } from '../read-lab.ts';
@@ -132,5 +133,6 @@ function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotR
     };
   });
   const settled = view === null ? { leading: [], answering: {}, members: {} } : settledIn(view);
-  return { version: 1, takenAt, request, networks, nodes, settled };
+  const links = linksFound(found).filter(({ until }) => until === undefined);
+  return { version: 1, takenAt, request, networks, nodes, settled, ...(links.length === 0 ? {} : { links }) };
 }

@@ -10,3 +10,5 @@ RUN apt-get update \
 # Modes are set here because a build context may come from a file system without them.
 COPY root/ /
 RUN chmod 0755 /usr/local/bin/*
+
+CMD ["sleep", "infinity"]

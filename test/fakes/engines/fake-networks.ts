@@ -1,8 +1,9 @@
 import type { FoundNetwork } from '../../../electron/engines/found.ts';
 import type { NetworkSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
+import { linksFound } from '../../../electron/engines/links.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { labLinks, linksIn } from '../../../shared/links/reach.ts';
+import { linksIn } from '../../../shared/links/reach.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
 import type { FakeEvents } from './fake-events.ts';
 import { conflict, type FakeNode } from './fake-node.ts';
@@ -55,8 +56,7 @@ export class FakeNetworks {
 
   /** The faults of a lab. */
   links(lab: string): readonly LabLink[] {
-    const own = this.all.filter((network) => network.lab === lab);
-    return labLinks({ networks: own.map((network) => ({ ...network, role: network.labels[label.role] ?? '' })) });
+    return linksFound({ networks: this.all.filter((network) => network.lab === lab) });
   }
 
   /** Replaces the faults of a lab. */

@@ -21,6 +21,8 @@ export interface NamedSidecar extends SidecarSpec {
   readonly name: string;
   /** It has a network of its own, without any device but `lo`. */
   readonly isApart?: boolean;
+  /** Podman starts no container that depends on a paused one, so the network is named by its path. */
+  readonly joinsByPath?: boolean;
 }
 
 /** The sidecars of one lab or of all, in any state. */
@@ -54,7 +56,7 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
     StdinOnce: true,
     AttachStdin: true,
     HostConfig: {
-      NetworkMode: spec.isApart === true ? 'none' : `container:${spec.node.id}`,
+      NetworkMode: await networkMode(api, spec),
       ...needsConfig(spec.needs, kind),
       Init: true,
       AutoRemove: true,
@@ -69,18 +71,26 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
   return made.id;
 }
 
+async function networkMode(api: DockerApi, { node, isApart, joinsByPath }: NamedSidecar): Promise<string> {
+  if (isApart === true) return 'none';
+  if (joinsByPath !== true) return `container:${node.id}`;
+  const answer = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(node.id).inspect());
+  return `ns:${answer.NetworkSettings.SandboxKey}`;
+}
+
 /** What a user would type to create a sidecar, and unless it is apart to start it. */
 export function sidecarLine(cli: string, spec: NamedSidecar): string {
-  const words = [
-    ...(spec.isApart === true ? ['create'] : ['run', '--detach']),
-    ...['--rm', '--init', '--name', spec.name],
-    ...['--network', spec.isApart === true ? 'none' : `container:${spec.node.name}`],
+  const { node, isApart = false, joinsByPath = false } = spec;
+  const path = `ns:"$(${cli} ${shellLine(['inspect', '--format', '{{.NetworkSettings.SandboxKey}}', node.name])})"`;
+  const network = joinsByPath ? path : shellLine([isApart ? 'none' : `container:${node.name}`]);
+  const start = shellLine([...(isApart ? ['create'] : ['run', '--detach']), '--rm', '--init', '--name', spec.name]);
+  const rest = shellLine([
     ...needsWords(spec.needs, cli),
     ...Object.entries(labelsOf(spec)).flatMap(([key, value]) => ['--label', `${key}=${value}`]),
     spec.image,
     ...spec.command,
-  ];
-  return `${cli} ${shellLine(words)}`;
+  ]);
+  return `${cli} ${start} --network ${network} ${rest}`;
 }
 
 /** Kills and removes a sidecar. Resolves when it is gone, also if it was removing itself. @param id or its name */

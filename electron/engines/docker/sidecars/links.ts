@@ -1,10 +1,8 @@
 import pLimit from 'p-limit';
-import { LabError } from '../../../../shared/errors.ts';
 import { sortedLinks } from '../../../../shared/links/change.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
-import type { Found, FoundNode } from '../../found.ts';
-import { label, labelledAddresses } from '../../labels.ts';
+import type { FoundNode } from '../../found.ts';
 import { refuseLacking } from '../../lacks.ts';
 import { linksInTurn, type EngineLinks, type LinkWork } from '../../links.ts';
 import type { EngineTraits } from '../../traits.ts';
@@ -22,26 +20,13 @@ import {
   type ListedSidecar,
   type NamedSidecar,
 } from './containers.ts';
-import { hasLinks, lasting, readHeld, type Held } from './held-links.ts';
-import { holderOf, linkProgram, linksPurpose, untilReady } from './link-program.ts';
+import { hasLinks, lasting, readHeld } from './held-links.ts';
+import { untilReady } from './link-program.ts';
+import { heldBy, linksOf, plan, sidecarFor, type LabFaults, type Replacement } from './plan.ts';
 import { startSidecar } from './run.ts';
 
 /** Nodes whose sidecars are replaced at the same time. */
 const nodesAtOnce = 10;
-
-/** A lab with its faults. */
-interface LabFaults extends Omit<Found, 'missing'> {
-  /** All sidecars for faults, also those that do not count. */
-  readonly sidecars: readonly ListedSidecar[];
-  readonly held: readonly Held[];
-}
-
-/** What has to happen on one node. */
-interface Replacement {
-  readonly next: NamedSidecar | null;
-  readonly links: readonly LabLink[];
-  readonly old: readonly ListedSidecar[];
-}
 
 /** Faults of links between containers. A node with faults has one sidecar, whose labels describe them. To change them, it is replaced. */
 export class SidecarLinks implements EngineLinks {
@@ -83,7 +68,7 @@ export class SidecarLinks implements EngineLinks {
   readonly check: EngineLinks['check'] = (image) => checkKernel(this.api, this.kind, image);
 
   /** Starts a node, and gives its new network the faults that it had. */
-  async startNode(id: string, start: () => Promise<void>): Promise<void> {
+  async startNode(id: string, start: () => Promise<void>, onCommand?: LinkWork['onCommand']): Promise<void> {
     const node = await this.#withSidecars(id, hasLinks);
     if (node === null) return start();
     await linksInTurn(node.lab, null, async () => {
@@ -91,7 +76,7 @@ export class SidecarLinks implements EngineLinks {
       await start();
       const now = await this.#read(node.lab);
       const own = plan(now, lasting(held?.links ?? []), held?.image, node.node);
-      await this.#replaceAll(own);
+      await this.#replaceAll(own, onCommand);
     });
   }
 
@@ -127,7 +112,7 @@ export class SidecarLinks implements EngineLinks {
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);
-    return { nodes, networks, sidecars: all.filter(hasLinks), held: await readHeld(api, all, nodes) };
+    return { kind: this.kind, nodes, networks, sidecars: all.filter(hasLinks), held: await readHeld(api, all, nodes) };
   }
 
   async #replaceAll(replacements: readonly Replacement[], onCommand?: LinkWork['onCommand']): Promise<void> {
@@ -164,51 +149,3 @@ export class SidecarLinks implements EngineLinks {
 }
 
 const endLine = (cli: string, name: string) => `${cli} stop -t ${sidecarGrace} ${name}`;
-
-const heldBy = ({ held }: LabFaults, node: string) => held.find(({ sidecar }) => sidecar.node === node);
-
-const linksOf = ({ held }: LabFaults) => lasting(held.flatMap(({ links }) => links));
-
-/**
- * The nodes whose sidecars differ from what is wanted. Faults of a node without a container are dropped.
- * @param image default: that of a sidecar of the lab, since only existing faults are wanted then
- * @param only the one node to look at
- */
-function plan(lab: LabFaults, wanted: readonly LabLink[], image: string | undefined, only?: string): Replacement[] {
-  const exists = (name: string) => lab.nodes.some(({ node }) => node === name);
-  const names =
-    only === undefined ? new Set([...wanted.map(holderOf), ...lab.sidecars.map(({ node }) => node)]) : [only];
-  return [...names].flatMap((name): Replacement[] => {
-    const links = wanted.filter((link) => holderOf(link) === name && exists(link.from) && exists(link.to));
-    const held = heldBy(lab, name);
-    const own = lab.sidecars.filter(({ node }) => node === name);
-    const node = lab.nodes.find((one) => one.node === name);
-    const tag = image ?? held?.image ?? lab.held[0]?.image;
-    if (node === undefined || links.length === 0 || tag === undefined) return [{ next: null, links, old: own }];
-    const isSame = JSON.stringify(sortedLinks(links)) === JSON.stringify(sortedLinks(lasting(held?.links ?? [])));
-    if (isSame) return [{ next: null, links, old: own.filter(({ id }) => id !== held?.sidecar.id) }];
-    return [{ next: sidecarFor(lab, node, links, tag), links, old: own }];
-  });
-}
-
-function sidecarFor(lab: LabFaults, node: FoundNode, links: readonly LabLink[], image: string): NamedSidecar {
-  const addressOf = (name: string, role: string) => {
-    const peer = lab.nodes.find((one) => one.node === name);
-    const network = lab.networks.find(({ labels }) => labels[label.role] === role);
-    const address = peer && labelledAddresses(peer.labels)[network?.name ?? ''];
-    if (address !== undefined) return address;
-    throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
-  };
-  const numbers = lab.sidecars
-    .filter((one) => one.node === node.node)
-    .map(({ name }) => Number(/\d+$/.exec(name) ?? 0));
-  return {
-    name: `${node.name}-${linksPurpose}-${Math.max(0, ...numbers) + 1}`,
-    node,
-    purpose: linksPurpose,
-    image,
-    ...linkProgram(links, addressOf),
-    labels: { [label.links]: JSON.stringify(links) },
-    isApart: node.state !== 'running' && node.state !== 'paused',
-  };
-}

@@ -14,7 +14,11 @@ export const dockerSidecars = (api: DockerApi, kind: 'docker' | 'podman'): Engin
     if (state !== 'running' && state !== 'paused')
       throw new LabError('node/not-running', `${spec.node.node} is not running.`);
     const name = `${spec.node.name}-${spec.purpose}-${randomUUID().slice(0, 6)}`;
-    const { attached } = await startSidecar(api, kind, { ...spec, name });
+    const { attached } = await startSidecar(api, kind, {
+      ...spec,
+      name,
+      joinsByPath: kind === 'podman' && state === 'paused',
+    });
     if (signal.aborted) {
       await attached.kill();
       throw new LabError('cancelled', 'Cancelled.');

@@ -14,6 +14,13 @@ sub new {
 # Only readable when nft has ended.
 sub handle { $_[0]{output} }
 
+# Returns when the rules are gone.
+sub end {
+  my ($self) = @_;
+  close $self->{input};
+  1 while sysread $self->{output}, my $ignored, 65536;
+}
+
 # Replaces all rules in one transaction.
 sub set {
   my ($self, $peers, $arriving, $taps) = @_;

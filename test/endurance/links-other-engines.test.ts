@@ -1,0 +1,18 @@
+import { join } from 'node:path';
+import { Images } from '../../electron/images/images.ts';
+import { testLinks } from '../engine/link-contract.ts';
+import { describeOn } from '../other-engines/describe-on.ts';
+
+const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
+
+for (const name of ['docker', 'podman', 'podman-rootless'] as const) {
+  await describeOn(name, ['net'], (other) => {
+    const open = async () => {
+      const { engine } = other();
+      // These engines cannot build an image for the nodes, and this one sleeps by default.
+      const image = await new Images({ engine, resources }).tag('net');
+      return { engine, image, close: () => Promise.resolve() };
+    };
+    testLinks({ name: name === 'docker' ? 'docker' : 'podman', net: '10.214', open });
+  });
+}

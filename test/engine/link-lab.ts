@@ -1,0 +1,135 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { linksFound, type LinkEdit } from '../../electron/engines/links.ts';
+import type { NodeSpec } from '../../electron/engines/specs.ts';
+import { Images, netImage } from '../../electron/images/images.ts';
+import { withLinks } from '../../shared/links/change.ts';
+import type { LabLink } from '../../shared/model/link.ts';
+import { signal, type ContractLab } from './contract-lab.ts';
+
+/** Sends datagrams to a closed port, and gives them a moment to arrive. Arguments: address, port, count, bytes, own address or ''. */
+const sender = `use Socket;
+my ($to, $port, $count, $bytes, $from) = @ARGV;
+socket my $udp, AF_INET, SOCK_DGRAM, 0 or die $!;
+bind $udp, pack_sockaddr_in(0, inet_aton($from)) or die $! if $from;
+for (1 .. $count) { send $udp, 'x' x $bytes, 0, pack_sockaddr_in($port, inet_aton($to)) or die $!; select undef, undef, undef, 0.0005 }
+select undef, undef, undef, 0.3;`;
+
+/** Ends with 0 if a connection to a closed port is refused within that many seconds. Arguments: address, seconds. */
+const caller = `use Socket;
+socket my $tcp, AF_INET, SOCK_STREAM | Socket::SOCK_NONBLOCK(), 0 or die $!;
+connect $tcp, pack_sockaddr_in(9, inet_aton($ARGV[0]));
+vec(my $done = '', fileno $tcp, 1) = 1;
+exit(select(undef, $done, undef, $ARGV[1]) == 1 ? 0 : 1);`;
+
+export interface Datagrams {
+  readonly network?: 'mgmt' | 'underlay';
+  readonly port?: number;
+  readonly count?: number;
+  readonly bytes?: number;
+  /** Addresses in place of those of the nodes. */
+  readonly source?: string;
+  readonly target?: string;
+}
+
+/** A fault from one node to another, which are given by their numbers. By default a cut in `mgmt`. */
+export const fault = (from: number, to: number, more: Partial<LabLink> = { loss: 100 }): LabLink => ({
+  from: `node-${from}`,
+  to: `node-${to}`,
+  delayMs: 0,
+  loss: 0,
+  network: 'mgmt',
+  ...more,
+});
+
+/** Nodes of the contract's lab between which real packets are counted. Nodes are given by their numbers. */
+export class LinkLab {
+  readonly #ids = new Map<number, string>();
+
+  constructor(private readonly at: ContractLab) {}
+
+  id(node: number): string {
+    return this.#ids.get(node) ?? '';
+  }
+
+  address(node: number, network: Datagrams['network'] = 'mgmt'): string {
+    return `${this.at.net}.${network === 'mgmt' ? 31 : 32}.${10 + node}`;
+  }
+
+  async add(node: number, change: Partial<NodeSpec> = {}): Promise<void> {
+    const { at } = this;
+    const networks = [
+      { name: at.mgmt, address: this.address(node) },
+      { name: at.underlay, address: this.address(node, 'underlay') },
+    ];
+    this.#ids.set(node, await at.engine.nodes.create(at.spec(`node-${node}`, { networks, ...change }), signal));
+    await at.engine.nodes.start(this.id(node));
+  }
+
+  /** The tag of the image of sidecars, which is built if necessary. */
+  readonly image = async (): Promise<string> => {
+    const { engine, engineName } = this.at;
+    if (engineName === 'fake') return 'quorate/net:fake';
+    const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
+    return new Images({ engine, resources }).ensure(netImage, () => undefined, signal);
+  };
+
+  change(edit: LinkEdit): Promise<readonly LabLink[]> {
+    return this.at.engine.links.change(this.at.lab, edit, { signal, image: this.image });
+  }
+
+  /** Adds faults to those that the lab has. */
+  set(...links: readonly LabLink[]): Promise<readonly LabLink[]> {
+    return this.change((now) => withLinks(now, links));
+  }
+
+  /** The faults that the engine lists. */
+  async shown(): Promise<readonly LabLink[]> {
+    return linksFound(await this.at.engine.list(this.at.lab));
+  }
+
+  /** How many datagrams the kernel of the receiver counts, of one by default. */
+  async arrived(from: number, to: number, what: Datagrams = {}): Promise<number> {
+    const { network, port = 9, count = 1, bytes = 10, source = '', target = this.address(to, network) } = what;
+    const before = await this.counted(to);
+    await this.#exec(from, ['perl', '-e', sender, target, ...[port, count, bytes].map(String), source]);
+    return (await this.counted(to)) - before;
+  }
+
+  /** The datagrams for closed ports that a node has received since its start. */
+  async counted(node: number): Promise<number> {
+    const [, count] = /^Udp: \d+ (\d+)/m.exec(await this.#exec(node, ['cat', '/proc/net/snmp'])) ?? [];
+    return Number(count);
+  }
+
+  /** Whether a packet and its answer take less than this many seconds. */
+  async answersWithin(from: number, target: string, seconds: number): Promise<boolean> {
+    const command = ['perl', '-e', caller, target, String(seconds)];
+    return (await this.at.engine.exec(this.id(from), command, { timeout: 60_000 })).exitCode === 0;
+  }
+
+  /** Runs a command in a sidecar of a node, since the nodes have no network tools. Returns its output. */
+  async beside(node: number, ...command: readonly string[]): Promise<string> {
+    const spec = { node: await this.at.found(this.id(node)), purpose: 'test', image: await this.image(), command };
+    const sidecar = await this.at.engine.sidecars.run({ ...spec, needs: ['net-admin'] }, signal);
+    let output = '';
+    sidecar.onData((bytes) => (output += Buffer.from(bytes).toString()));
+    sidecar.onError((bytes) => (output += Buffer.from(bytes).toString()));
+    const exitCode = await new Promise((resolve) => sidecar.onEnd(resolve));
+    await sidecar.kill();
+    if (exitCode !== 0) throw new Error(`${command.join(' ')} ended with ${String(exitCode)}: ${output}`);
+    return output;
+  }
+
+  /** Runs the engine's own command, as a user who does not tell Quorate. */
+  async byHand(...words: readonly string[]): Promise<void> {
+    await promisify(execFile)('sh', ['-c', `${this.at.engine.traits.cli} "$@"`, 'sh', ...words], { timeout: 60_000 });
+  }
+
+  async #exec(node: number, command: readonly string[]): Promise<string> {
+    const { exitCode, stdout, stderr } = await this.at.engine.exec(this.id(node), command, { timeout: 60_000 });
+    if (exitCode !== 0) throw new Error(`${command[0]} ended with ${exitCode} in node-${node}: ${stderr}`);
+    return stdout;
+  }
+}

@@ -1,0 +1,111 @@
+import { expect, it } from 'vitest';
+import { signal, type ContractLab } from './contract-lab.ts';
+import { fault, type LinkLab } from './link-lab.ts';
+
+const poll = { timeout: 30_000, interval: 200 };
+
+/** Tests what is special where sidecars apply the faults. */
+export function testSidecars(at: ContractLab, lab: LinkLab): void {
+  const names = () => at.engine.sidecars.list(at.lab);
+  const underlay = { network: 'underlay' } as const;
+  /** Node 2 applies both: one with rules, and one with a tap. */
+  const ofNode2 = [fault(1, 2), fault(2, 3, { loss: 100, ...underlay })];
+  const passes = async () => [await lab.arrived(1, 2), await lab.arrived(2, 3, underlay)];
+  const run = async (command: readonly string[], until = signal) => {
+    const node = await at.found(lab.id(1));
+    return at.engine.sidecars.run({ node, purpose: 'test', image: await lab.image(), command, needs: [] }, until);
+  };
+
+  it('the kernel can do all that they need', async () => {
+    expect(await at.engine.links.check(await lab.image())).toMatchObject([
+      { works: true },
+      { works: true },
+      { works: true },
+    ]);
+  });
+
+  it('one has its streams and its exit code, and is gone after its end or its signal', async () => {
+    const sidecar = await run(['sh', '-c', 'cat; echo err >&2; exit 3']);
+    const got = { out: '', err: '' };
+    sidecar.onData((bytes) => (got.out += Buffer.from(bytes).toString()));
+    sidecar.onError((bytes) => (got.err += Buffer.from(bytes).toString()));
+    sidecar.write(Buffer.from('in\n'));
+    await expect.poll(() => got.out, poll).toBe('in\n');
+    sidecar.endInput();
+    expect([await new Promise((resolve) => sidecar.onEnd(resolve)), got.err]).toEqual([3, 'err\n']);
+    const stop = new AbortController();
+    await run(['sleep', '600'], stop.signal);
+    stop.abort();
+    await expect.poll(names, poll).toEqual([]);
+  });
+
+  it('virtual IP addresses of a peer have its faults', async () => {
+    const shared = `${at.net}.31.100`;
+    await lab.set(fault(1, 2), fault(3, 1, { delayMs: 600 }));
+    // Some engines give it another Ethernet address.
+    await at.engine.nodes.kill(lab.id(1));
+    await at.engine.nodes.start(lab.id(1));
+    const [, device = ''] = (await lab.beside(1, 'ip', '-o', 'address', 'show', 'to', lab.address(1))).split(' ');
+    await lab.beside(1, 'ip', 'address', 'add', `${shared}/24`, 'dev', device);
+    await lab.arrived(1, 2, { source: shared });
+    expect([await lab.arrived(1, 2, { source: shared }), await lab.arrived(1, 3, { source: shared })]).toEqual([0, 1]);
+    expect([await lab.answersWithin(3, shared, 0.45), await lab.answersWithin(3, shared, 30)]).toEqual([false, true]);
+  });
+
+  it('a restart by hand ends the faults that this node applied, and only the others are shown', async () => {
+    await lab.set(...ofNode2, fault(2, 1));
+    await lab.byHand('restart', '-t', '0', `${at.lab}-node-2`);
+    expect(await lab.shown()).toEqual([fault(2, 1)]);
+    expect([await lab.arrived(2, 1), ...(await passes())]).toEqual([0, 1, 1]);
+    await at.engine.nodes.kill(lab.id(2));
+    await at.engine.nodes.start(lab.id(2));
+    expect(await lab.shown()).toEqual([fault(2, 1)]);
+    expect(await names()).toHaveLength(1);
+  });
+
+  it.each([
+    ['its container is killed', (name: string) => ['kill', name]],
+    ['its container is removed', (name: string) => ['rm', '--force', name]],
+    ['its program is killed', (name: string) => ['exec', name, 'sh', '-c', killing('quorate-links')]],
+    ['its nft is killed', (name: string) => ['exec', name, 'sh', '-c', killing('nft')]],
+  ])('nothing acts or is shown after %s', async (_how, words) => {
+    await lab.set(...ofNode2);
+    expect(await passes()).toEqual([0, 0]);
+    const [name = ''] = await names();
+    // An exec can end with its container.
+    await lab.byHand(...words(name)).catch(() => undefined);
+    await expect.poll(names, poll).toEqual([]);
+    expect([await lab.shown(), await passes()]).toEqual([[], [1, 1]]);
+  });
+
+  it('healing leaves no rule, filter or device, also none of the sidecars that were killed', async () => {
+    await lab.set(...ofNode2);
+    await lab.change(() => []);
+    expect(await lab.beside(2, 'sh', '-c', 'nft list tables; tc qdisc; ip link')).not.toMatch(/quorate|clsact/);
+  });
+
+  it('a change that fails on one node is taken back on the others', async () => {
+    await lab.set(fault(1, 2));
+    // The program refuses a negative number, as it does what a kernel lacks.
+    await expect(lab.set(fault(3, 2), fault(2, 1), fault(3, 1, { delayMs: 5, port: -1 }))).rejects.toMatchObject({
+      code: 'engine/refused',
+      detail: expect.stringContaining('port=-1') as string,
+    });
+    expect([await lab.shown(), await lab.arrived(3, 2), await lab.arrived(1, 2)]).toEqual([[fault(1, 2)], 1, 0]);
+  });
+
+  it('faults go on in the next container of a node, and end with its last one', async () => {
+    await lab.set(...ofNode2);
+    await at.engine.nodes.remove(lab.id(2), { keepVolumes: true });
+    expect(await lab.shown()).toEqual([]);
+    await lab.add(2);
+    expect([await lab.shown(), await passes()]).toEqual([ofNode2, [0, 0]]);
+    await run(['sleep', '600']);
+    await at.removeNodes();
+    expect(await names()).toEqual([]);
+  });
+}
+
+/** Kills the process of that name. The image has no pgrep. */
+const killing = (program: string) =>
+  `for p in /proc/[0-9]*; do [ "$(cat $p/comm)" = ${program} ] && kill -9 \${p#/proc/}; done`;
