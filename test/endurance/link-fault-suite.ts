@@ -16,13 +16,15 @@ export interface Shown {
   readonly headline: RegExp;
   /** The codes of all warnings. Default: only `link/cut`. */
   readonly warnings?: readonly string[];
+  /** Effects of slow links that come and go. They must advise healing. */
+  readonly also?: readonly string[];
 }
 
 /** A healthy lab, and the checks that a case makes of it. */
 export interface LinkedLab extends ChangedLab {
   readonly open: OpenLab;
   readonly checks: FaultChecks;
-  /** Waits until this is shown, and then checks that it stays. @returns the last view */
+  /** Waits until this is shown, and then checks that it stays. No view meanwhile may offer a restart for a bad link. @returns the last view */
   shows(shown: Shown): Promise<LabView>;
   /** Checks with real writes that the clients on exactly these of the three nodes can write. */
   writesOn(nodes: readonly string[]): Promise<void>;
@@ -46,10 +48,10 @@ export interface LinkFaultSuite {
 const times = { shown: 120_000, stays: 8000, works: 60_000, fails: 5000 };
 const signal = new AbortController().signal;
 
-/** Runs cases with faults of links on one lab, which is healed and restored before the next. No view may ever offer a restart. */
+/** Runs cases with faults of links on one lab, which is healed and restored before the next. */
 export function linkFaultSuite({ recipe: kind, settings = {}, nodes = 3, database, cases }: LinkFaultSuite): void {
   const recipe = recipes.get(kind) ?? expect.fail(`no recipe ${kind}`);
-  const name = `links-${kind}-${process.pid}`;
+  const name = `verdict-${kind}-${process.pid}`;
   describe(`${kind} with ${nodes} nodes ${JSON.stringify(settings)}`, () => {
     let open: OpenLab;
     let isChanged = false;
@@ -66,16 +68,9 @@ export function linkFaultSuite({ recipe: kind, settings = {}, nodes = 3, databas
     test.each(Object.entries(cases))('%s', { timeout: 900_000 }, async (_title, run) => {
       if (isChanged) await open.done(open.runs.restoreSnapshot(name, 'healthy'));
       isChanged = true;
-      const restarts = new Set<string>();
-      const see = (view: LabView) => {
-        const hasFaults = view.networks.some(({ links = [] }) => links.length > 0);
-        if (hasFaults && repairsOf(view, recipe.info.flows).some((one) => one.do === 'restart'))
-          restarts.add(wordsOf(view));
-      };
-      const unwatch = open.labs.watch(name, see, () => undefined);
+      const unwatch = open.labs.hold(name);
       try {
         await run(linkedLab(open, await whenHealthy(open, database, nodes)));
-        expect([...restarts], 'views that offer a restart').toEqual([]);
       } finally {
         unwatch();
         await healLinks(open, name);
@@ -96,19 +91,22 @@ function linkedLab(open: OpenLab, lab: ChangedLab): LinkedLab {
     ...lab,
     open,
     checks,
-    shows: async ({ headline, warnings = ['link/cut'] }) => {
+    shows: async ({ headline, warnings = ['link/cut'], also = [] }) => {
+      const wrong = new Set<string>();
       const unmet = (view: LabView) => {
-        const codes = [...new Set(view.warnings.map(({ code }) => code))].toSorted();
+        const hasFaults = view.networks.some(({ links = [] }) => links.length > 0);
+        if (hasFaults && repairsOf(view, []).some((one) => one.do === 'restart')) wrong.add(`restart: ${wordsOf(view)}`);
+        const counted = view.warnings.filter(({ code, remedies }) => !also.includes(code) || remedies?.[0]?.do !== 'heal');
+        const codes = [...new Set(counted.map(({ code }) => code))].toSorted();
         return headline.test(summaryOf(view).text) && codes.join() === warnings.toSorted().join()
           ? null
           : wordsOf(view);
       };
       await labs.waitFor(name, unmet, { timeout: times.shown, signal });
-      const wrong = new Set<string>();
       const see = (view: LabView) => void (unmet(view) !== null && wrong.add(wordsOf(view)));
       const unwatch = labs.watch(name, see, () => undefined);
       await setTimeout(times.stays).finally(unwatch);
-      expect([...wrong], 'what was shown afterwards').toEqual([]);
+      expect([...wrong], 'wrong views').toEqual([]);
       return labs.inspect(name, { timeout: times.shown });
     },
     writesOn: async (able) => {
