@@ -63,3 +63,32 @@ it('lists again if a listing failed while the events continue', async ({ onTestF
   expect(inventory.complete).toBe(true);
   inventory.close();
 });
+
+it('lists a lab with faults of links again when one ends by itself, and when a node starts', async () => {
+  const engine = new FakeEngine();
+  const { signal } = new AbortController();
+  engine.imageTags.add('i');
+  await engine.networks.create(
+    { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} },
+    signal,
+  );
+  const node = { name: 'a-node-1', lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [], labels: {} };
+  const id = await engine.nodes.create({ ...node, memoryMiB: 1, pids: 1, environment: {} }, signal);
+  const cut = { from: 'node-1', to: 'node-2', delayMs: 0, loss: 100 };
+  const until = Date.now() + 100;
+  let lasting = [cut];
+  // Like an engine with sidecars, it has no event for either.
+  engine.list = async (lab) => {
+    const found = await FakeEngine.prototype.list.call(engine, lab);
+    const links = Date.now() < until ? [...lasting, { ...cut, until }] : lasting;
+    return { ...found, networks: found.networks.map((network) => ({ ...network, links })) };
+  };
+  const none = () => undefined;
+  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
+  const shown = () => inventory.labs.get('a')?.networks[0]?.links;
+  await vi.waitFor(() => expect(shown()).toEqual([cut]), { timeout: 5000 });
+  lasting = [];
+  await engine.nodes.start(id);
+  await vi.waitFor(() => expect(shown()).toEqual([]));
+  inventory.close();
+});

@@ -85,7 +85,7 @@ async function planSplit(deps: LinkDeps, input: CallInput<'links.partition'>): P
   const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
   const cuts = wantedLinks(lab, found, links.map(inNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
-  return timed(network === undefined ? title : `${title} in ${network}`, withPartition, cuts, seconds);
+  return timed(network === undefined ? title : `${title} (in ${network})`, withPartition, cuts, seconds);
 }
 
 async function planHealing(deps: LinkDeps, lab: string): Promise<Change> {

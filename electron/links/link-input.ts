@@ -103,6 +103,8 @@ export function readPartition(
   const around = (shape: 'isolate' | 'bridge' | 'one-way', node: string | true | undefined): Partition[] =>
     node === undefined ? [] : [node === true ? { shape } : { shape, node }];
   const groups = sides.map((side) => side.split(',').filter((name) => name !== ''));
+  if (sides.length > 0 && oneWay === true && [isolate, bridge, ring].every((one) => one === undefined))
+    return { shape: 'groups', groups, oneWay };
   const named: readonly Partition[] = [
     ...(sides.length === 0 ? [] : [{ shape: 'groups' as const, groups }]),
     ...around('isolate', isolate),

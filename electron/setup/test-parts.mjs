@@ -26,7 +26,7 @@ export const everyCommit = {
     engine/recipe-lxd engine/recipe-incus
     engine/recipe-postgres engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/recipe-openattic
     e2e/first-lab e2e/toy e2e/first-run e2e/electron`,
-  images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic',
+  images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic net',
   packages: `${podman} ${keyring}`,
 };
 

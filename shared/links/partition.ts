@@ -3,7 +3,7 @@ import type { DatabaseView } from '../model/database.ts';
 import { targetWords } from '../model/drill.ts';
 import type { LinkInput, Partition } from '../model/link.ts';
 import { quorumOf } from '../verdict/quorum.ts';
-import { listed } from '../text/sentences.ts';
+import { listed, plural } from '../text/sentences.ts';
 
 /** What a partition needs to know of a lab. A `LabView` has it. */
 export interface PartitionedLab {
@@ -21,8 +21,11 @@ export interface PlannedPartition {
 }
 
 /** Whether the partition names a node by its role, so that the lab has to be observed. */
-export const needsRoles = (partition: Partition): boolean =>
-  partition.shape !== 'groups' && partition.shape !== 'ring' && Object.hasOwn(targetWords, partition.node ?? 'leader');
+export function needsRoles(partition: Partition): boolean {
+  if (partition.shape === 'ring') return false;
+  const words = partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
+  return words.some((word) => Object.hasOwn(targetWords, word));
+}
 
 /**
  * The cuts of a partition. Auxiliary nodes keep all their links unless they are named, like clients that reach both sides.
@@ -34,8 +37,22 @@ export const needsRoles = (partition: Partition): boolean =>
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
 export function planPartition(lab: PartitionedLab, partition: Partition): PlannedPartition {
+  const { title, links } = planShape(lab, partition);
+  const isCut = (name: string) => links.some(({ from, to }) => from === name || to === name);
+  const isBridge = (name: string) => partition.shape === 'bridge' && partition.node === name;
+  const spared = lab.nodes
+    .filter(({ name, aside }) => aside !== undefined && !isCut(name) && !isBridge(name))
+    .map(({ name }) => name);
+  if (spared.length === 0) return { title, links };
+  return { title: `${title}; ${listed(spared)} ${plural(spared.length, 'keeps its', 'keep their')} links`, links };
+}
+
+function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
   const members = lab.nodes.filter(({ aside }) => aside === undefined).map(({ name }) => name);
-  if (partition.shape === 'groups') return split(groupsOf(lab, members, partition.groups));
+  if (partition.shape === 'groups') {
+    const groups = groupsOf(lab, members, partition.groups);
+    return partition.oneWay === true ? splitOneWay(groups) : split(groups);
+  }
   if (partition.shape === 'ring') return ring(members);
   const node = nodeOf(lab, partition.node ?? 'leader');
   const others = members.filter((name) => name !== node);
@@ -69,6 +86,13 @@ function split(groups: readonly (readonly string[])[]): PlannedPartition {
   };
 }
 
+function splitOneWay(groups: readonly (readonly string[])[]): PlannedPartition {
+  return {
+    title: `Partition one way: nothing passes from ${groups.map((group) => group.join(', ')).join(' to ')}`,
+    links: groups.flatMap((one, at) => cuts(one, groups.slice(at + 1).flat())),
+  };
+}
+
 function ring(members: readonly string[]): PlannedPartition {
   const count = members.length;
   if (count < 4) throw tooFew('A ring', 4);
@@ -81,9 +105,9 @@ function ring(members: readonly string[]): PlannedPartition {
   };
 }
 
-function groupsOf(lab: PartitionedLab, members: readonly string[], named: readonly (readonly string[])[]) {
+function groupsOf(lab: PartitionedLab, members: readonly string[], words: readonly (readonly string[])[]) {
+  const named = words.map((group) => group.map((word) => nodeOf(lab, word)));
   const all = named.flat();
-  for (const name of all) needNode(lab, name);
   const twice = all.find((name, at) => all.indexOf(name) !== at);
   if (twice !== undefined) throw new LabError('input/invalid', `${twice} is named twice.`, { field: 'groups' });
   const groups = [...named, members.filter((name) => !all.includes(name))].filter((group) => group.length > 0);

@@ -60,7 +60,12 @@ export type PartitionShape = (typeof partitionShapes)[number];
 
 /** How to split a lab: see `shared/links/partition.ts`. */
 export const partitionInput = v.variant('shape', [
-  v.strictObject({ shape: v.literal('groups'), groups: v.pipe(v.array(v.array(name)), v.maxLength(100)) }),
+  /** With `oneWay`, only the packets of each group to later ones are lost. */
+  v.strictObject({
+    shape: v.literal('groups'),
+    groups: v.pipe(v.array(v.array(name)), v.maxLength(100)),
+    oneWay: v.optional(v.boolean()),
+  }),
   /** `node`: a name, or `leader` (the default) or `follower`, also in the words of a product such as `primary`. */
   v.strictObject({ shape: v.picklist(['isolate', 'bridge', 'one-way']), node: v.optional(name) }),
   v.strictObject({ shape: v.literal('ring') }),

@@ -119,7 +119,7 @@ function testPackets(at: ContractLab, lab: LinkLab): void {
     await lab.set(fault(1, 2));
     await at.engine.nodes.kill(lab.id(2));
     await lab.set(...links);
-    await at.engine.nodes.start(lab.id(2));
+    await lab.start(2);
     expect(await lab.shown()).toEqual(links);
     const tried = [await lab.arrived(1, 2), await lab.arrived(2, 3, { network: 'underlay' }), await lab.arrived(3, 2)];
     expect(tried).toEqual([0, 0, 1]);
@@ -130,9 +130,9 @@ function testPackets(at: ContractLab, lab: LinkLab): void {
     await lab.set(fault(1, 2), fault(2, 3, { delayMs: 600 }));
     await nodes.disconnect(lab.id(2), at.mgmt);
     await nodes.connect(lab.id(2), at.mgmt, lab.address(2));
-    // Peers can remember its earlier Ethernet address until it speaks.
     await expect.poll(() => lab.arrived(2, 1), poll).toBe(1);
-    expect(await lab.arrived(1, 2)).toBe(0);
+    await lab.greet(2);
+    expect([await lab.arrived(1, 2), await lab.arrived(3, 2)]).toEqual([0, 1]);
     expect(await lab.answersWithin(2, lab.address(3), 0.45)).toBe(false);
     expect(await lab.answersWithin(2, lab.address(3), 30)).toBe(true);
   });

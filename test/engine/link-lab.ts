@@ -23,6 +23,11 @@ connect $tcp, pack_sockaddr_in(9, inet_aton($ARGV[0]));
 vec(my $done = '', fileno $tcp, 1) = 1;
 exit(select(undef, $done, undef, $ARGV[1]) == 1 ? 0 : 1);`;
 
+/** Begins a connection to each address. */
+const greeter = `use Socket;
+my @all = map { socket my $tcp, AF_INET, SOCK_STREAM | Socket::SOCK_NONBLOCK(), 0; connect $tcp, pack_sockaddr_in(9, inet_aton($_)); $tcp } @ARGV;
+select undef, undef, undef, 0.1;`;
+
 export interface Datagrams {
   readonly network?: 'mgmt' | 'underlay';
   readonly port?: number;
@@ -64,7 +69,18 @@ export class LinkLab {
       { name: at.underlay, address: this.address(node, 'underlay') },
     ];
     this.#ids.set(node, await at.engine.nodes.create(at.spec(`node-${node}`, { networks, ...change }), signal));
-    await at.engine.nodes.start(this.id(node));
+    await this.start(node);
+  }
+
+  async start(node: number): Promise<void> {
+    await this.at.engine.nodes.start(this.id(node));
+    await this.greet(node);
+  }
+
+  /** Lets a node speak to the others, as its servers would. Until then they can send to the Ethernet address that it had before its start. */
+  async greet(node: number): Promise<void> {
+    const peers = [...this.#ids.keys()].flatMap((peer) => [this.address(peer), this.address(peer, 'underlay')]);
+    await this.#exec(node, ['perl', '-e', greeter, ...peers]);
   }
 
   /** The tag of the image of sidecars, which is built if necessary. */

@@ -44,7 +44,7 @@ export function testSidecars(at: ContractLab, lab: LinkLab): void {
     await lab.set(fault(1, 2), fault(3, 1, { delayMs: 600 }));
     // Some engines give it another Ethernet address.
     await at.engine.nodes.kill(lab.id(1));
-    await at.engine.nodes.start(lab.id(1));
+    await lab.start(1);
     const [, device = ''] = (await lab.beside(1, 'ip', '-o', 'address', 'show', 'to', lab.address(1))).split(' ');
     await lab.beside(1, 'ip', 'address', 'add', `${shared}/24`, 'dev', device);
     await lab.arrived(1, 2, { source: shared });
@@ -55,10 +55,11 @@ export function testSidecars(at: ContractLab, lab: LinkLab): void {
   it('a restart by hand ends the faults that this node applied, and only the others are shown', async () => {
     await lab.set(...ofNode2, fault(2, 1));
     await lab.byHand('restart', '-t', '0', `${at.lab}-node-2`);
+    await lab.greet(2);
     expect(await lab.shown()).toEqual([fault(2, 1)]);
     expect([await lab.arrived(2, 1), ...(await passes())]).toEqual([0, 1, 1]);
     await at.engine.nodes.kill(lab.id(2));
-    await at.engine.nodes.start(lab.id(2));
+    await lab.start(2);
     expect(await lab.shown()).toEqual([fault(2, 1)]);
     expect(await names()).toHaveLength(1);
   });

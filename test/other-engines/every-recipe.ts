@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { netImage } from '../../electron/images/images.ts';
 import { nodeImages } from '../../electron/recipes/node-images.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { run } from '../endurance/place-suite.ts';
@@ -9,7 +10,7 @@ import { allTrials, labLife } from './lab-life.ts';
 import type { OtherEngine } from './other-engine.ts';
 
 /** The images that {@link everyRecipe} needs. */
-export const allImages = nodeImages(recipes);
+export const allImages = [...nodeImages(recipes), netImage];
 
 /** With the default of MicroOVN, each election would take 16 s. */
 const settings: Readonly<Record<string, readonly string[]>> = { microovn: ['electionTimer=1000'] };

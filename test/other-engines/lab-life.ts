@@ -18,8 +18,8 @@ const faults = {
 } as const satisfies Record<string, { repair: string; shown: Partial<NodeView> }>;
 
 /** What happens to a lab between its deploy and its end. */
-export type Trial = keyof typeof faults | 'snapshot';
-export const allTrials: readonly Trial[] = ['stop', 'kill', 'pause', 'cut', 'snapshot'];
+export type Trial = keyof typeof faults | 'snapshot' | 'partition';
+export const allTrials: readonly Trial[] = ['stop', 'kill', 'pause', 'cut', 'partition', 'snapshot'];
 
 /** Every recipe has this node, and comes back from its loss without help. */
 const victim = 'node-2';
@@ -68,6 +68,18 @@ export function labLife(
     await works(`after${fault}`);
   }
 
+  async function splitAndHeal(): Promise<void> {
+    await run('partition', lab, victim);
+    const { nodes, networks } = await answer<LabView>('inspect', lab);
+    const address = nodes.find(({ name }) => name === victim)?.addresses[0]?.address ?? '';
+    // A closed port refuses at once, unless packets are lost.
+    const call = await quorate('exec', lab, 'node-1', '--', 'timeout', '1', 'bash', '-c', `: </dev/tcp/${address}/9`);
+    await run('heal', lab);
+    expect(networks[0]?.links).toContainEqual({ from: 'node-1', to: victim, delayMs: 0, loss: 100 });
+    expect(call.exitCode).toBe(124);
+    await works('healed');
+  }
+
   async function saveAndRestore(): Promise<void> {
     await run('snapshot', 'take', lab, 'saved');
     await works('unsaved');
@@ -90,11 +102,15 @@ export function labLife(
     });
 
     for (const trial of trials) {
-      const title =
-        trial === 'snapshot' ? 'goes back to a snapshot' : `works after ${trial} and ${faults[trial].repair}`;
+      const [title, test] =
+        trial === 'snapshot'
+          ? ['goes back to a snapshot', saveAndRestore]
+          : trial === 'partition'
+            ? ['works after a partition is healed', splitAndHeal]
+            : [`works after ${trial} and ${faults[trial].repair}`, () => breakAndRepair(trial)];
       it(title, async ({ skip }) => {
         skip(!isDeployed, 'The deploy has failed.');
-        await (trial === 'snapshot' ? saveAndRestore() : breakAndRepair(trial));
+        await test();
       });
     }
 

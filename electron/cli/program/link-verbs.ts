@@ -34,7 +34,10 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .argument('[side...]', 'nodes with commas between them; members that are not named form one more side')
     .option('--isolate [node]', 'cut a node off from the other members: a name, leader (the default) or follower')
     .option('--bridge [node]', 'two halves that only this node reaches both')
-    .option('--one-way [node]', 'this node receives nothing, but the others receive its packets')
+    .option(
+      '--one-way [node]',
+      'this node receives nothing; after sides, only packets from the first side to the next are lost',
+    )
     .option('--ring', 'each member only reaches its neighbours')
     .addOption(network())
     .addOption(duration())

@@ -39,6 +39,8 @@ export async function finishSteps(
   const { engine, images, labs, recipes } = deps;
   await startStopped(deps, lab);
   await recreateMissing(deps, lab);
+  // Changes no fault, but removes the sidecars that apply none, e.g. of a change that was interrupted.
+  await engine.links.change(lab, (links) => links, { signal: new AbortController().signal });
   const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
   const request = requestOf(lab, found);
   const recipe = recipeOf(recipes, request.recipe);

@@ -2,6 +2,8 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { deferred } from '../../lib/deferred.ts';
 import { RunsOnFake } from '../../../test/fakes/runs/runs-on-fake.ts';
 import { actOnNode } from '../../engines/node-actions.ts';
+import { linksFound } from '../../engines/links.ts';
+import type { LabLink } from '../../../shared/model/link.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 let fake: RunsOnFake;
@@ -221,4 +223,18 @@ describe('snapshots and their lab', () => {
     await fake.runs.removeSnapshot('a', 'one');
     expect((await fake.deploy('ovn-raft')).state).toBe('done');
   });
+});
+
+it('a restore brings back exactly the lasting faults of links that the snapshot had', async () => {
+  const cut = { from: 'node-1', to: 'node-2', delayMs: 0, loss: 100, network: 'mgmt' };
+  const set = (...links: readonly LabLink[]) =>
+    fake.engine.links.change('a', () => links, { signal: new AbortController().signal });
+  await take('whole');
+  await set(cut, { ...cut, to: 'node-3', until: Date.now() + 60_000 });
+  await take('split');
+  await set({ ...cut, from: 'node-3' });
+  await restore('split');
+  expect(linksFound(await fake.engine.list('a'))).toEqual([cut]);
+  await restore('whole');
+  expect(linksFound(await fake.engine.list('a'))).toEqual([]);
 });

@@ -30,7 +30,8 @@ export async function startSidecar(
   const detach = () => open.forEach((stream) => stream.destroy());
   try {
     const query = { stream: true, stdin: true, stdout: true, stderr: true };
-    const socket = await api.hijack({ method: 'POST', path: `${path}/attach`, query, what });
+    // Without a body the request would be chunked, and Podman would pass its last chunk to the command as input.
+    const socket = await api.hijack({ method: 'POST', path: `${path}/attach`, query, file: Buffer.alloc(0), what });
     open.push(socket);
     // It removes itself, so its exit code cannot be asked for afterwards.
     const exit = await api.stream({ method: 'POST', path: `${path}/wait`, query: { condition: 'next-exit' }, what });

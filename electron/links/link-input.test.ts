@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { readFault, readPartition, readSeconds, type LinkOptions } from './link-input.ts';
+
+it('reads numbers with and without their units', () => {
+  expect(readFault({ delay: '1.1s', jitter: '10ms', loss: '0.5%', rate: '2.5Mbit/s', port: '6643' })).toEqual({
+    delayMs: 1100,
+    jitterMs: 10,
+    loss: 0.5,
+    rateKbit: 2500,
+    port: 6643,
+  });
+  expect(readFault({ delay: '200', cut: true })).toEqual({ delayMs: 200, loss: 100 });
+  expect(['30', '30s', '1.5m'].map((time) => readSeconds({ for: time }).seconds)).toEqual([30, 30, 90]);
+});
+
+it.each<[LinkOptions, string]>([
+  [{ delay: '' }, '--delay takes whole milliseconds'],
+  [{ delay: '-1' }, '--delay takes'],
+  [{ delay: '0.5' }, '--delay takes'],
+  [{ delay: '5constructor' }, '--delay takes'],
+  [{ loss: '101' }, '--loss takes a percentage'],
+  [{ rate: '100' }, '--rate takes a rate from 1kbit'],
+  [{ port: '7; id' }, 'not "7; id"'],
+  [{ for: '30s' }, '--for needs a fault'],
+])('refuses %j', (options, message) => {
+  expect(() => readFault(options)).toThrow(message);
+});
+
+it('reads exactly one partition', () => {
+  expect(readPartition(['a', 'b,c,'], {})).toEqual({ shape: 'groups', groups: [['a'], ['b', 'c']] });
+  expect(readPartition(['a'], { oneWay: true })).toEqual({ shape: 'groups', groups: [['a']], oneWay: true });
+  expect([readPartition([], { isolate: true }), readPartition([], { oneWay: 'a' })]).toEqual([
+    { shape: 'isolate' },
+    { shape: 'one-way', node: 'a' },
+  ]);
+  expect(() => readPartition([], {})).toThrow('Name either the sides or one shape.');
+  expect(() => readPartition(['a'], { ring: true })).toThrow('not several');
+});

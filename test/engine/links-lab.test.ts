@@ -1,0 +1,106 @@
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Engine } from '../../electron/engines/engine.ts';
+import { linksFound } from '../../electron/engines/links.ts';
+import { History } from '../../electron/runs/history/history.ts';
+import { labLinks, sidesOf } from '../../shared/links/reach.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { removeLabObjects } from './lab-objects.ts';
+import { openEngine } from './open-engine.ts';
+import { answer, buildCli, ownState, quorate, startQuorate } from './quorate.ts';
+
+const lab = `links-${randomBytes(3).toString('hex')}`;
+const nodes = ['node-1', 'node-2', 'node-3'];
+const poll = { timeout: 60_000, interval: 500 };
+let engine: Engine;
+
+const shown = async () => linksFound(await engine.list(lab));
+
+/** Pings the workload of node `to` through the tunnel, or the node itself. Returns the shortest round trip in milliseconds, or null. */
+async function ping(from: number, to: number, network: 'mgmt' | 'tunnel'): Promise<number | null> {
+  const found = (await engine.list(lab)).nodes;
+  const address = found[to - 1]?.attached.find((one) => one.network === `${lab}-mgmt`)?.address ?? '';
+  const command = ['ping', '-c', '2', '-i', '0.2', '-w', '2', network === 'tunnel' ? `10.0.0.${to}` : address];
+  const { stdout } = await engine.exec(found[from - 1]?.id ?? '', command, { timeout: 30_000 });
+  const [, shortest] = / = ([\d.]+)\//.exec(stdout) ?? [];
+  return shortest === undefined ? null : Number(shortest);
+}
+
+beforeAll(async () => {
+  await buildCli();
+  engine = await openEngine();
+  expect((await quorate('deploy', 'ovn-raft', '--name', lab)).exitCode).toBe(0);
+}, 600_000);
+
+afterAll(async () => {
+  await removeLabObjects(engine, lab);
+  engine.close();
+});
+
+it('isolates the leader, also in the tunnels, and still observes it', async () => {
+  const [database] = (await answer<LabView>('inspect', lab)).databases;
+  const leader = (database && quorumOf(database).leader) ?? '';
+  const [number, other] = [nodes.indexOf(leader) + 1, leader === 'node-1' ? 2 : 1];
+  await answer('partition', lab, '--isolate');
+  const view = await answer<LabView>('inspect', lab);
+  expect(sidesOf(labLinks(view), nodes)).toContainEqual([leader]);
+  expect(view.nodes.map(({ answers }) => answers.answers)).toEqual([true, true, true]);
+  expect([await ping(other, number, 'mgmt'), await ping(other, number, 'tunnel')]).toEqual([null, null]);
+  await answer('heal', lab);
+  await expect.poll(() => ping(other, number, 'tunnel'), poll).not.toBeNull();
+});
+
+it('keeps commands in the history that do the same when a user types them', async () => {
+  await answer('link', lab, 'node-1', 'node-2', '--delay', '80', '--one-way');
+  const before = await shown();
+  await answer('heal', lab);
+  const { entries } = await new History(`${ownState.XDG_STATE_HOME}/quorate/history`).read(lab);
+  const [set = [], healed = []] = entries.slice(-2).map(({ rows }) => rows.flatMap(({ lines }) => lines));
+  await promisify(execFile)('sh', ['-ec', set.join('\n')]);
+  expect(await shown()).toEqual(before);
+  await expect.poll(() => ping(1, 2, 'tunnel'), poll).toBeGreaterThanOrEqual(80);
+  await promisify(execFile)('sh', ['-ec', healed.join('\n')]);
+  expect(await shown()).toEqual([]);
+});
+
+it('heals by itself after Quorate has exited', async () => {
+  await answer('partition', lab, 'node-1', 'node-2,node-3', '--for', '15s');
+  expect(await ping(1, 2, 'mgmt')).toBeNull();
+  await expect.poll(() => engine.sidecars.list(lab), poll).toEqual([]);
+  expect(await ping(1, 2, 'mgmt')).not.toBeNull();
+});
+
+it('shows what acts after Quorate was killed in a change, and heal removes the rest', async () => {
+  const { child, ended } = startQuorate(['partition', lab, 'node-1', '--network', 'mgmt']);
+  await expect.poll(() => engine.sidecars.list(lab), { ...poll, interval: 10 }).not.toEqual([]);
+  child.kill('SIGKILL');
+  await ended;
+  const agrees = async () => {
+    const isCut = (await shown()).some(({ from, to }) => from !== 'node-3' && to !== 'node-3');
+    return isCut === ((await ping(1, 2, 'mgmt')) === null);
+  };
+  await expect.poll(agrees, poll).toBe(true);
+  await answer('heal', lab);
+  expect(await engine.sidecars.list(lab)).toEqual([]);
+});
+
+it('gives a snapshot its faults back, a new member none, and leaves nothing', async () => {
+  await answer('link', lab, 'node-1', 'node-3', '--delay', '60', '--network', 'mgmt');
+  const saved = await shown();
+  const succeeds = async (...words: readonly string[]) =>
+    expect(await quorate(...words)).toMatchObject({ exitCode: 0 });
+  await succeeds('snapshot', 'take', lab, 'slow');
+  await answer('link', lab, 'node-1', 'node-2', '--cut', '--port', '7');
+  await succeeds('snapshot', 'restore', lab, 'slow', '--yes');
+  expect(await shown()).toEqual(saved);
+  expect(await ping(1, 3, 'mgmt')).toBeGreaterThanOrEqual(120);
+  await succeeds('member', 'remove', lab, 'node-3', '--yes');
+  await succeeds('member', 'add', lab);
+  expect([await shown(), await engine.sidecars.list(lab)]).toEqual([[], []]);
+  await answer('partition', lab, 'node-1');
+  await succeeds('destroy', lab, '--yes');
+  expect([await engine.sidecars.list(lab), (await engine.list(lab)).nodes]).toEqual([[], []]);
+});
