@@ -22,6 +22,8 @@ interface Period {
 }
 
 const mostPeriods = 10_000;
+/** Milliseconds by which a cut can act before the engine lists it, and afterwards. */
+const slack = 2000;
 
 /** The cuts that a lab had during a capture. They are only known from looks, so each begins and ends between two of them. */
 export class Cuts {
@@ -50,8 +52,8 @@ export class Cuts {
     const at = micros / 1000;
     const around = this.#periods.filter(
       ({ cut, before, after }) =>
-        at >= before &&
-        at <= after &&
+        at >= before - slack &&
+        at <= after + slack &&
         cut.network === network &&
         cut.to === to &&
         (cut.from ?? from) === from &&

@@ -26,7 +26,7 @@ export interface CaptureWork {
   /** Only cancels the start. */
   readonly signal: AbortSignal;
   /** Lines of the image's build, if there is one. */
-  readonly onProgress: (line: string) => void;
+  readonly onProgress?: (line: string) => void;
   /** A node was left out, or is gone while others are left. */
   readonly onNote: (text: string) => void;
 }
@@ -76,7 +76,7 @@ async function sourcesOn(
   engine: Engine,
   { images }: CaptureDeps,
   { filter = '', seconds = captureLimits.seconds.usual }: CaptureRequest,
-  { onProgress, signal }: CaptureWork,
+  { onProgress = () => {}, signal }: CaptureWork,
 ): Promise<(place: Place) => Promise<TapSource>> {
   if (engine.traits.hasSidecars !== true)
     return async ({ node, fullName }) => {

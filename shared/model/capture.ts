@@ -102,7 +102,12 @@ export interface Message {
   /** `routine` is sent all the time, and folded. `election` stands out. */
   readonly kind: 'routine' | 'election' | 'other';
   /** What the sender must be to send it, e.g. `leader, term 9`. */
-  readonly role?: { readonly text: string; readonly glyph: 'leader' | 'candidate' | 'voter' };
+  readonly role?: {
+    readonly text: string;
+    readonly glyph: 'leader' | 'candidate' | 'voter';
+    /** Never falls for one sender. A message with a lower one was held back, and tells nothing new. */
+    readonly order: number;
+  };
 }
 
 /** An arrow of a sequence diagram. Only a `role` that is new for its sender is set. */

@@ -21,7 +21,11 @@ async function setUp(isTTY = false) {
   const old = join(folder, 'old');
   await writeFile(old, 'old');
   const stdout = Object.assign(new PassThrough(), { isTTY });
-  const backend = { client: { call: () => Promise.resolve({ state: 'ready' }) }, openCapture: lab.open, stdout };
+  const backend = {
+    client: { call: () => Promise.resolve({ state: 'ready' }), subscribe: () => () => {} },
+    openCapture: lab.open,
+    stdout,
+  };
   const run = (...words: readonly string[]) => commandLine(backend, 'capture', 'a', 'node-1', ...words);
   return { lab, folder, old, run, printed: () => (stdout.read() as Buffer | null) ?? Buffer.alloc(0) };
 }

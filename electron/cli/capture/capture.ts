@@ -5,7 +5,8 @@ import { printable } from '../../../shared/text/printable.ts';
 import type { Capture } from '../../captures/capture.ts';
 import { Decoder } from '../../captures/decode/decoder.ts';
 import { pcapHeader, pcapRecords } from '../../lib/pcap.ts';
-import { needEngine, note, table, type Cli } from '../cli.ts';
+import { note, table, type Cli } from '../cli.ts';
+import { showingBuild } from '../labs/link.ts';
 import { prepareFile, streamOutput, type Output } from './capture-file.ts';
 import { readCapture, type CaptureOptions } from './capture-request.ts';
 
@@ -31,9 +32,8 @@ export async function capture(
   const stdout = streamOutput(cli.stdout, signal);
   const waiting = () => note(cli, `Waiting for a reader of ${pcap}.`);
   const openFile = pcap === null || pcap === '-' ? null : await prepareFile(pcap, signal, waiting);
-  await needEngine(cli);
   const say = (line: string) => note(cli, line);
-  const running = await cli.openCapture(lab, request, { signal, onProgress: say, onNote: say });
+  const running = await showingBuild(cli, () => cli.openCapture(lab, request, { signal, onNote: say }));
   const stop = () => void running.stop();
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();

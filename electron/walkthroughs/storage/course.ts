@@ -8,7 +8,7 @@ export const course: readonly { readonly title: string; readonly names: readonly
   { title: 'OVN: route and filter packets', names: ['routed-network', 'kill-a-gateway'] },
   {
     title: 'OVN: keep its databases available',
-    names: ['ovn-leaders', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
+    names: ['ovn-leaders', 'watch-an-election', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
   },
   { title: 'LXD: run a cluster, and recover it', names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum'] },
   { title: 'PostgreSQL: replicate and fail over', names: ['postgres-failover', 'split-brain', 'shared-database'] },

@@ -7,13 +7,11 @@
   interface Props {
     /** What they send to each other is captured. */
     nodes: readonly string[];
-    /** `NetworkView.role`. Default: all. */
-    network?: string | undefined;
   }
-  let { nodes, network }: Props = $props();
+  let { nodes }: Props = $props();
 
   const captures = getCapture();
-  const open = () => captures.open({ nodes: [...nodes], link: true, ...(network === undefined ? {} : { network }) });
+  const open = () => captures.open({ nodes: [...nodes], link: true });
 </script>
 
-<Button icon={Radar} onclick={open}>{words.item}</Button>
+<Button small icon={Radar} onclick={open}>{words.item}</Button>

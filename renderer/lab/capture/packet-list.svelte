@@ -27,7 +27,7 @@
     if (input.count > 0) page.ask(async () => ({ rows: await lab.client.call('capture.packets', input), total }));
   });
   // The list grows together with its rows, so that its end is never empty.
-  const { rows = [], total = 0 } = $derived(page.value ?? {});
+  const { rows, total } = $derived(page.value ?? { rows: [], total: 0 });
   const width = $derived(Math.max(7, ...capture.conversations.flatMap((one) => [one.from.length, one.to.length])));
 </script>
 

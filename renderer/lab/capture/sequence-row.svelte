@@ -169,7 +169,7 @@
     flex-wrap: wrap;
     align-content: end;
     column-gap: 12px;
-    padding-block: 2px;
+    padding-block: 6px 2px;
     overflow-wrap: anywhere;
   }
 </style>

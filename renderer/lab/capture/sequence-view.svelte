@@ -26,7 +26,7 @@
   let first = $state<number | null>(null);
 
   const service = $derived(chosen ?? capture.decoded[0] ?? null);
-  const { parties = [], rows = [], earlier = 0 } = $derived(sequence.value ?? {});
+  const { parties, rows, earlier } = $derived(sequence.value ?? { parties: [], rows: [], earlier: 0 });
   const from = $derived(follows ? null : first);
   let count = $state(page);
 
@@ -66,7 +66,7 @@
         <div class="parties">
           {#each parties as party (party)}<b class="cut" title={party}>{party}</b>{/each}
         </div>
-        <label title={words.unfoldHelp}>
+        <label>
           <input type="checkbox" bind:checked={() => !folds, (shown) => ([folds, follows] = [!shown, true])} />
           {words.unfold}
         </label>
@@ -83,8 +83,8 @@
 
 <style>
   .diagram {
-    --lane: 104px;
-    --columns: 128px calc(var(--parties) * var(--lane)) minmax(184px, 1fr);
+    --lane: 120px;
+    --columns: 120px calc(var(--parties) * var(--lane)) minmax(184px, 1fr);
     min-width: min-content;
     padding-bottom: 4px;
   }

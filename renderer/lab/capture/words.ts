@@ -31,7 +31,7 @@ export const captureWords = {
     network: 'Network',
     allNetworks: 'All networks',
     filter: 'Filter',
-    filterHelp: 'As for tcpdump, e.g. `tcp port 22` or `not arp`. Empty for all packets.',
+    filterHelp: 'As for tcpdump, e.g. `tcp port 22` or `not arp`.',
     seconds: 'Stop after',
     durations: [
       [30, '30 seconds'],
@@ -75,8 +75,7 @@ export const captureWords = {
   encrypted: 'encrypted',
   sequence: {
     of: (service: string) => `Messages of ${service}`,
-    unfold: 'Heartbeats',
-    unfoldHelp: 'Show each heartbeat in its own row',
+    unfold: 'Show heartbeats',
     earlier: (rows: number) => `Show earlier messages (${rows})`,
     folded: (messages: number) => count(messages, 'routine message'),
     foldedUntil: (seconds: string) => `heartbeats and echoes until ${seconds}`,

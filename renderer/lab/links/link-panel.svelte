@@ -5,6 +5,7 @@
   import Button from '../../parts/button.svelte';
   import Failure from '../../parts/failure.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
+  import CaptureButton from '../capture/capture-button.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import Section from '../side/section.svelte';
   import { labWords } from '../words.ts';
@@ -43,6 +44,7 @@
     {#if bad.length === 0}<p class="dim t12">{words.form.normal}</p>{/if}
     <!-- There are no actions for a past view. -->
     {#if lab.past.shown === null}
+      <div><CaptureButton nodes={[from, to]} /></div>
       {#if bad.length > 0 && links.canHeal}
         <div>
           <Button

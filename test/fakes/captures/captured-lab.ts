@@ -67,8 +67,7 @@ export async function capturedLab() {
     notes,
     open,
     idOf: (node: string) => ids.get(node) ?? '',
-    start: (request: CaptureRequest) =>
-      open('a', request, { signal, onProgress: () => {}, onNote: (text) => notes.push(text) }),
+    start: (request: CaptureRequest) => open('a', request, { signal, onNote: (text) => notes.push(text) }),
     sees: (node: string, micros: number, frame: Buffer) =>
       tcpdumps.get(node)?.print(pcapRecords([packetOf(frame, micros)])),
   };

@@ -6,11 +6,14 @@ type Fields = Readonly<Record<string, unknown>>;
 type Described = Partial<Omit<Message, 'name' | 'text'>> & { readonly words: readonly string[] };
 
 const termOf = (fields: Fields) => (fields['term'] === undefined ? '' : `term ${wordOf(fields['term'])}`);
-const roleOf = (fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<Message['role']> => ({
-  text: `${role}, ${termOf(fields)}`,
-  glyph: role === 'follower' ? 'voter' : role,
-});
 const entries = (count: number) => `${count} ${plural(count, 'entry', 'entries')}`;
+
+/** Within a term, a server asks for votes, then leads, and then follows or asks for pre-votes, which keep the term. */
+function roleOf(fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<Message['role']> {
+  const step = role === 'leader' ? 1 : role === 'candidate' && fields['is_prevote'] !== true ? 0 : 2;
+  const order = 3 * (typeof fields['term'] === 'number' ? fields['term'] : 0) + step;
+  return { text: `${role}, ${termOf(fields)}`, glyph: role === 'follower' ? 'voter' : role, order };
+}
 
 function appendRequest(fields: Fields): Described {
   const count = Array.isArray(fields['log']) ? fields['log'].length : 0;

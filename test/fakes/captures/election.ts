@@ -1,0 +1,50 @@
+import { readFileSync } from 'node:fs';
+import { Cuts } from '../../../electron/captures/cuts.ts';
+import { Decoder } from '../../../electron/captures/decode/decoder.ts';
+import type { Found } from '../../../electron/engines/found.ts';
+import { PcapReader, type Frame } from '../../../electron/lib/pcap.ts';
+import { ovnRaftPorts } from '../../../electron/products/ovn/traffic/ports.ts';
+
+/** A file of `test/fixtures/captures/`. Its README says how each was made. */
+export const recordedFile = (name: string): Buffer =>
+  readFileSync(new URL(`../../fixtures/captures/${name}.pcap`, import.meta.url));
+
+export const recordedFrames = (name: string): readonly Frame[] => new PcapReader().push(recordedFile(name));
+
+/** Decodes frames of a lab with OVN, whose nodes have the addresses that end in .11, .12 and .13. */
+export function decoded(frames: readonly Frame[]) {
+  const nodeAt = (address: string) => /^172\..*\.1([1-3])$/.exec(address)?.[1]?.replace(/^/, 'node-');
+  const decoder = new Decoder({ nodeAt, ports: ovnRaftPorts });
+  const all = frames.map((frame) => decoder.push({ ...frame, network: 'mgmt' }));
+  return {
+    rows: all.map(({ row }) => row),
+    messages: all.flatMap(({ messages }) => messages),
+    conversations: decoder.conversations,
+  };
+}
+
+/** The cuts of a lab that was looked at every second, if a node was isolated between these times in milliseconds. */
+export function isolated(node: string, from: number, until: number): Cuts {
+  const others = ['node-1', 'node-2', 'node-3'].filter((name) => name !== node);
+  const cut = { delayMs: 0, loss: 100 };
+  const links = others.flatMap((other) => [
+    { ...cut, from: node, to: other },
+    { ...cut, from: other, to: node },
+  ]);
+  const cuts = new Cuts();
+  for (let at = from - 30_100; at < until + 30_000; at += 1000) {
+    const network = {
+      id: '1',
+      name: 'mgmt',
+      lab: 'a',
+      subnet: '',
+      labels: {},
+      links: at >= from && at < until ? links : [],
+    };
+    cuts.note({ nodes: [], networks: [network], missing: [] } satisfies Found, { from: at, to: at });
+  }
+  return cuts;
+}
+
+/** The cut in `election.pcap`, from when it was in place until it was being healed. */
+export const electionCuts = (): Cuts => isolated('node-2', 1_798_292_449_176, 1_798_292_454_419);
