@@ -13,6 +13,8 @@ export interface CanaryOptions {
   readonly client: TestClient;
   /** The series of the drill's other clients. It marks and removes them with its own. */
   readonly others?: readonly string[];
+  /** Milliseconds between two writes, instead of {@link canaryPace}. */
+  readonly pace?: number;
   readonly now: () => Millis;
   /** Called after each response, failure, and change of a server. */
   readonly onChange: () => void;
@@ -64,7 +66,7 @@ export class Canary {
   open(): void {
     this.options.client.cleanUpIfKilled?.(this.#seriesOf(this.options.drill));
     this.#connections.connect();
-    this.#timer = setInterval(() => this.#tick(), canaryPace);
+    this.#timer = setInterval(() => this.#tick(), this.options.pace ?? canaryPace);
   }
 
   /** Starts to write. */

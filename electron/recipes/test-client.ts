@@ -6,6 +6,14 @@ import type { NodeSockets } from '../nodes/node-sockets.ts';
 /** How long a client waits for the first response of a server, and for each later one, in ms. */
 export const clientTimeouts = { greeting: 3000, request: 2000 } as const;
 
+export type ClientTimeouts = Readonly<Record<keyof typeof clientTimeouts, number>>;
+
+/** The same for a client that was given more time, because links are slow. */
+export const timeoutsOf = ({ patience = 1 }: Pick<ClientNode, 'patience'>): ClientTimeouts => ({
+  greeting: clientTimeouts.greeting * patience,
+  request: clientTimeouts.request * patience,
+});
+
 /** The node that a test client runs on. Any number of nodes can have one. */
 export interface ClientNode {
   readonly request: LabRequest;
@@ -15,6 +23,8 @@ export interface ClientNode {
   readonly node: string;
   /** Opens connections from this node. */
   readonly sockets: NodeSockets;
+  /** How many times as long as usual it waits for a response. */
+  readonly patience?: number;
 }
 
 /** An address that clients write to. `node` is null if the address moves between nodes. */

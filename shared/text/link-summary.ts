@@ -40,15 +40,17 @@ function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly strin
   const senders = new Map<string, Set<string>>();
   for (const { from, to } of cuts) senders.set(to, (senders.get(to) ?? new Set<string>()).add(from));
   const sides: [string[], string[]][] = [];
-  const sendersOf = (node: string) => [...(senders.get(node) ?? [])].toSorted(compareNames);
+  const sendersOf = (node: string) => [...(senders.get(node) ?? [])];
   const receivers = [...senders.keys()].toSorted(
     (a, b) => (senders.get(b)?.size ?? 0) - (senders.get(a)?.size ?? 0) || compareNames(a, b),
   );
   for (const node of receivers) {
     const others = sendersOf(node);
-    if (others.length === 0) continue;
-    const these = receivers.filter((one) => sendersOf(one).join() === others.join());
-    sides.push([these, others]);
+    if (others.length === 0 || sides.length > mostClauses) continue;
+    const these = receivers.filter(
+      (one) => senders.get(one)?.size === others.length && others.every((other) => senders.get(one)?.has(other)),
+    );
+    sides.push([these, others.toSorted(compareNames)]);
     for (const one of these) {
       senders.delete(one);
       for (const other of others) senders.get(other)?.delete(one);

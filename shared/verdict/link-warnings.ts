@@ -11,6 +11,12 @@ import { listed } from '../text/sentences.ts';
 
 type Warned = Pick<LabView, 'name' | 'networks' | 'databases' | 'warnings'>;
 
+/** Faults of one kind in words. `ends`: all of them end by themselves. */
+type Fault = Pick<Warning, 'code' | 'message'> & { readonly ends: boolean };
+
+/** A lab has many views with the same links, and a large partition takes milliseconds to describe. */
+const described = new WeakMap<KnownLinks, readonly Fault[]>();
+
 const heal = { do: 'heal' } as const;
 
 /** What servers report about each other when a link is bad. Products mark further warnings with `peers`. */
@@ -31,6 +37,8 @@ export const isSymptom = ({ code, peers }: Warning): boolean => symptoms.include
  */
 export function withLinkWarnings(lab: Warned, links: KnownLinks): readonly Warning[] {
   if (links.all.length === 0) return lab.warnings;
+  const faults = described.get(links) ?? describe(lab, links.all);
+  described.set(links, faults);
   const cut = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
   const others = lab.warnings.flatMap((warning): readonly Warning[] => {
     const { code } = warning;
@@ -42,11 +50,15 @@ export function withLinkWarnings(lab: Warned, links: KnownLinks): readonly Warni
       ? [suspectLinks(lab, warning)]
       : [warning];
   });
-  return [...faultWarnings(lab, links.all), ...cut.flatMap((one) => noQuorum(lab, one)), ...others];
+  return [
+    ...faults.map(({ ends, ...fault }) => ({ ...fault, ...healAdvice(lab, ends) })),
+    ...cut.flatMap((one) => noQuorum(lab, one)),
+    ...others,
+  ];
 }
 
 /** One for the cuts and one for the other faults, of each port. */
-function faultWarnings(lab: Warned, all: readonly LabLink[]): readonly Warning[] {
+function describe(lab: Warned, all: readonly LabLink[]): readonly Fault[] {
   const kinds = new Map<string, LabLink[]>();
   for (const link of all.toSorted((a, b) => b.loss - a.loss)) {
     const key = `${link.loss === 100} ${link.port}`;
@@ -64,16 +76,15 @@ function faultWarnings(lab: Warned, all: readonly LabLink[]): readonly Warning[]
     return {
       code: loss === 100 ? 'link/cut' : 'link/slow',
       message: `${loss === 100 ? cutSummary(links) : slowSummary(links)}${where.join('')}.`,
-      ...healAdvice(lab, links),
+      ends: links.every(({ until }) => until !== undefined),
     };
   });
 }
 
-function healAdvice({ name, databases }: Warned, links: readonly LabLink[]): Advice {
+function healAdvice({ name, databases }: Warned, ends: boolean): Advice {
   const manager = databases.find((one) => one.promotedBy !== undefined && tallyOf(one).state === 'split')?.promotedBy;
   if (manager !== undefined)
     return { fix: `After ${quoted(name, heal)}, ${manager} chooses which side loses its writes.` };
-  const ends = links.every(({ until }) => until !== undefined);
   return advise(name, ends ? 'This ends by itself. To end it now' : 'Heal the links', heal);
 }
 

@@ -30,8 +30,9 @@ type Ask = (question: Omit<Question, 'timeout'>, limit: number) => Promise<unkno
  * two transactions, so overlapping writes would replace each other.
  * @param socket path of the daemon's unix socket
  */
-export function apiClient({ node, sockets }: ClientNode, socket: string): TestClient {
-  const ask = oneAtATime((question) => askDaemon(sockets, socket, { ...question, timeout: daemonGivesUp }));
+export function apiClient(from: ClientNode, socket: string): TestClient {
+  const { node, sockets, patience = 1 } = from;
+  const ask = oneAtATime((question) => askDaemon(sockets, socket, { ...question, timeout: daemonGivesUp * patience }));
   return {
     remotes: [{ address: `unix:${socket}`, node }],
     connect: (_remote, events) => {
@@ -40,7 +41,7 @@ export function apiClient({ node, sockets }: ClientNode, socket: string): TestCl
         () => events.serves('forwarder'),
         events.ended,
       );
-      return connectionOf(ask);
+      return connectionOf((question, limit) => ask(question, limit * patience));
     },
   };
 }

@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import {
   bySeries,
-  clientTimeouts,
+  timeoutsOf,
   type ClientNode,
   type Connection,
   type ConnectionEvents,
@@ -43,15 +43,15 @@ export function sqlClient(from: ClientNode, name: string, own = hostOf(from, fro
         if (mayBeEncryption(reason)) needsTls[login.tls ? 'delete' : 'add'](address);
         events.ended();
       });
-      void greet(session, events);
-      return connectionOf(session);
+      void greet(session, events, timeoutsOf(from).greeting);
+      return connectionOf(session, timeoutsOf(from).request);
     },
   };
 }
 
-async function greet(session: PostgresClient, events: ConnectionEvents): Promise<void> {
+async function greet(session: PostgresClient, events: ConnectionEvents, timeout: number): Promise<void> {
   try {
-    await session.query('SELECT 1', [], clientTimeouts.greeting);
+    await session.query('SELECT 1', [], timeout);
     events.serves('standalone');
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -60,9 +60,9 @@ async function greet(session: PostgresClient, events: ConnectionEvents): Promise
   }
 }
 
-function connectionOf(session: PostgresClient): Connection {
+function connectionOf(session: PostgresClient, timeout: number): Connection {
   const query = (statement: string, ...values: readonly unknown[]) =>
-    session.query(statement, values, clientTimeouts.request).catch((error: unknown) => {
+    session.query(statement, values, timeout).catch((error: unknown) => {
       if (!(error instanceof LabError) || !endsSession.test(error.detail ?? '')) throw error;
       throw new LabError('source/silent', error.message, { cause: error });
     });

@@ -1,3 +1,5 @@
+import { labLinks } from '../../../shared/links/reach.ts';
+import { linkWords } from '../../../shared/text/link-words.ts';
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { EntityView, LabView, Warning } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
@@ -61,6 +63,7 @@ export function differences(before: Seen, now: Seen): readonly string[] {
   const stillHeld = now.held.map(heldWords);
   return [
     ...(was === is ? [] : [`The headline is "${is}". It was "${was}".`]),
+    ...linkChanges(before.view, now.view),
     ...before.held
       .filter((daemon) => !stillHeld.includes(heldWords(daemon)))
       .map(({ node, name, state }) => `${name} on ${node} is no longer ${state}.`),
@@ -73,6 +76,13 @@ export function differences(before: Seen, now: Seen): readonly string[] {
     ...onlyIn(before.view.warnings, now.view.warnings).map(({ message }) => `This warning is gone: ${message}`),
     ...onlyIn(now.view.warnings, before.view.warnings).map(({ message }) => `This warning is new: ${message}`),
   ];
+}
+
+/** A fault that was set for some seconds ends during a proof, at the latest with a restore. */
+function linkChanges(before: LabView, now: LabView): readonly string[] {
+  const left = new Set(labLinks(now).map(linkWords));
+  const gone = [...new Set(labLinks(before).map(linkWords))].filter((words) => !left.has(words));
+  return gone.map((words) => `This fault of a link has ended: ${words}.`);
 }
 
 function databaseChanges(old: DatabaseView, database: DatabaseView): readonly string[] {

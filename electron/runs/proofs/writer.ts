@@ -7,6 +7,7 @@ import { Changes } from '../../drills/changes.ts';
 import type { Attempt } from '../../drills/measure.ts';
 import { openSockets } from '../../drills/reach.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
+import { linksOf, patienceOf } from '../../labs/found-links.ts';
 import type { Canary as RecipeCanary, Lab } from '../../recipes/recipe.ts';
 import type { Connection, Remote, TestClient } from '../../recipes/test-client.ts';
 import { hasVotes } from '../../../shared/model/database.ts';
@@ -33,6 +34,7 @@ export class Writer {
   /** The servers that may have got a row. */
   readonly #touched = new Set<Remote>();
   readonly #hasVotes: boolean;
+  readonly #patience: number;
   #refusal: string | null = null;
 
   constructor(
@@ -45,10 +47,20 @@ export class Writer {
     const nodes = (database?.replicas ?? []).filter(({ kind }) => kind !== 'none').map((replica) => replica.node);
     this.#hasVotes = database !== undefined && hasVotes(database);
     this.#sockets = openSockets(engine, lab);
-    const client = canary.client({ request, subnets, nodes: nodes.toSorted(), node, sockets: this.#sockets.of(node) });
+    const patience = (this.#patience = patienceOf(linksOf(lab.found)));
+    const client = canary.client({
+      request,
+      subnets,
+      nodes: nodes.toSorted(),
+      node,
+      sockets: this.#sockets.of(node),
+      patience,
+    });
     this.#canary = new Canary({
       drill: this.#series,
       client: this.#noting(client),
+      // Writes that follow each other faster than a round trip would queue up.
+      pace: canaryPace + (patience - 1) * 3 * canaryPace,
       now: Date.now,
       onChange: () => this.#changes.notify(),
       onServer: () => undefined,
@@ -89,7 +101,7 @@ export class Writer {
 
   /** Whether writes that were sent after this time are acknowledged steadily. */
   works(since: Millis): boolean {
-    return worksSteadily(this.attempts, since, Date.now());
+    return worksSteadily(this.attempts, since, Date.now(), this.#patience);
   }
 
   /** Checks a condition after each response. @returns false at the limit @throws LabError 'cancelled' */

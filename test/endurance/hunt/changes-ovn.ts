@@ -99,6 +99,8 @@ export const activeBackupChanges: readonly Change[] = [
     apply: async ({ sh, followers: [node, other] }) => {
       const [host] = (await sh(other, 'hostname -i')).trim().split(' ');
       await sh(node, `${backup}/set-active-ovsdb-server tcp:${host}:6641 && ${backup}/connect-active-ovsdb-server`);
+      // Only this makes a server that is a backup already connect to its new source.
+      await sh(node, `${backup}/set-sync-exclude-tables ''`);
     },
   },
   { title: 'northd is stopped', apply: onLeader('ovn-ctl --ovn-manage-ovsdb=no stop_northd') },

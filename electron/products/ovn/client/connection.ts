@@ -2,7 +2,13 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Tables } from '../../../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { bySeries, clientTimeouts, type Connection, type ConnectionEvents } from '../../../recipes/test-client.ts';
+import {
+  bySeries,
+  clientTimeouts,
+  type ClientTimeouts,
+  type Connection,
+  type ConnectionEvents,
+} from '../../../recipes/test-client.ts';
 import { Monitors } from '../observe/ovsdb/monitors.ts';
 import { readServerRow, serverRowRequest } from '../observe/ovsdb/server-row.ts';
 import * as rows from './rows.ts';
@@ -12,12 +18,17 @@ import { withArrivalTimes, type TimedStream } from './timed-stream.ts';
 export const schema = 'OVN_Northbound';
 
 /** A test client's connection to a Northbound server. @param address for messages */
-export function connectOvsdb(address: string, stream: TimedStream, events: ConnectionEvents): Connection {
+export function connectOvsdb(
+  address: string,
+  stream: TimedStream,
+  events: ConnectionEvents,
+  timeouts: ClientTimeouts = clientTimeouts,
+): Connection {
   const session = new JsonRpcSession(address, withArrivalTimes(stream, events.arrived), nodeTimers);
   session.onClose(events.ended);
-  void followRole(session, events);
+  void followRole(session, events, timeouts.greeting);
   const transact = async (...operations: readonly Json[]) =>
-    rows.resultsOf(await session.call('transact', [schema, ...operations], clientTimeouts.request));
+    rows.resultsOf(await session.call('transact', [schema, ...operations], timeouts.request));
   return {
     mark: async (series) => void (await transact(rows.insertMark(series))),
     write: async (series, n) => {
@@ -37,13 +48,12 @@ export function connectOvsdb(address: string, stream: TimedStream, events: Conne
 }
 
 /** Reads from the server's `_Server` table whether it leads, like OVN's clients. */
-async function followRole(session: JsonRpcSession, events: ConnectionEvents): Promise<void> {
+async function followRole(session: JsonRpcSession, events: ConnectionEvents, greeting: number): Promise<void> {
   const changed = (tables: Tables) => {
     const row = readServerRow(tables);
     if (row === null) events.serves(null);
     else events.serves(row.model !== 'clustered' ? 'standalone' : row.leads ? 'leader' : 'follower');
   };
-  const { greeting } = clientTimeouts;
   try {
     await session.call('set_db_change_aware', [true], greeting);
     changed(await new Monitors(session).follow('_Server', serverRowRequest(schema), changed, greeting));

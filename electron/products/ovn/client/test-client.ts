@@ -1,5 +1,5 @@
 import { placeOf } from '../../../recipes/lab-objects.ts';
-import type { ClientNode, Remote, TestClient } from '../../../recipes/test-client.ts';
+import { timeoutsOf, type ClientNode, type Remote, type TestClient } from '../../../recipes/test-client.ts';
 import { connectOvsdb, schema } from './connection.ts';
 import { deleteRows } from './rows.ts';
 
@@ -26,7 +26,7 @@ export function northboundClient(from: ClientNode, tls: Tls | null, address?: st
   const pathOf = (remote: Remote) => `peer:${remote.address}${files}`;
   return {
     remotes,
-    connect: (remote, events) => connectOvsdb(remote.address, sockets.open(pathOf(remote)), events),
+    connect: (remote, events) => connectOvsdb(remote.address, sockets.open(pathOf(remote)), events, timeoutsOf(from)),
     cleanUpIfKilled: (series) => {
       const request = { id: 'clean-up', method: 'transact', params: [schema, ...series.map(deleteRows)] };
       // A deletion is answered with a count, and an error has details (RFC 7047, 5.2.5 and 3.1).
