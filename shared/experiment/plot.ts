@@ -42,7 +42,12 @@ export interface Plot {
   readonly lanes: readonly PlotLane[];
   /** Each is shaded from `y`, where its title has a row, down to `bottom`. `label` is the start of the title's baseline. */
   readonly faults: readonly (Stretch &
-    Pick<FaultSpan, 'kind' | 'title'> & { readonly y: number; readonly label: { x: number; y: number } })[];
+    Pick<FaultSpan, 'kind' | 'title'> & {
+      readonly y: number;
+      readonly label: { x: number; y: number };
+      /** From when it was in place, which is shaded once more. Before that, its commands were running. */
+      readonly certain: Stretch;
+    })[];
   /** The times without writes, to be drawn along `bottom`. */
   readonly gaps: readonly Stretch[];
   readonly ticks: readonly { readonly x: number; readonly y: number; readonly label: string }[];
@@ -62,14 +67,16 @@ export function plotOf(view: Plotted, width: number, atLeast = 1000): Plot {
   const rowEnds: number[] = [];
   // What happened after the last write is only in the table.
   const shown = view.faults.filter(({ from }) => from <= view.duration);
-  const faults = shown.map(({ kind, title, from, to }) => {
+  const faults = shown.map(({ kind, title, from, inPlace, to }) => {
     const length = title.length * characterWidth;
     const start = Math.max(0, Math.min(x(from) + 4, width - length));
     const free = rowEnds.findIndex((taken) => taken + 8 <= start);
     const row = free < 0 ? rowEnds.length : free;
     rowEnds[row] = start + length;
     const y = row * sizes.fault;
-    return { ...stretch(from, to ?? view.duration), kind, title, y, label: { x: rounded(start), y: y + 13 } };
+    const until = to ?? view.duration;
+    const certain = stretch(kind === 'action' ? from : Math.min(inPlace ?? until, until), until);
+    return { ...stretch(from, until), certain, kind, title, y, label: { x: rounded(start), y: y + 13 } };
   });
   const top = rowEnds.length * sizes.fault;
   const pitch = sizes.head + sizes.lane + sizes.stale + sizes.gap;

@@ -14,6 +14,12 @@ test('places writes by their time and on a logarithmic scale, and ends a fault a
   expect([stale[0]?.x, faults[0]?.x, faults[0]?.width]).toEqual([left + 750, left + 250, 750]);
 });
 
+test('shades a fault fully only from when it was in place', () => {
+  const [fault = expect.fail('no fault')] = report().faults;
+  const { left, faults } = plotOf(report({ faults: [{ ...fault, inPlace: 5000, to: 8000 }] }), 1064);
+  expect(faults[0]?.certain).toEqual({ x: left + 500, width: 300 });
+});
+
 test('gives titles of faults that would overlap rows of their own', () => {
   const [fault = expect.fail('no fault')] = report().faults;
   const faults = [fault, { ...fault, from: 2600 }, { ...fault, from: 8000 }];

@@ -21,7 +21,7 @@ th, td { text-align: right; padding: 4px 8px; border-bottom: 1px solid var(--lin
 th { color: var(--quiet); font-weight: 500; } tr > :first-child { text-align: left; padding-left: 0; }
 svg { width: 100%; height: auto; font-size: 11px; } text { fill: var(--quiet); }
 text.name { fill: var(--text); } text.lane { fill: var(--text); font-weight: 600; } line { stroke: var(--line); }
-rect.fault { fill: var(--warn); opacity: 0.12; } rect.action { fill: var(--action); opacity: 0.16; }
+rect.fault { fill: var(--warn); opacity: 0.07; } rect.action { fill: var(--action); opacity: 0.09; }
 svg .acknowledged { fill: var(--good); } svg .refused { fill: var(--quiet); opacity: 0.5; }
 svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost { stroke: var(--bad); stroke-width: 1.4; }
 svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }`;
@@ -74,7 +74,9 @@ function table([headings = [], ...rows]: readonly (readonly string[])[]): string
 function svg(plot: Plot): string {
   const { width, height, bottom, faults } = plot;
   const parts = [
-    ...faults.map(({ kind, x, y, width }) => box(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y)),
+    ...faults.flatMap(({ kind, y, certain, ...whole }) =>
+      [whole, certain].map(({ x, width }) => box(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y)),
+    ),
     ...faults.map(({ title, label }) => `<text class="name" x="${label.x}" y="${label.y}">${text(title)}</text>`),
     ...plot.lanes.flatMap((one) => lane(plot, one)),
     ...plot.gaps.map(({ x, width }) => box('gap', x, bottom, width, 4)),

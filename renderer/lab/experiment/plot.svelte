@@ -39,8 +39,10 @@
 <figure bind:clientWidth={width}>
   {#if plot !== null}
     <svg width={plot.width} height={plot.height} role="img" aria-label={words.name}>
-      {#each plot.faults as { kind, x, y, width: long }, index (index)}
-        <rect class={kind === 'action' ? 'action' : 'fault'} {x} {y} width={long} height={plot.bottom - y} />
+      {#each plot.faults as { kind, x, y, width: long, certain }, index (index)}
+        {@const shade = kind === 'action' ? 'action' : 'fault'}
+        <rect class={shade} {x} {y} width={long} height={plot.bottom - y} />
+        <rect class={shade} x={certain.x} {y} width={certain.width} height={plot.bottom - y} />
       {/each}
       {#each plot.faults as { title, label }, index (index)}
         <text class="name" x={label.x} y={label.y}>{title}</text>
@@ -90,11 +92,11 @@
   /* Translucent, because faults overlap. */
   .fault {
     fill: var(--warn-line);
-    opacity: 0.16;
+    opacity: 0.09;
   }
   .action {
     fill: var(--accent);
-    opacity: 0.16;
+    opacity: 0.09;
   }
   path {
     fill: none;
