@@ -27,6 +27,7 @@
     const checked = await shell.client.call('file.check', { content, fileName: file.name });
     // It shows the mistakes, too.
     if (checked.kind === 'walkthrough') return openWalkthrough(shell, { file, handle: null });
+    if (checked.kind === 'experiment' && checked.problems.length === 0) throw new Error(words.home.isExperiment);
     const recipe = checked.lab === null ? undefined : shell.stores.recipe(checked.lab.recipe);
     if (checked.lab === null || recipe === undefined || checked.problems.length > 0)
       onRefused({ name: file.name, checked });

@@ -6,14 +6,14 @@
     group: string;
     title: string;
     /** What it means, or why it cannot be chosen. */
-    note: string;
+    note?: string;
     checked: boolean;
     disabled?: boolean;
     onChoose: () => void;
     /** Controls that belong to this choice. Only shown while it is chosen. */
     children?: Snippet;
   }
-  let { group, title, note, checked, disabled = false, onChoose, children }: Props = $props();
+  let { group, title, note = '', checked, disabled = false, onChoose, children }: Props = $props();
   const id = $props.id();
 </script>
 

@@ -82,6 +82,9 @@
     margin-top: 12px;
     overflow-wrap: anywhere;
   }
+  .note:first-child {
+    margin-top: 0;
+  }
   label {
     display: flex;
     gap: 8px;

@@ -80,7 +80,10 @@ export function sidesOf(links: readonly LabLink[], nodes: readonly string[], tra
   for (const first of nodes) {
     if (sides.some((side) => side.includes(first))) continue;
     const side = new Set([first]);
-    for (const one of side) for (const other of nodes) if (canTalk(cuts, one, other, traffic)) side.add(other);
+    for (const one of side) {
+      const own = cuts.filter(({ from, to }) => from === one || to === one);
+      for (const other of nodes) if (!side.has(other) && canTalk(own, one, other, traffic)) side.add(other);
+    }
     sides.push(nodes.filter((node) => side.has(node)));
   }
   return sides;

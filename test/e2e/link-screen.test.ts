@@ -61,7 +61,7 @@ test('a partition has a forecast, shows the build and a refusal, and is sent onc
   await expect(dialog).toContainText(`quorate partition ${lab} --isolate node-2`);
   await dialog.getByRole('radio', { name: 'Choose the sides' }).check();
   await dialog.getByRole('radiogroup', { name: 'Side of node-3' }).getByLabel('3').check();
-  await expect(dialog.getByRole('region', { name: 'Forecast' })).toContainText(/quorum|majority/);
+  await expect(dialog.getByRole('region', { name: 'Forecast' })).toContainText('writes stop');
   door.send('netImage', 'Step 3/5 : RUN apt-get install nftables');
   await dialog.getByRole('button', { name: `Partition ${lab}` }).dblclick();
   await expect(dialog).toContainText('apt-get install nftables');
@@ -85,6 +85,8 @@ test('nine nodes show their sides instead of lines, also in the past, and one cl
   door.past = () => ({ view: split, from: 0, until: Date.now() });
   await page.keyboard.press('[');
   await expect(notice(page).getByRole('button')).toHaveText(['Partition node-1, node-2, node-7 | 6 nodes']);
+  await page.getByRole('button', { name: 'Back to live', exact: true }).click();
+  await expect(notice(page)).toHaveCount(0);
 });
 
 test('axe finds nothing in bad links, their form and the dialog for a partition', async ({ page }) => {

@@ -5,7 +5,8 @@ import { leaderOf } from './runs.ts';
 
 const app = useApp();
 let name = '';
-const schedule = 'experiment: Short\nsteps:\n  - wait: 1s\n  - isolate: leader\n  - wait: 5s\n  - heal\n';
+const schedule =
+  'experiment: Short\nsteps:\n  - wait: 1s\n  - partition: isolate\n    on: leader\n  - wait: 5s\n  - heal\n';
 const faults = async () => labLinks(await app.client.call('lab.inspect', { lab: name, usage: false }));
 
 test.beforeAll(async () => {

@@ -88,7 +88,7 @@ export class CanvasState {
     // Not for the present zoom, because the zoom that shows everything depends on this.
     this.#depth = $derived.by(() => {
       const { layout, places } = this;
-      const drawn = drawnLinks(lab.faults, [lab.faults.others[0]?.from ?? '']);
+      const drawn = drawnLinks(lab.faults, layout, [lab.faults.others[0]?.from ?? '']);
       if (drawn.length === 0 || layout.base === 'cell') return 0;
       const depthAt = (zoom: number): number => {
         const drawnBox = { width: layout.box.width, height: layout.box.height / zoom };
@@ -115,7 +115,7 @@ export class CanvasState {
     );
     this.routes = $derived.by(() => {
       if (this.form === 'cell' || lab.faults.others.length === 0) return [];
-      const drawn = drawnLinks(lab.faults, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
+      const drawn = drawnLinks(lab.faults, this.layout, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
       return routesOf(drawn, this.places, roomOf(this, frames), textsOf(this));
     });
     this.board = $derived(hasBoard && objects > 0 && this.layout.beneath ? this.#placeBoard() : null);

@@ -33,7 +33,7 @@
       ? card.footer
       : `${card.history.name} ${card.history.term} · ${card.footer}`,
   );
-  const tag = $derived(tagOf(lab.faults, id));
+  const tag = $derived(tagOf(lab.faults, canvas.layout, id));
   const label = $derived(
     [
       card.label,
@@ -156,8 +156,8 @@
   /* A tile has no room beside its name. */
   .corner {
     position: absolute;
-    top: -10px;
-    left: -3px;
+    top: -11px;
+    left: 26px;
     display: flex;
     gap: 2px;
   }

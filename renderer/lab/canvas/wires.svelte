@@ -55,7 +55,9 @@
   // Whether there is room for a label next to every line.
   const roomy = $derived(hasGaps && lab.faults.sides === null && canvas.layout.rows.length === 1);
   /** Whether there is room for a label next to this line. */
-  const hasRoom = (wire: TunnelWire): boolean => (wire.path.includes('C') ? canvas.zoom > 0.85 : hasGaps);
+  const hasRoom = (wire: TunnelWire): boolean =>
+    // "unknown" is wider than the gap between two cards.
+    wire.path.includes('C') ? canvas.zoom > 0.85 : hasGaps && wire.state !== 'unknown';
   const labels = $derived(canvas.form === 'card' || canvas.form === 'small');
   const dimmed = (wire: TunnelWire): boolean =>
     canvas.hovered !== null && wire.from !== canvas.hovered && wire.to !== canvas.hovered;
@@ -129,7 +131,7 @@
 {/if}
 {#if labels}
   {#each wires as wire (wire.key)}
-    {#if (roomy || (wire.state !== 'up' && hasRoom(wire))) && !badge}
+    {#if (wire.state === 'up' ? roomy : hasRoom(wire)) && !badge}
       <span class="wire {wire.state}" class:faded={dimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px"
         >{wordOf(wire)}</span
       >

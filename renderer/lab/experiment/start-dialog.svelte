@@ -86,22 +86,15 @@
 <Dialog open title={words.title(lab)} lead={words.lead} width={800} onClose={experiments.close} focus={() => safe}>
   <div class="columns">
     <div role="radiogroup" aria-label={words.source}>
-      {#each shipped.value ?? [] as { name, title, description } (name)}
+      {#each shipped.value ?? [] as { name, title } (name)}
         <Choice
           group="experiment"
           {title}
-          note={description}
           checked={typeof chosen === 'object' && chosen?.shipped === name}
           onChoose={() => pick({ shipped: name })}
         />
       {/each}
-      <Choice
-        group="experiment"
-        title={words.seed}
-        note={words.seedNote}
-        checked={chosen === 'seed'}
-        onChoose={() => pick('seed')}
-      >
+      <Choice group="experiment" title={words.seed} checked={chosen === 'seed'} onChoose={() => pick('seed')}>
         <div class="row">
           <input type="number" min="0" max={maxSeed} aria-label={words.seedField} bind:value={seed} />
           <Button small onclick={() => (seed = newSeed())}>{words.draw}</Button>
@@ -110,7 +103,7 @@
       <Choice
         group="experiment"
         title={words.file}
-        note={file?.fileName ?? words.fileNote}
+        note={file?.fileName ?? ''}
         checked={chosen === 'file'}
         onChoose={() => pick('file')}
       >
@@ -119,12 +112,15 @@
     </div>
     <section class="preview" aria-label={words.steps}>
       {#if preview.value !== null && source !== null}
-        {@const { steps, waits, problems, mayErase } = preview.value}
+        {@const { description, steps, waits, problems, mayErase } = preview.value}
         {#if problems.length > 0}
           <Problems title={words.mistakes(problems.length)} {problems} />
         {:else}
+          {#if description !== ''}<p class="about">{description}</p>{/if}
           <h3>{words.steps} <span class="dim t12">{words.lasts(waits)}</span></h3>
-          <ol class="t12">
+          <!-- It can be focused, so that the keyboard can scroll a long schedule. -->
+          <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+          <ol class="t12" tabindex="0">
             {#each steps as step, index (index)}<li>{step}</li>{/each}
           </ol>
           {#if mayErase}
@@ -155,7 +151,7 @@
   /* A fixed height, so that the choices stay under the pointer when the schedule changes. */
   .columns {
     display: grid;
-    grid-template: min(440px, 100vh - 260px) / minmax(0, 1fr) minmax(0, 1fr);
+    grid-template: min(400px, 100vh - 260px) / 260px minmax(0, 1fr);
     gap: 16px;
   }
   .columns > * {
@@ -163,12 +159,14 @@
     scrollbar-width: thin;
   }
   .preview {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
+    display: flex;
+    flex-direction: column;
     gap: 8px;
-    align-content: start;
     padding: 6px 0 0 16px;
     border-left: 1px solid var(--line);
+  }
+  .about {
+    overflow-wrap: anywhere;
   }
   h3 {
     display: flex;
@@ -176,6 +174,10 @@
     align-items: baseline;
   }
   ol {
+    min-height: 60px;
+    overflow-y: auto;
+    scrollbar-width: thin;
+    outline-offset: -2px;
     padding-left: 28px;
     list-style: decimal;
     line-height: 20px;
@@ -185,7 +187,7 @@
     color: var(--ink-3);
   }
   input[type='number'] {
-    width: 128px;
+    width: 112px;
     height: 24px;
     padding: 0 8px;
     border: 1px solid var(--edge);

@@ -94,6 +94,6 @@ it('labels a partition once, although its links change one after the other', () 
   ];
   expect(marksOf(events)).toEqual([
     { at: start + 1000, words: 'Partition node-1 | node-2', danger: true },
-    { at: start + 9000, words: 'Links healed', danger: false },
+    { at: start + 9200, words: 'Links healed', danger: false },
   ]);
 });

@@ -9,6 +9,9 @@ const time = (event: LabEvent): number => Date.parse(event.timestamp);
 /** Milliseconds. A node that responds again within this time gets one label for both. */
 const briefly = 10_000;
 
+/** Milliseconds. On a busy machine, the nodes of one change of links can be this far apart. */
+const settling = 2500;
+
 const bad = new Set(['die', 'stop', 'kill', 'pause', 'cut', 'destroy', 'silent', 'no-leader', 'none-active', 'split']);
 
 /** The label of an event. Null for events that the lanes already show. */
@@ -89,8 +92,9 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
     }
     if (event.type === 'link') {
       // The nodes change one after the other, and only the result gets a label.
-      const place: number = links !== null && at - links.at < 1000 ? links.index : marks.length;
-      marks[place] = { at: marks[place]?.at ?? at, words: label, danger: event.action !== 'heal' };
+      const place: number = links !== null && at - links.at < settling ? links.index : marks.length;
+      const danger = event.action !== 'heal';
+      marks[place] = { at: danger ? (marks[place]?.at ?? at) : at, words: label, danger };
       links = { at, index: place };
       continue;
     }

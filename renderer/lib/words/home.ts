@@ -38,6 +38,8 @@ export const homeWords = {
     unknownLabsText: 'Quorate cannot list labs until a container engine responds.',
     loadingLabs: 'Looking for labs…',
     notDeployed: 'Deploy failed, nothing was created',
+    isExperiment:
+      'This is an experiment, which runs on a lab. Open the lab, and choose "Run an experiment…" in its Break menu.',
     cannotImport: (file: string) => `Cannot import ${file}`,
     fileTooLarge: (limit: number) => `The file is larger than ${limit} KiB.`,
     mistakes: (number: number) => `${count(number, 'mistake')}. Nothing was created.`,

@@ -24,7 +24,7 @@ export function roomOf({ layout, places, drawnBox: box, inverse: scale }: Drawn,
     scale,
     above: isTaken ? 0 : busRise(layout.base) - Math.max(box.height, formBox[layout.base].height) / 2,
     lastRow: Math.max(...[...places.values()].map(({ y }) => y)),
-    arcs: arcsBelow(layout),
+    arcs: layout.base === 'tile' ? 0 : arcsBelow(layout),
   };
 }
 
@@ -44,7 +44,7 @@ export function textsOf({ arrows, inverse }: Drawn): readonly Rect[] {
 /** How far the lines of these links and their labels reach below the nodes and their tunnels, in world units. */
 export function depthOf(links: readonly Wanted[], drawn: Drawn, hasFrames: boolean): number {
   const room = roomOf(drawn, hasFrames);
-  const floor = room.lastRow + drawn.layout.box.height / 2 + room.arcs;
+  const floor = room.lastRow + drawn.layout.box.height / 2 + arcsBelow(drawn.layout);
   const bottoms = routesOf(links, drawn.places, room, textsOf(drawn)).map(({ points }) => spanning(points).bottom);
   const lowest = Math.max(...bottoms);
   return lowest > room.lastRow + room.box.height / 2 ? Math.max(0, lowest + 10 * room.scale - floor) : 0;

@@ -53,7 +53,7 @@ function brackets(from: Point, to: Point, { box, scale, above, lastRow, arcs }: 
   ];
   const first = to.y + half + (to.y >= lastRow ? arcs : 0) + 14 * scale;
   return [
-    ...(above >= 20 * scale ? [bracket(-1, from.y - half - above / 2 - scale)] : []),
+    ...(above >= 26 * scale ? [bracket(-1, from.y - half - above / 2 - scale)] : []),
     // Between rows of tiles, there is only room for a line.
     ...(to.y < lastRow ? [bracket(1, to.y + half + 7 * scale)] : []),
     ...[0, 1, 2, 3].map((lane) => bracket(1, first + lane * lanePitch * scale)),

@@ -36,7 +36,7 @@
     <PortPill {name} state={detail} {place} room={pillPitch(canvas.layout) - 6} off={isOff} {old} />
   {/each}
   {#if summary !== ''}
-    <BeneathNote x={canvas.center} y={summaryAt(canvas.floor)} plain>
+    <BeneathNote x={canvas.center} y={summaryAt(canvas.floor, canvas.inverse)} plain>
       <span class="sub">{summary}{old ? ` · ${networkWords.side.lastKnown}` : ''}</span>
       {#if lab.recipe?.hasNetwork}
         <button class="nopan" onclick={() => lab.showCanvas('network')}>{networkWords.views.open}</button>

@@ -29,8 +29,13 @@ export const logicalHeight = drop.summary + 14;
 const drawsPorts = (layout: Layout): boolean =>
   layout.rows.length <= 1 && (layout.base === 'card' || layout.base === 'small');
 
-/** @param floor where the arcs end */
-export const summaryAt = (floor: number): number => floor + drop.summary;
+/**
+ * Ports keep their size on the screen, so the summary stays a line below them at any zoom.
+ * @param floor where the arcs end
+ * @param scale world units per CSS pixel
+ */
+export const summaryAt = (floor: number, scale: number): number =>
+  floor + Math.max(drop.summary, drop.ports + 22 * scale);
 
 /** The nodes that the ports are drawn under. */
 export interface Ground {
