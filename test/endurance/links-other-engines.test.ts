@@ -9,6 +9,8 @@ for (const name of ['docker', 'podman', 'podman-rootless'] as const) {
   await describeOn(name, ['net'], (other) => {
     const open = async () => {
       const { engine } = other();
+      // Finds out which limits it can set.
+      await engine.health();
       // These engines cannot build an image for the nodes, and this one sleeps by default.
       const image = await new Images({ engine, resources }).tag('net');
       return { engine, image, close: () => Promise.resolve() };
