@@ -5,6 +5,7 @@ interface CommonOptions {
   readonly network?: string;
   /** E.g. `30s`. */
   readonly for?: string;
+  readonly forecast?: true;
 }
 
 export interface LinkOptions extends CommonOptions {

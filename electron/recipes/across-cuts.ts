@@ -16,7 +16,7 @@ import { replicaOn, responds } from './promote-by-hand.ts';
 export const cutError = (lab: string, message: string, otherwise = ''): LabError =>
   new LabError('input/invalid', `${message}. Nothing was changed.`, {
     field: 'node',
-    fix: `Heal the links first: ${quoted(lab, { do: 'heal' })}${otherwise === '' ? '' : `. ${otherwise}`}`,
+    fix: `End the cut first: ${quoted(lab, { do: 'heal' })}${otherwise === '' ? '' : `. ${otherwise}`}`,
   });
 
 /** The nodes on which an operator on this one cannot log in, not even through other members. A fault of one port does not prevent that. */

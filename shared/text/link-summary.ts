@@ -9,8 +9,10 @@ type Direction = Pick<LinkState, 'from' | 'to'>;
 const mostClauses = 3;
 
 /** E.g. `node-1 and node-2`, or `node-1, node-2, node-3 and 22 others`. */
-export const someNodes = (nodes: readonly string[], word: 'and' | 'or' = 'and'): string =>
-  listed(nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`], word);
+export function someNodes(names: readonly string[], word: 'and' | 'or' = 'and'): string {
+  const nodes = names.toSorted(compareNames);
+  return listed(nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`], word);
+}
 
 /**
  * Cut directions in a sentence without a full stop, e.g. `The link between node-2 and node-3 is cut`, `node-1 is cut off from node-2 and
@@ -50,7 +52,7 @@ function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly strin
     const these = receivers.filter(
       (one) => senders.get(one)?.size === others.length && others.every((other) => senders.get(one)?.has(other)),
     );
-    sides.push([these, others.toSorted(compareNames)]);
+    sides.push([these, others]);
     for (const one of these) {
       senders.delete(one);
       for (const other of others) senders.get(other)?.delete(one);

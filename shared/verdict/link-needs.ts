@@ -98,7 +98,7 @@ export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[
     maybe: true,
   });
   return [
-    ...(own.reachedBy === undefined
+    ...(own.reachedBy === undefined || (own.reachedBy.length === 0 && database.outage !== undefined)
       ? []
       : [
           {

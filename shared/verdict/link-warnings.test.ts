@@ -6,7 +6,7 @@ import { readRemedy } from './remedy.ts';
 import { repairsOf } from './repairs.ts';
 
 const raft = cluster(['up', 'up', 'up'], true, { ports: { peers: 6643, clients: 6641 } });
-const heal = { fix: 'Heal the links: `quorate heal demo`', remedies: [{ do: 'heal' }] };
+const heal = { fix: 'To end this fault: `quorate heal demo`', remedies: [{ do: 'heal' }] };
 const about = (code: Warning['code'], node: string, more: Partial<Warning> = {}): Warning => ({
   code,
   message: 'A symptom.',

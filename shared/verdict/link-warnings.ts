@@ -85,7 +85,7 @@ function healAdvice({ name, databases }: Warned, ends: boolean): Advice {
   const manager = databases.find((one) => one.promotedBy !== undefined && tallyOf(one).state === 'split')?.promotedBy;
   if (manager !== undefined)
     return { fix: `After ${quoted(name, heal)}, ${manager} chooses which side loses its writes.` };
-  return advise(name, ends ? 'This ends by itself. To end it now' : 'Heal the links', heal);
+  return advise(name, ends ? 'This ends by itself. To end it now' : 'To end this fault', heal);
 }
 
 /** Servers count their votes late, and the advice of a product is for voters that are down. */
@@ -95,7 +95,14 @@ function noQuorum({ name }: Warned, database: DatabaseView): readonly Warning[] 
   const down = database.replicas.filter(({ node, answers }) => !answers && members.includes(node));
   const silent = down.length === 0 ? '' : ` No response from ${listed(down.map(({ node }) => node))}.`;
   const message = `${database.short} has no quorum: over these links, no leader gets ${needed} of ${voters} votes.${silent}`;
-  return [{ code: 'database/no-quorum', message, ...advise(name, 'Heal the links', heal), database: database.id }];
+  return [
+    {
+      code: 'database/no-quorum',
+      message,
+      ...advise(name, 'The cut links are the cause', heal),
+      database: database.id,
+    },
+  ];
 }
 
 /** One side can only follow the other once it reaches it. */
@@ -106,7 +113,11 @@ function afterHealing({ name, databases }: Warned, warning: Warning): Warning {
     (one) => leaders.includes(one.node) && leaders.some((node) => isCutFrom(one, node)),
   );
   if (isApart !== true || database?.promotedBy !== undefined) return warning;
-  return { ...warning, fix: `First heal the links: ${quoted(name, heal)}. ${warning.fix ?? ''}`, remedies: [heal] };
+  return {
+    ...warning,
+    fix: `First the sides must reach each other: ${quoted(name, heal)}. ${warning.fix ?? ''}`,
+    remedies: [heal],
+  };
 }
 
 /** Whether a cut keeps the node of a warning from those that it is about. */

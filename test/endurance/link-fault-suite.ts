@@ -95,8 +95,14 @@ function linkedLab(open: OpenLab, lab: ChangedLab): LinkedLab {
       const wrong = new Set<string>();
       const unmet = (view: LabView) => {
         const hasFaults = view.networks.some(({ links = [] }) => links.length > 0);
-        if (hasFaults && repairsOf(view, []).some((one) => one.do === 'restart')) wrong.add(`restart: ${wordsOf(view)}`);
-        const counted = view.warnings.filter(({ code, remedies }) => !also.includes(code) || remedies?.[0]?.do !== 'heal');
+        const restarts = repairsOf(view, []).filter((one) => one.do === 'restart');
+        const silent = view.databases.flatMap(({ id, replicas }) =>
+          replicas.flatMap((one) => (one.answers ? [] : `${id} ${one.node} ${one.kind}`)),
+        );
+        if (hasFaults && restarts.length > 0) wrong.add(`restart, silent: ${silent.join()}: ${wordsOf(view)}`);
+        const counted = view.warnings.filter(
+          ({ code, remedies }) => !also.includes(code) || remedies?.[0]?.do !== 'heal',
+        );
         const codes = [...new Set(counted.map(({ code }) => code))].toSorted();
         return headline.test(summaryOf(view).text) && codes.join() === warnings.toSorted().join()
           ? null

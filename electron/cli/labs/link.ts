@@ -8,6 +8,7 @@ import {
   type LinkOptions,
   type PartitionOptions,
 } from '../../links/link-input.ts';
+import { printForecast } from './link-forecast.ts';
 import { linkLines } from './link-lines.ts';
 
 export type { LinkOptions, PartitionOptions };
@@ -22,6 +23,7 @@ export async function link(
   const back = options.oneWay === true ? [] : [{ from: to, to: from }];
   const links = [{ from, to }, ...back].map((ends) => ({ ...ends, ...fault }));
   const input = { lab, links: links.map((one) => ({ ...one, ...networkOf(options) })), ...readSeconds(options) };
+  if (options.forecast === true) return printForecast(cli, input);
   const { links: faults } = await showingBuild(cli, () => cli.client.call('links.set', input, cli.signal));
   const time = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
   print(cli, { lab, links, faults }, () => links.map((one) => `${lab} ${linkWords(one)}${time}`));
@@ -35,6 +37,7 @@ export async function partition(
   options: PartitionOptions,
 ): Promise<void> {
   const input = { lab, partition: readPartition(sides, options), ...networkOf(options), ...readSeconds(options) };
+  if (options.forecast === true) return printForecast(cli, input);
   printChange(cli, lab, await showingBuild(cli, () => cli.client.call('links.partition', input, cli.signal)));
 }
 

@@ -4,6 +4,7 @@ import type { LinkOptions, PartitionOptions } from '../labs/link.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 
 const network = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
+const forecast = () => new Option('--forecast', 'only say what would happen to the databases');
 const duration = () => new Option('--for <time>', 'end it after this time, e.g. 30s or 5m, also if Quorate has exited');
 
 /** Adds the commands that break and repair links. */
@@ -23,6 +24,7 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .option('--port <port>', 'only TCP and UDP from or to this port')
     .addOption(network())
     .addOption(duration())
+    .addOption(forecast())
     .addOption(json())
     .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.link(cli, { lab, from, to }, options)),
@@ -41,6 +43,7 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .option('--ring', 'each member only reaches its neighbours')
     .addOption(network())
     .addOption(duration())
+    .addOption(forecast())
     .addOption(json())
     .action((lab: string, sides: readonly string[], options: Options<PartitionOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.partition(cli, lab, sides, options)),

@@ -60,7 +60,7 @@ class LxdWatch implements Watch {
         onChange,
       }),
     );
-    this.#unreachable = lab.add(new UnreachablePeers(onChange));
+    this.#unreachable = lab.add(new UnreachablePeers(onChange, () => lab.links.slowest));
     this.#stuck = new StuckMembers({
       now,
       ask: ({ sockets }, timeout) => askDaemon(sockets, sources.socket, { path: '/1.0/projects', timeout }),

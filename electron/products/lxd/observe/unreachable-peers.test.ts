@@ -19,6 +19,12 @@ describe('a peer', () => {
     established,
     resent,
   });
+
+  it('is given more attempts while links are slow', () => {
+    const isLost = (resent: number) => new Reachability().look([connection('a', resent)], 600).has('node-2');
+    expect([isLost(2), isLost(5)]).toEqual([false, true]);
+  });
+
   /** Whether the peer is unreachable after each look. */
   const looks = (...all: readonly (readonly Connection[])[]) => {
     const reachability = new Reachability();

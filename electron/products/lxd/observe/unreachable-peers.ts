@@ -14,6 +14,10 @@ const pace = { look: 500, soon: 200, answer: 1000 };
  */
 const resent = { established: 2, connecting: 1 } as const;
 
+/** How many more times TCP sends something over slow links that work. It waits 200 ms at first, and then twice as long each time. */
+const resentIfSlow = (linkDelay: number): number =>
+  linkDelay === 0 ? 0 : 1 + Math.floor(Math.log2(1 + linkDelay / 200));
+
 /** A TCP connection that a node has opened. */
 export interface Connection {
   /** Local address and port as printed, which identify the connection together with `peer`. */
@@ -52,13 +56,13 @@ export class Reachability {
   /** By peer: the look since which it is unreachable. */
   #unreachable = new Map<string, number>();
 
-  /** Peers that the node cannot reach. */
-  look(connections: readonly Connection[]): ReadonlySet<string> {
+  /** Peers that the node cannot reach. @param linkDelay see `KnownLinks.slowest` */
+  look(connections: readonly Connection[], linkDelay = 0): ReadonlySet<string> {
     this.#look++;
     const known = new Map<string, { works: boolean; since: number }>();
     const newest = new Map<string, { works: number; fails: number }>();
     for (const { local, peer, established, resent: times } of connections) {
-      const fails = times >= (established ? resent.established : resent.connecting);
+      const fails = times >= (established ? resent.established : resent.connecting) + resentIfSlow(linkDelay);
       const works = established && times === 0;
       const key = `${local} ${peer}`;
       const before = this.#known.get(key);
@@ -93,7 +97,10 @@ export class UnreachablePeers {
   #peers: ReadonlySet<string> = new Set();
   #stop: () => void = () => {};
 
-  constructor(private readonly onChange: () => void) {}
+  constructor(
+    private readonly onChange: () => void,
+    private readonly linkDelay: () => number,
+  ) {}
 
   /** Addresses of the members, e.g. `172.28.31.12:8443`. */
   get peers(): ReadonlySet<string> {
@@ -133,7 +140,7 @@ export class UnreachablePeers {
     this.#stop = nodeTimers.after(soon ? pace.soon : pace.look, () => void this.#look(sockets));
     if (connections === null) return;
     const before = [...this.#peers].join();
-    this.#peers = this.#reachability.look(connections);
+    this.#peers = this.#reachability.look(connections, this.linkDelay());
     if ([...this.#peers].join() !== before) this.onChange();
   }
 }

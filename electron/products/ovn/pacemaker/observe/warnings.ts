@@ -58,6 +58,7 @@ function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: L
         message: `${short} on ${node} ${problem}.`,
         ...adviseCommand(`pcs resource restart ${clone} ${node}`),
         node,
+        ...(state === expected ? { peers: [] } : {}),
         database,
       },
     ];
