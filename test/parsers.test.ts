@@ -5,6 +5,8 @@ import { Decoder } from '../electron/captures/decode/decoder.ts';
 import { TcpStream } from '../electron/captures/decode/tcp-stream.ts';
 import { Demux } from '../electron/engines/commands/demux.ts';
 import { frameOf, FrameReader } from '../electron/engines/commands/frames.ts';
+import { stepKeys } from '../electron/experiments/file-keys.ts';
+import { readExperiment } from '../electron/experiments/read-experiment.ts';
 import { decodeText } from '../electron/files/decode-text.ts';
 import { pcapHeader, PcapReader, pcapRecords } from '../electron/lib/pcap.ts';
 import { JsonRpcReader } from '../electron/products/ovn/traffic/json-rpc.ts';
@@ -128,7 +130,19 @@ describe('files of users', () => {
         expect(column - 1).toBeLessThanOrEqual(lines[line - 1]?.length ?? -1);
       }
     };
-    fc.assert(fc.property(anyText, fc.constantFrom('a.yaml', 'a.md'), check), runs);
+    fc.assert(fc.property(anyText, fc.constantFrom('a.yaml', 'a.md', 'a.experiment.yaml'), check), runs);
+  });
+
+  it('never break the reader of experiments, whatever their steps are', () => {
+    const key = fc.constantFrom(...Object.entries(stepKeys).flat(2), 'heal', 'constructor');
+    const word = fc.oneof(setting, fc.constantFrom('leader', 'all', 'ring', '5s', 'node-1,node-2', null));
+    const step = fc.oneof(key, fc.dictionary(key, fc.oneof(word, fc.array(word), settings), { maxKeys: 3 }));
+    const check = (steps: readonly unknown[]) => {
+      const { experiment, mistakes } = readExperiment(stringify({ experiment: 'a', steps }));
+      const read = 'steps' in experiment.schedule ? experiment.schedule.steps : [];
+      expect(mistakes.length > 0 || read.length === steps.length).toBe(true);
+    };
+    fc.assert(fc.property(fc.array(step, { maxLength: 4 }), check), runs);
   });
 
   it('keep every value of a preseed: descriptions are free text', () => {

@@ -79,6 +79,7 @@ export const parts = [
   { name: 'links', files: 'engine/links* endurance/links-*', images: 'ovn net', packages: `${podman} ${keyring}` },
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'capture', files: 'engine/capture', images: 'ovn net' },
+  { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',

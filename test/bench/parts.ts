@@ -2,6 +2,7 @@ import { benchActiveBackup, benchOpenattic, benchPostgres } from './bench-by-han
 import { benchDeploy } from './bench-deploy.ts';
 import { benchIdle } from './bench-backend.ts';
 import { benchCanvas } from './bench-canvas.ts';
+import { benchChecker } from './bench-checker.ts';
 import { benchCli } from './bench-cli.ts';
 import { benchHosts } from './bench-hosts.ts';
 import { benchLinks } from './bench-links.ts';
@@ -42,6 +43,7 @@ export const allParts: readonly Parts[] = [
   { names: ['links'], run: benchLinks },
   { names: ['jump', 'walkthrough'], run: benchWalkthrough },
   { names: ['parsers'], run: benchParsers },
+  { names: ['checker'], run: benchChecker },
   { names: ['deploy-postgres'], run: benchPostgres },
   { names: ['deploy-openattic'], run: benchOpenattic },
   { names: ['machines'], run: benchMachines },
