@@ -21,8 +21,8 @@ import type { Handlers } from './rpc/door.ts';
 import { History } from './runs/history/history.ts';
 import { keepRun } from './runs/history/run-entries.ts';
 import type { LiveRun } from './runs/live-run.ts';
+import { openRunOf } from './runs/recovery/open-run.ts';
 import { Runs } from './runs/runs.ts';
-import { openProofOf } from './runs/snapshots/of-proofs.ts';
 import { DamagedFiles } from './state/damaged-files.ts';
 import { stateFolder } from './lib/user-folders.ts';
 import { commandEvent } from './terminals/command-event.ts';
@@ -68,7 +68,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     engine: places.main,
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
   });
-  const labs = new Labs({ engine, recipes, openProof: async (lab) => openProofOf(await engine.of(lab), lab) });
+  const experiments = new KeptExperiments(drillsFile(thisHost()));
+  const labs = new Labs({ engine, recipes, openRun: (lab) => openRunOf(engine, experiments.open, lab) });
   const terminals = new Terminals({
     engine,
     onEntered: (lab, node, text) => labs.record(lab, commandEvent(node, text)),
@@ -76,7 +77,6 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
   const drills = new DrillHistory(drillsFile(thisHost()));
   const saveDrill = drills.keep.bind(drills);
-  const experiments = new KeptExperiments(drillsFile(thisHost()));
   const holdTerminals = (lab: string) => terminals.hold(lab);
   const history = new History(join(stateFolder(thisHost()), 'history'));
   const onRun = (run: LiveRun) => keepRun(history, engine, run);

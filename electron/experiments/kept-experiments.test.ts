@@ -49,7 +49,7 @@ test('tells a running experiment from an interrupted one, and ignores that of an
     links: null,
     broken: [],
     leaders: [],
-    digests: {},
+    digest: null,
   };
   const running = { ...record, process: { host: hostname(), pid: process.ppid, at: Date.now() } };
   await open.begin('a', labWith('c1'), running);

@@ -43,8 +43,8 @@ const record = v.object({
   broken: names,
   /** The leader at its beginning, then each node that it has begun to promote. */
   leaders: names,
-  /** By node, a digest of the data that it had at the beginning, apart from the clients' rows. */
-  digests: v.record(v.string(), v.string()),
+  /** A digest of the data that all nodes had at the beginning, apart from the clients' rows. Null if that is not known. */
+  digest: v.nullable(v.string()),
 });
 
 /** What is needed to put a lab back after an experiment. Each change is noted before it is made. */
@@ -94,13 +94,19 @@ export class OpenExperiments {
   }
 }
 
-/** Why a lab with such a record cannot be used. */
-export function busyError(lab: string, isRunning: boolean): LabError {
-  return isRunning
-    ? new LabError('lab/busy', `An experiment is running in ${lab}.`, { fix: 'Wait until it has ended.' })
-    : new LabError('lab/busy', `An experiment in ${lab} was interrupted. Its faults and rows may still be there.`, {
+/** What users are told about a lab with such a record. */
+export const openWords = (lab: string, isRunning: boolean) =>
+  isRunning
+    ? { message: `An experiment is running in ${lab}.`, fix: 'Wait until it has ended.' }
+    : {
+        message: `An experiment in ${lab} was interrupted. Its faults and rows may still be there.`,
         fix: `\`quorate finish ${lab}\``,
-      });
+      };
+
+/** Why such a lab cannot be used. */
+export function busyError(lab: string, isRunning: boolean): LabError {
+  const { message, fix } = openWords(lab, isRunning);
+  return new LabError('lab/busy', message, { fix });
 }
 
 function recordIn(stored: unknown, { nodes }: Found): OpenExperiment | null {

@@ -14,10 +14,13 @@ export interface ExperimentFile {
 }
 
 /** Whether a file is meant as an experiment, also if its YAML is wrong. */
-export const isExperiment = (text: string, name: string): boolean =>
-  /\.experiment\.(?:ya?ml|json)$/i.test(name) ||
-  /^[\s{]{0,8}["']?experiment["']? ?:/m.test(text) ||
-  (/^(?:steps|seed):/m.test(text) && !/^recipe:/m.test(text));
+export function isExperiment(text: string, name: string): boolean {
+  if (/\.experiment\.(?:ya?ml|json)$/i.test(name)) return true;
+  if (!/\b(?:experiment|steps|seed)["']? ?:/.test(text)) return false;
+  const { map } = new YamlText(text);
+  const has = (key: string) => map?.has(key) ?? new RegExp(`^${key} ?:`, 'm').test(text);
+  return !has('recipe') && ['experiment', 'steps', 'seed'].some(has);
+}
 
 /**
  * Reads an experiment (`*.experiment.yaml`, YAML 1.2), and finds the mistakes that depend on no lab:

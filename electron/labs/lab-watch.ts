@@ -1,7 +1,6 @@
 import type { WireError } from '../../shared/errors.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabState, LabView, Millis, Warning } from '../../shared/model/lab.ts';
-import type { OpenProof } from '../../shared/model/proof.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { noLinks } from '../../shared/verdict/known-links.ts';
 import type { Endings } from './endings.ts';
@@ -15,7 +14,7 @@ import { withLostContainers } from './lost-containers.ts';
 import type { Observations, Observer } from '../observe/observer.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { FormerMembers } from './former-members.ts';
-import { ProofWatch } from './proof-watch.ts';
+import { OpenRunWatch } from './open-run-watch.ts';
 import type { Recorder } from './recorder.ts';
 import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../engines/subnets.ts';
@@ -35,7 +34,7 @@ export interface LabWatchParts {
   readonly endings: Endings;
   readonly recorder: Recorder;
   readonly now: () => Millis;
-  readonly openProof?: (() => Promise<OpenProof | null>) | undefined;
+  readonly openRun?: (() => Promise<Warning | null>) | undefined;
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummary: () => void;
 }
@@ -65,8 +64,8 @@ export class LabWatch {
   #runId: string | null = null;
   #observer: Observer | null = null;
   #usage: UsagePoll | null = null;
-  /** Null during a run, which knows about proofs itself. */
-  #proofs: ProofWatch | null = null;
+  /** Null during a run, which knows about proofs and experiments itself. */
+  #openRuns: OpenRunWatch | null = null;
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
@@ -98,7 +97,7 @@ export class LabWatch {
 
   /** True once every source has answered or was given up. Also true if there is nothing to observe. */
   get settled(): boolean {
-    return (this.#observer?.settled() ?? true) && (this.#proofs?.settled ?? true);
+    return (this.#observer?.settled() ?? true) && (this.#openRuns?.settled ?? true);
   }
 
   /** True while a warning that the last view lacks may still come. */
@@ -110,7 +109,7 @@ export class LabWatch {
     this.#runId = runId;
     // Nodes removed by a run are not reported as lost.
     this.#lostNodes = [];
-    this.#followProofs(null);
+    this.#followOpenRuns(null);
     this.#changed();
   }
 
@@ -121,7 +120,7 @@ export class LabWatch {
     this.#found = found;
     const { lab, recipes } = this.parts;
     this.#links = linksOf(found, recipes.get(labelledRequest(lab, found).recipe)?.info.entryRole);
-    this.#proofs?.look();
+    this.#openRuns?.look();
     if (this.watched || this.#observer !== null) this.#observe();
     this.#changed();
   }
@@ -164,7 +163,7 @@ export class LabWatch {
       endings,
       now: now(),
     });
-    const view = this.#healed.explain(this.#proofs?.mark(seen) ?? seen);
+    const view = this.#healed.explain(this.#openRuns?.mark(seen) ?? seen);
     if (recipe?.upgrade === undefined) return view;
     const roles = networks.map(({ role }) => role);
     const subnets = subnetsOf(this.#found, roles);
@@ -208,7 +207,7 @@ export class LabWatch {
       if (recipe === undefined) return;
       recorder.observing(lab, true);
       this.#observer = recipe.observe({ request, engine, now, onChange, links: () => this.#links });
-      this.#followProofs();
+      this.#followOpenRuns();
     }
     if (this.#usage === null && [...this.#watchers].some(({ usage }) => usage))
       this.#usage = new UsagePoll({ engine, now, onChange });
@@ -216,12 +215,12 @@ export class LabWatch {
     this.#observer.nodes(withPatience(this.#all(), this.#links));
   }
 
-  #followProofs(assumed?: null): void {
-    const { openProof } = this.parts;
-    this.#proofs?.close();
-    const isWanted = openProof !== undefined && this.#observer !== null && this.#runId === null;
-    this.#proofs = isWanted ? new ProofWatch(openProof, () => this.#changed(), assumed) : null;
-    this.#proofs?.look();
+  #followOpenRuns(assumed?: null): void {
+    const { openRun } = this.parts;
+    this.#openRuns?.close();
+    const isWanted = openRun !== undefined && this.#observer !== null && this.#runId === null;
+    this.#openRuns = isWanted ? new OpenRunWatch(openRun, () => this.#changed(), assumed) : null;
+    this.#openRuns?.look();
   }
 
   #closeObservers(): void {
@@ -233,7 +232,7 @@ export class LabWatch {
     this.#usage?.close();
     this.#observer = null;
     this.#usage = null;
-    this.#followProofs();
+    this.#followOpenRuns();
     this.parts.recorder.observing(this.parts.lab, false);
   }
 

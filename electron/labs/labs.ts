@@ -1,8 +1,7 @@
 import { compareNames } from '../../shared/text/name-order.ts';
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
-import type { LabSummary, LabView, Millis, PastView } from '../../shared/model/lab.ts';
-import type { OpenProof } from '../../shared/model/proof.ts';
+import type { LabSummary, LabView, Millis, PastView, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { unknownLab } from '../lib/unknown.ts';
 import { Endings } from './endings.ts';
@@ -25,7 +24,7 @@ export class Labs {
   readonly #engine: LabListing & NodeAccess;
   readonly #recipes: ReadonlyMap<string, Recipe>;
   readonly #now: () => Millis;
-  readonly #openProof: ((lab: string) => Promise<OpenProof | null>) | undefined;
+  readonly #openRun: ((lab: string) => Promise<Warning | null>) | undefined;
   readonly #endings = new Endings();
   readonly #recorder: Recorder;
   readonly #inventory: Inventory;
@@ -37,10 +36,10 @@ export class Labs {
     engine: LabListing & NodeAccess;
     recipes: ReadonlyMap<string, Recipe>;
     now?: () => number;
-    /** The proof of a lab that has not ended. */
-    openProof?: (lab: string) => Promise<OpenProof | null>;
+    /** The warning about a proof or an experiment of a lab that has not ended. */
+    openRun?: (lab: string) => Promise<Warning | null>;
   }) {
-    this.#openProof = deps.openProof;
+    this.#openRun = deps.openRun;
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
@@ -200,7 +199,7 @@ export class Labs {
       endings: this.#endings,
       recorder: this.#recorder,
       now: this.#now,
-      openProof: this.#openProof?.bind(null, lab),
+      openRun: this.#openRun?.bind(null, lab),
       onSummary: () => this.#listChanged(),
     });
     this.#watches.set(lab, watch);

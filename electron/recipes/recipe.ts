@@ -1,4 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { Fault } from '../../shared/model/drill.ts';
@@ -194,6 +195,8 @@ export interface Canary {
    * @param typed the commands of `promote` that were run: the broken node can still have the only active copy of a database that was not promoted
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
+  /** The recipe's settings that can change after the deploy, as they are observed now. Reports of experiments name them. */
+  settingsNow?(database: DatabaseView): LabRequest['settings'];
   /** What experiments need if the product promotes no other server by itself. */
   readonly byHand?: ByHand;
 }

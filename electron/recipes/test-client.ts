@@ -38,6 +38,11 @@ export interface Remote {
 export interface TestClient {
   /** All servers that could accept writes, or the one address that clients know. */
   readonly remotes: readonly Remote[];
+  /**
+   * The server of the client's own node, by a way that needs no network. A node that is disconnected has lost its address, but its server can
+   * still accept writes. Default: that of `remotes`.
+   */
+  readonly local?: Remote;
   /** Starts to connect. Reports no event before it has returned. */
   connect(remote: Remote, events: ConnectionEvents): Connection;
   /** Lets the node remove these series if Quorate is killed. Without it, the next drill removes them. */

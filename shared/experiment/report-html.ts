@@ -109,7 +109,7 @@ function dot(result: string, x: number, y: number): string {
 function legend(): string {
   const entries: readonly (readonly [string, (x: number) => string])[] = [
     ['acknowledged', (x) => dot('acknowledged', x, 10)],
-    ['acknowledged and lost', (x) => dot('lost', x, 10)],
+    ['lost', (x) => dot('lost', x, 10)],
     ['unknown', (x) => dot('unknown', x, 10)],
     ['refused', (x) => dot('refused', x, 10)],
     ['stale read', (x) => box('stale', x - 1, 6, 2, 7)],

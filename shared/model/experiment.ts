@@ -111,7 +111,7 @@ const subject = {
   id: v.pipe(v.string(), v.regex(/^[a-z0-9]+$/)),
   lab: v.string(),
   recipe: v.string(),
-  /** The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`. */
+  /** The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any before. */
   settings: list(v.string()),
   name: v.string(),
   title: v.string(),

@@ -17,6 +17,8 @@ export const genericWarnings: WarningCodes = {
   'database/no-quorum': 'Fewer voters than needed respond.',
   'database/split': 'Several servers of a database without votes take writes.',
   'host/away': 'A host does not respond. Its nodes may still run.',
+  'experiment/interrupted': 'An experiment did not end its faults, or remove its rows. Finishing the lab does.',
+  'experiment/running': 'Another Quorate process is running an experiment in the lab.',
   'link/cut': 'Links between nodes are cut, for all ports or for one.',
   'link/slow': 'Links between nodes delay or lose packets, or have a limited rate.',
   'member/no-container': 'The cluster counts a member whose container is gone.',

@@ -12,7 +12,7 @@ const long = 480_000;
 
 /** A lab for the tests of one group. @param rows a command that prints the rows of the clients on a node, or what holds them */
 function labOf(recipe: string, rows: readonly string[], ...settings: readonly string[]) {
-  const name = `experiments-${recipe.slice(-6).replace(/^-/, '')}-${process.pid}`;
+  const name = `experiments-${recipe.split('-').at(-1)}-${process.pid}`;
   beforeAll(() => output('deploy', recipe, '--name', name, ...settings.flatMap((one) => ['--set', one])), 900_000);
   afterAll(() => quorate('destroy', name, '--yes'), 240_000);
   const on = (node: string, ...words: readonly string[]) => output('exec', name, node, '--', ...words);
@@ -119,6 +119,8 @@ describe('PostgreSQL', () => {
     expect((await quorate('experiment', lab.name, 'split-brain')).stderr).toContain('An experiment is running');
     child.kill('SIGKILL');
     await ended;
+    const { warnings } = await answer<LabView>('inspect', lab.name);
+    expect(warnings.map(({ code }) => code)).toContain('experiment/interrupted');
     await output('finish', lab.name);
     await lab.expectNothingLeft();
   });
@@ -127,6 +129,7 @@ describe('PostgreSQL', () => {
     await output('do', lab.name, 'synchronous');
     const report = await lab.run('split-brain');
     expectNoLoss(report);
+    expect(report.settings).toEqual(['synchronous=true']);
     expect(report.writes.unknown).toBeGreaterThan(0);
     await lab.expectNothingLeft();
   });

@@ -39,6 +39,11 @@ export async function candidates(
   const argument = verb.arguments[at];
   const kind = at > 0 && ['link', 'partition'].includes(verb.name) && argument !== undefined ? 'node' : argument;
   if (kind === 'recipe') return (await cli.client.call('recipe.list', {})).map((card) => card.kind);
+  if (verb.name === 'experiment' && at === 1) {
+    // Without candidates, the shell completes the names of files.
+    const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);
+    return names.filter((name) => name.startsWith(current));
+  }
   if (kind === 'shell') return shells;
   if (verb.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
     // Labs that were destroyed can have snapshots, too.

@@ -5,7 +5,7 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 import { clientTimeouts, type Connection, type Remote, type TestClient } from '../../recipes/test-client.ts';
 import { Link } from '../link.ts';
 
-/** One connection from a node to its own server, or to the one address that clients know. It is opened when it is needed. */
+/** One connection from a node to its own server. It is opened when it is needed. */
 export class OwnServer {
   readonly remote: Remote;
   #link: Link | null = null;
@@ -17,8 +17,7 @@ export class OwnServer {
     node: string,
     private readonly now: () => Millis,
   ) {
-    const { remotes } = client;
-    const remote = remotes.find((one) => one.node === node) ?? remotes.find((one) => one.node === null);
+    const remote = client.local ?? client.remotes.find((one) => one.node === node);
     if (remote === undefined) throw new LabError('internal', `${node} has no server for a client.`);
     this.remote = remote;
   }
@@ -36,7 +35,7 @@ export class OwnServer {
     try {
       return (await link.ask(request)).value;
     } finally {
-      // Later requests would wait behind this one, and an address that has moved only responds to a new connection.
+      // Later requests would wait behind this one.
       if (link.silent) link.close();
     }
   }

@@ -32,6 +32,9 @@ export const canaryOf = (
   client: (from) => sqlClient(from, client),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
+  settingsNow: (database) => ({
+    synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
+  }),
   byHand: { promote: 'promote', follow: (node) => ({ flow: 'rejoin', node }), replaceCopies: [], digest: digestOf },
   promote: (drill) => {
     const successor = heirOf(drill);

@@ -35,8 +35,9 @@ export function sqlClient(from: ClientNode, name: string, own = hostOf(from, fro
   const needsTls = new Set<string>();
   return {
     remotes,
-    connect: ({ address }, events) => {
-      const hosts = remotes.flatMap((one) => (one.address === address ? [one.node, hostOf(from, one.node)] : []));
+    local: { address: 'tcp:127.0.0.1:5432', node: from.node },
+    connect: ({ address, node }, events) => {
+      const hosts = node === null ? [] : [node, hostOf(from, node)];
       const password = async () => passwordIn(await file(), { hosts, user: name, database: name }) ?? '';
       const login = { user: name, database: name, password, tls: needsTls.has(address) };
       const session = new PostgresClient(sockets.stream(`peer:${address}`, events.arrived), login, (reason) => {

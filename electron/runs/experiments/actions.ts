@@ -70,6 +70,7 @@ export class Actions {
     }
     // Commands also reach a node that is disconnected, and one that the user has brought back meanwhile.
     const running = usableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
-    return { nodes: running, keeper: null };
+    if (flow !== stage.lab.canary.byHand?.promote) return { nodes: running, keeper: null };
+    return { nodes: running.filter((one) => one !== node), keeper: node ?? null };
   }
 }

@@ -49,6 +49,16 @@ test.each([
   },
 );
 
+test('does not report a refusal in the middle as bad input, which would say that nothing was changed', async () => {
+  const { error, experiment } = await lab.follow(await lab.start(['wait: 1s', 'kill: node-3', 'pause: node-3']));
+  expect([error?.code, error?.message, experiment?.complete]).toEqual([
+    'command/failed',
+    'node-3 is not running.',
+    false,
+  ]);
+  expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
+});
+
 test('erases it with consent, and needs none for a write on the new primary', async () => {
   const forced = await lab.start(split, true);
   await lab.follow(forced, 'Wait 3 s');

@@ -58,6 +58,10 @@ export class ExperimentRun implements Conducted {
       await this.#prepare();
       for (const step of this.fitted.steps) await this.#run(step);
       this.#advance({ complete: true });
+    } catch (error) {
+      // A refusal means that nothing was changed, which is no longer true.
+      if (!(error instanceof LabError) || !error.code.startsWith('input/')) throw error;
+      throw new LabError('command/failed', error.message, { ...toWireError(error), cause: error });
     } finally {
       await this.#end().finally(() => stage.close());
     }
@@ -75,12 +79,12 @@ export class ExperimentRun implements Conducted {
       await this.#faults.noteLinks();
     }
     const isNeeded = stage.lab.canary.byHand !== undefined && mayErase(stage.lab.recipe, fitted.steps);
-    const digests = isNeeded ? await new OwnData(stage).read() : null;
+    const digest = isNeeded ? await new OwnData(stage).read() : null;
     await stage.work('clients', `Start a client on ${listed(record.clients)}`, async (task) => {
       const rows = new Rows(stage);
       await rows.begin(task);
-      const areValid = digests !== null && (await rows.areCopied(task));
-      await stage.note({ hasBegun: true, digests: areValid ? digests : {} });
+      const isValid = digest !== null && (await rows.areCopied(task));
+      await stage.note({ hasBegun: true, digest: isValid ? digest : null });
       this.#advance({ at: Date.now() });
       clients.start({ reads: true });
     });

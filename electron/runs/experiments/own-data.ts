@@ -6,21 +6,22 @@ import type { Operator } from '../../steps/step.ts';
 import type { Stage } from './stage.ts';
 
 /**
- * Tells whether replacing the copy on a node would cost anything but the clients' rows. It would not if the rest of its data is still as it
- * was when all nodes had it, or is the same as on the node that replaces it.
+ * Tells whether replacing the copy on a node would cost anything but the clients' rows. It would not if the rest of its data is what
+ * the first leader had passed on to all nodes, or is the same as on the node that replaces it.
  */
 export class OwnData {
   constructor(private readonly stage: Stage) {}
 
-  /** A digest for each node that can be read. They only count once each node is known to have the data of all others. */
-  async read(): Promise<Readonly<Record<string, string>>> {
-    let digests = new Map<string, string>();
+  /** The digest of the leader, or null. It only counts once each node is known to have the leader's data. */
+  async read(): Promise<string | null> {
+    const [leader = ''] = this.stage.record.leaders;
+    let digest: string | null = null;
     const read = async (operator: Operator) => {
-      digests = await this.#digests(operator, this.stage.record.clients);
-      return '';
+      digest = (await this.#digests(operator, [leader])).get(leader) ?? null;
+      return digest === null ? `${leader} cannot be read.` : '';
     };
     await this.stage.run([procedureStep('own-data', "Take a digest of the lab's own data", read)]);
-    return Object.fromEntries(digests);
+    return digest;
   }
 
   /**
@@ -28,14 +29,14 @@ export class OwnData {
    * @returns why data of the user may be lost, in a sentence; null if none is
    */
   async atStake(nodes: readonly string[], keeper: string | null): Promise<string | null> {
-    const { digests: before } = this.stage.record;
+    const { digest: before } = this.stage.record;
     let why: string | null = null;
     const compare = async (operator: Operator) => {
       const now = await this.#digests(operator, nodes);
-      const differing = nodes.filter((node) => now.has(node) && now.get(node) !== before[node]);
+      const differing = nodes.filter((node) => now.has(node) && now.get(node) !== before);
       const kept = keeper === null || differing.length === 0 ? undefined : await this.#digests(operator, [keeper]);
       const changed = differing.filter((node) => now.get(node) !== kept?.get(keeper ?? ''));
-      const unknown = nodes.filter((node) => !now.has(node) || (changed.includes(node) && before[node] === undefined));
+      const unknown = nodes.filter((node) => !now.has(node) || (changed.includes(node) && before === null));
       if (unknown.length > 0)
         why = `It is unknown whether ${listed(unknown)} got other writes than those of the clients.`;
       else if (changed.length > 0) why = `${listed(changed)} got other writes than those of the clients.`;

@@ -42,7 +42,7 @@ export async function planExperiment(
     links: null,
     broken: [],
     leaders: [leader],
-    digests: {},
+    digest: null,
   });
   const run = new ExperimentRun(stage, new Actions(stage, planAction, force), fitted);
   const title = `Experiment: ${fitted.experiment.title}`;

@@ -1,3 +1,4 @@
+import { labLinks } from '../../../shared/links/reach.ts';
 import type { ExperimentReport, ExperimentView } from '../../../shared/model/experiment.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { checkHistory } from '../../drills/clients/check-history.ts';
@@ -26,7 +27,7 @@ export function reportOf(stage: Stage, fitted: FittedExperiment, progress: Progr
 /** Checks the history so far. */
 export function viewOf(stage: Stage, { name, experiment }: FittedExperiment, progress: Progress): ExperimentView {
   const { at, stoppedAt, complete, read, left } = progress;
-  const { request, recipe, view } = stage.lab;
+  const { request, view } = stage.lab;
   const duration = at === null ? 0 : (stoppedAt ?? Date.now()) - at;
   const history = stage.clients.history(at ?? 0);
   const final = read !== null && 'found' in read ? read : null;
@@ -37,11 +38,7 @@ export function viewOf(stage: Stage, { name, experiment }: FittedExperiment, pro
     id: stage.record.id,
     lab: stage.name,
     recipe: request.recipe,
-    settings: recipe.info.parameters.flatMap((parameter) => {
-      const value = request.settings[parameter.key] ?? parameter.default;
-      // A text can be a whole file, or a secret.
-      return value === parameter.default || parameter.type === 'text' ? [] : [`${parameter.key}=${value}`];
-    }),
+    settings: settingsOf(stage),
     name,
     title: experiment.title,
     ...('seed' in experiment.schedule ? { seed: experiment.schedule.seed } : {}),
@@ -65,6 +62,18 @@ export function viewOf(stage: Stage, { name, experiment }: FittedExperiment, pro
     stale: largest(checked.stale, ({ node, ms }) => `${node} ${slot(ms)}`, 'age'),
     left,
   };
+}
+
+/** What sets the lab apart from others of its recipe, at the beginning. */
+function settingsOf(stage: Stage): readonly string[] {
+  const { request, recipe, view, canary } = stage.lab;
+  const database = stage.databaseIn(view);
+  const settings = { ...request.settings, ...(database && canary.settingsNow?.(database)) };
+  const changed = recipe.info.parameters.flatMap(({ key, type, default: usual }) =>
+    // A text can be a whole file, or a secret.
+    (settings[key] ?? usual) === usual || type === 'text' ? [] : [`${key}=${settings[key]}`],
+  );
+  return [...changed, ...(labLinks(view).length === 0 ? [] : ['bad links'])];
 }
 
 /** Of all items with the same key, the one with the largest value. */

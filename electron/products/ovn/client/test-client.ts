@@ -13,9 +13,15 @@ export interface Tls {
 /**
  * A client of the Northbound database.
  * @param tls the client's files in its node; null for plain TCP
- * @param address the one address that clients know. Without it they know all servers
+ * @param where `address`: the one address that clients know; without it they know all servers. `socket`: the server's path in its node
  */
-export function northboundClient(from: ClientNode, tls: Tls | null, address?: string): TestClient {
+export function northboundClient(
+  from: ClientNode,
+  tls: Tls | null,
+  where: { readonly address?: string; readonly socket?: string } = {},
+): TestClient {
+  const { address, socket = '/var/run/ovn/ovnnb_db.sock' } = where;
+  const local = { address: `unix:${socket}`, node: from.node };
   const { sockets, subnets, nodes } = from;
   const transport = tls === null ? 'tcp' : 'ssl';
   const remotes =
@@ -23,9 +29,10 @@ export function northboundClient(from: ClientNode, tls: Tls | null, address?: st
       ? nodes.map((node) => ({ address: `${transport}:${placeOf(node, subnets).address['mgmt']}:6641`, node }))
       : [{ address, node: null }];
   const files = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
-  const pathOf = (remote: Remote) => `peer:${remote.address}${files}`;
+  const pathOf = (remote: Remote) => (remote === local ? socket : `peer:${remote.address}${files}`);
   return {
     remotes,
+    local,
     connect: (remote, events) => connectOvsdb(remote.address, sockets.open(pathOf(remote)), events, timeoutsOf(from)),
     cleanUpIfKilled: (series) => {
       const request = { id: 'clean-up', method: 'transact', params: [schema, ...series.map(deleteRows)] };

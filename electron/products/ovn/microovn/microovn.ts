@@ -81,6 +81,8 @@ const server = (base: string, log: string) => ({
   appctl: 'microovn.ovn-appctl',
 });
 
+const northboundServer = server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
+
 const daemon = (program: string, folder: string, service: string) => ({
   program,
   service,
@@ -100,7 +102,7 @@ const sources: OvnSources = {
     {
       ...northbound,
       name: 'OVN_Northbound',
-      ...server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb'),
+      ...northboundServer,
       disk: `${common}/data/central/db/ovnnb_db.db`,
     },
     {
@@ -133,7 +135,8 @@ const sources: OvnSources = {
 /** A client has the addresses of all servers, and writes to the leader, with the certificate of its own node. */
 const canary: Canary = {
   database: northbound.id,
-  client: (from) => northboundClient(from, clientFiles),
+  settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
+  client: (from) => northboundClient(from, clientFiles, { socket: northboundServer.socket }),
   workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${common}/run/ovn/ovnnb_db.pid`] }),
 };

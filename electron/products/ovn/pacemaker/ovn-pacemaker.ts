@@ -80,7 +80,7 @@ const canary: Canary = {
     const settings = settingsOf(from.request);
     const address = remotes(masterIp({ mgmt: '', underlay: '', ...from.subnets }, settings), settings).nb;
     const tls = from.request.settings['nb_master_protocol'] === 'ssl' ? certificateOf(from.node) : null;
-    return northboundClient(from, tls, address);
+    return northboundClient(from, tls, { address });
   },
   workloads,
   way: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),

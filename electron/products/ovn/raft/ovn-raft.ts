@@ -84,6 +84,7 @@ const clientsOf = (request: LabRequest): OvsdbClients => ({
 /** A client of OVN has the addresses of all servers, and writes to the leader. */
 const canary: Canary = {
   database: northbound.id,
+  settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
   client: (from) => northboundClient(from, clientsOf(from.request).tlsOf(from.node)),
   workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),

@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { OpenProof } from '../../shared/model/proof.ts';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
 import { labView } from '../../test/e2e/lab/views.ts';
-import { ProofWatch } from './proof-watch.ts';
+import { proofWarning } from '../runs/recovery/open-run.ts';
+import { OpenRunWatch } from './open-run-watch.ts';
 
 afterEach(() => {
   vi.useRealTimers();
@@ -11,9 +11,9 @@ afterEach(() => {
 it('follows a proof of another process to its end, and then asks no more', async () => {
   vi.useFakeTimers();
   const states = ['running', 'interrupted'] as const;
-  const answers: OpenProof[] = states.map((state) => ({ snapshot: 'proof-1', state }));
+  const answers = states.map((state) => proofWarning('a', { snapshot: 'proof-1', state }));
   const ask = vi.fn(async () => answers.shift() ?? null);
-  const watch = new ProofWatch(ask, () => undefined);
+  const watch = new OpenRunWatch(ask, () => undefined);
   const view = labView({ nodes: 3, fate: { 2: 'killed' } });
   const shown = () => {
     const marked = watch.mark({ ...view, warnings: [] });
