@@ -89,6 +89,7 @@ describe('a database server whose role differs from what Pacemaker says', () => 
         fix: 'pcs resource restart ovndb_servers-master p2',
         remedies: [{ do: 'type', command: 'pcs resource restart ovndb_servers-master p2' }],
         node: 'p2',
+        peers: [],
         database: 'nb',
       },
     ]);
