@@ -59,6 +59,14 @@ test('prints the number of each lost write, and counts the writes that exist wit
   ]);
 });
 
+test('sums up what the client on a node has lost', () => {
+  const lost = [{ n: 4, ms: -310 }, ...[100, 300, 500].map((ms, n) => ({ n, ms, node: 'node-1' }))];
+  const clients = [{ node: 'node-1', acknowledged: 9, refused: 0, unknown: 0, lost: 3 }];
+  expect(drillLines({ ...drill, clients, writes: { ...drill.writes, lost } }).at(-1)).toBe(
+    '4 acknowledged writes were lost: 4 (-0.31 s); 3 of 9 from the client on node-1, between 0.10 s and 0.50 s',
+  );
+});
+
 test('prints one write in the singular, and zero without a sign', () => {
   const writes = { ...drill.writes, lost: [{ n: 4, ms: -2 }], unacknowledged: 1 };
   expect(drillLines({ ...drill, writes }).slice(-2)).toEqual([

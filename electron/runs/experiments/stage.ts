@@ -7,6 +7,7 @@ import { Changes } from '../../drills/changes.ts';
 import { NodeClients } from '../../drills/clients/node-clients.ts';
 import { openSockets } from '../../drills/reach.ts';
 import type { OpenExperiment } from '../../experiments/open-experiments.ts';
+import { linksOf, patienceOf } from '../../labs/found-links.ts';
 import type { TestClient } from '../../recipes/test-client.ts';
 import type { Step, StepOf, Task } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -40,8 +41,16 @@ export class Stage {
   }
 
   clientOn(node: string): TestClient {
-    const { request, subnets, canary } = this.lab;
-    return canary.client({ request, subnets, nodes: this.record.clients, node, sockets: this.#sockets.of(node) });
+    const { request, subnets, canary, found } = this.lab;
+    const patience = patienceOf(linksOf(found));
+    return canary.client({
+      request,
+      subnets,
+      nodes: this.record.clients,
+      node,
+      sockets: this.#sockets.of(node),
+      patience,
+    });
   }
 
   open(conductor: Conductor): void {
