@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { sortedLinks } from '../../../../shared/links/change.ts';
 import { linksIn, networkWith } from '../../../../shared/links/reach.ts';
 import { linkInput, type LabLink } from '../../../../shared/model/link.ts';
-import type { Found } from '../../found.ts';
+import type { Found, FoundNode } from '../../found.ts';
 import { label } from '../../labels.ts';
 import type { DockerApi } from '../api.ts';
 import type { ListedSidecar } from './containers.ts';
@@ -23,6 +23,8 @@ export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
   readonly HostConfig: Pick<ContainerInspectInfo['HostConfig'], 'NetworkMode'>;
 }
 
+type NodeFacts = Pick<ContainerFacts, 'State'>;
+
 const storedLinks = v.pipe(
   v.string(),
   v.parseJson(),
@@ -33,26 +35,32 @@ const storedLinks = v.pipe(
 export const hasLinks = ({ labels }: ListedSidecar): boolean => labels[label.links] !== undefined;
 
 /** Whether a container has a network that a sidecar can join. */
-export const isUp = ({ State: { Status: status } }: ContainerFacts): boolean =>
-  status === 'running' || status === 'paused';
+const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
 
 /**
  * Whether the faults of a sidecar count. A node gets a new network at each start, while an older sidecar keeps running in the old one. A node
  * that is not running can also have a sidecar that is never started, and only keeps its faults.
  * @param node null between two containers of a node
  */
-export function counts(sidecar: ContainerFacts, node: ContainerFacts | null): boolean {
+export function counts(sidecar: ContainerFacts, node: NodeFacts | null): boolean {
   const isAfterStart = (time: string) => node === null || Date.parse(time) >= Date.parse(node.State.StartedAt);
   if (sidecar.HostConfig.NetworkMode === 'none') return (node === null || !isUp(node)) && isAfterStart(sidecar.Created);
   return node !== null && isUp(sidecar) && isAfterStart(sidecar.State.StartedAt);
 }
 
 /** Null if there is no such container. @param id or its name */
-export async function inspectContainer(api: DockerApi, id: string): Promise<ContainerInspectInfo | null> {
+async function inspectContainer(api: DockerApi, id: string): Promise<ContainerInspectInfo | null> {
   const answer = await api.ask({ what: 'inspect a container', accept: [404] }, (docker) =>
     docker.getContainer(id).inspect(),
   );
   return answer.State === undefined ? null : answer;
+}
+
+/** A listing only has the start of a node that runs. The engine hangs for an unreachable one, which must not hide all labs. */
+async function nodeFacts(api: DockerApi, node: FoundNode | undefined): Promise<NodeFacts | null> {
+  if (node === undefined || node.state === 'unreachable') return null;
+  if (node.state !== 'running' || node.since === null) return inspectContainer(api, node.id);
+  return { State: { Status: node.state, StartedAt: new Date(node.since).toISOString() } };
 }
 
 /** For each node the newest sidecar that counts: it ends the one before it. Asks nothing if there are no sidecars. */
@@ -62,12 +70,8 @@ export async function readHeld(
   nodes: Found['nodes'],
 ): Promise<readonly Held[]> {
   const read = async (sidecar: ListedSidecar) => {
-    const { id, state } = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node) ?? {};
-    const [own, node] = await Promise.all([
-      inspectContainer(api, sidecar.id),
-      // The engine hangs for an unreachable node, which must not hide all labs.
-      id === undefined || state === 'unreachable' ? null : inspectContainer(api, id),
-    ]);
+    const found = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
+    const [own, node] = await Promise.all([inspectContainer(api, sidecar.id), nodeFacts(api, found)]);
     const links = v.safeParse(storedLinks, sidecar.labels[label.links]);
     if (own === null || !links.success || !counts(own, node)) return [];
     return [{ sidecar, image: own.Config.Image, links: links.output as LabLink[], createdAt: Date.parse(own.Created) }];

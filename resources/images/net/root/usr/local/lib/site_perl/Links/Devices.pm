@@ -57,22 +57,20 @@ sub towards {
   return @beside ? @beside : grep { !@{ $self->{all}{$_}{subnets} } } keys %{ $self->{all} };
 }
 
-# Removes the filters of programs that were killed. They match nothing, but would pile up.
-sub remove_dead_filters {
-  my ($self, @taps) = @_;
-  my %is_own = map { $_->preference => 1 } @taps;
-  for my $name (map { $_->{name} } values %{ $self->{all} }) {
-    Links::Tap::remove_filter($name, $_) for grep { !$is_own{$_} } Links::Tap::filters($name);
-  }
+# Starts a command with this input, or none. Returns a handle with its output and errors.
+sub start {
+  my ($input, @command) = @_;
+  my $pid = open(my $output, '-|') // die "fork: $!\n";
+  return $output if $pid != 0;
+  open STDIN, '<&', $input if $input;
+  open STDERR, '>&', \*STDOUT;
+  # Unlike exit, a signal runs no END block of the parent.
+  exec { $command[0] } @command or kill KILL => $$;
 }
 
 # The output of a command. Dies with it if the command fails.
 sub run {
-  my $pid = open(my $output, '-|') // die "fork: $!\n";
-  if ($pid == 0) {
-    open STDERR, '>&', \*STDOUT;
-    exec { $_[0] } @_ or kill KILL => $$;
-  }
+  my $output = start(undef, @_);
   my $text = do { local $/; <$output> } // '';
   return close $output ? $text : die "@_: $text\n";
 }

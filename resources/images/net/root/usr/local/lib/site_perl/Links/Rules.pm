@@ -3,23 +3,28 @@ package Links::Rules;
 
 use strict;
 use warnings;
-use IPC::Open2;
+use Links::Devices;
 use Links::Tap;
 
 sub new {
-  open2(my $output, my $input, 'exec nft --interactive 2>&1');
+  # Loading IPC::Open2 would take longer than nft needs for the rules.
+  pipe my $commands, my $input or die "pipe: $!\n";
+  my $output = Links::Devices::start($commands, qw(nft --interactive));
   return bless { input => $input, output => $output, name => sprintf('quorate_%06x', rand 2**24), tables => {} }, shift;
 }
 
 # Only readable when nft has ended.
 sub handle { $_[0]{output} }
 
-# Returns when the rules are gone.
+# Returns when nft has ended, and so the rules are gone.
 sub end {
   my ($self) = @_;
   close $self->{input};
-  1 while sysread $self->{output}, my $ignored, 65536;
+  close $self->{output};
 }
+
+# Closing the output waits for nft, which would wait for its input.
+sub DESTROY { local $?; $_[0]->end }
 
 # Replaces all rules in one transaction.
 sub set {

@@ -10,7 +10,8 @@ use Socket;
 use Links::Clock qw(now);
 use Links::Devices;
 
-use constant { AF_PACKET => 17, SO_MARK => 36, IFF_TAP_NO_PI => 0x1002 };
+use constant { AF_PACKET => 17, SO_MARK => 36, IFF_TAP_NO_PI => 0x1002, IFF_UP => 1 };
+use constant { SIOCSIFFLAGS => 0x8914, SIOCGIFINDEX => 0x8933, SIOCSIFTXQLEN => 0x8943 };
 
 # The mark of frames that have waited. Those that have to wait get one of their tap, with the same first half.
 use constant PASSED => 0x7175ffff;
@@ -34,12 +35,18 @@ sub new {
   my $name = unpack 'Z16', $request;
   # Without an IPv6 address the tap sends nothing of its own. This fails on a kernel without IPv6.
   eval { Links::Devices::run(qw(ip link set), $name, qw(addrgenmode none)) };
-  Links::Devices::run(qw(ip link set), $name, qw(txqueuelen 10000 up));
   socket my $out, AF_PACKET, SOCK_RAW, 0 or die "packet socket: $!\n";
   setsockopt $out, SOL_SOCKET, SO_MARK, PASSED or die "SO_MARK: $!\n";
   bind $out, pack('S n i x12', AF_PACKET, 0, $index) or die "packet socket: $!\n";
+  my $ask = sub {
+    my $answer = pack 'Z16 a24', $name, $_[1];
+    ioctl $out, $_[0], $answer or die "Cannot set up $name: $!\n";
+    return unpack 'x16 i', $answer;
+  };
+  $ask->(SIOCSIFTXQLEN, pack 'i', 10_000);
+  $ask->(SIOCSIFFLAGS, pack 's', IFF_UP);
   # No two taps of a namespace have the same index, not even one after the other.
-  my ($own_index) = Links::Devices::run(qw(ip -o link show), $name) =~ /^(\d+)/;
+  my $own_index = $ask->(SIOCGIFINDEX, '');
   my %self = (index => $index, peers => $peers, tap => $tap, name => $name, out => $out, queues => {}, bytes => 0);
   return bless { %self, number => $own_index % 10_000 }, $class;
 }
@@ -54,13 +61,20 @@ sub peers { sort keys %{ $_[0]{faults} } }
 # Sets the faults, and adds the filter if the device does not have it.
 sub steer {
   my ($self, $device, $faults) = @_;
+  my $is_new = !$self->{device};
   @$self{qw(device faults)} = ($device, {});
   push @{ $self->{faults}{ $_->{peer} } }, $_ for @$faults;
   $self->{by_mac} = { map { my $mac = $self->{peers}->mac($_); $mac ? ($mac => $_) : () } $self->peers };
-  return if grep { $_ == $self->preference } filters($device);
+  return if !$is_new && grep { $_ == $self->preference } filters($device);
   Links::Devices::run(qw(tc qdisc replace dev), $device, 'clsact');
   Links::Devices::run(qw(tc filter add dev), $device, qw(egress protocol all pref), $self->preference,
     qw(bpf bytecode), sprintf(HAS_MARK, $self->mark), qw(action mirred egress redirect dev), $self->{name});
+}
+
+# Removes the filters of programs that were killed. They match nothing, but would pile up.
+sub remove_dead_filters {
+  my ($self) = @_;
+  remove_filter($self->{device}, $_) for grep { $_ != $self->preference } filters($self->{device});
 }
 
 # Sends the frames that wait, so that a repair loses none.
