@@ -79,6 +79,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
         ),
       'lab.deploy': async (input) => {
         const started = await runs.deploy(validated(input));
+        // That of an earlier lab with this name.
+        await captures.discard(started.lab);
         // The deploy is running by now, so a file of progress that cannot be written must not hide it.
         const warning = await walkthroughs.deployed(started.lab);
         return warning === null ? started : { ...started, warning };

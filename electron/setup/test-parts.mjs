@@ -78,7 +78,7 @@ export const parts = [
   },
   { name: 'links', files: 'engine/links* endurance/links-*', images: 'ovn net', packages: `${podman} ${keyring}` },
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
-  { name: 'capture', files: 'engine/capture', images: 'ovn net' },
+  { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {

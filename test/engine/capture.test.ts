@@ -8,6 +8,8 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { PcapReader } from '../../electron/lib/pcap.ts';
+import { directClient } from '../../electron/rpc/direct-client.ts';
+import { createWorkbench } from '../../electron/workbench.ts';
 import type { PacketRow } from '../../shared/model/capture.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { answer, buildCli, cli, ownState, quorate } from './quorate.ts';
@@ -111,6 +113,29 @@ test('an election is seen from all sides, and the file has the same packets', lo
     rows.map(({ micros }) => micros),
   );
   await rm(file);
+});
+
+test('the app marks the messages that a cut of one way loses, and not their way back', long, async () => {
+  const workbench = createWorkbench();
+  onTestFinished(() => workbench.close());
+  const client = directClient(() => workbench.handlers);
+  await client.call('engine.look', {});
+  await answer('wait', lab);
+  const replicas = (await answer<LabView>('inspect', lab)).databases[0]?.replicas ?? [];
+  const [from = '', to = ''] = ['leader', 'voter'].map((role) => replicas.find(({ kind }) => kind === role)?.node);
+  let id = '';
+  client.subscribe('capture', { lab }, ({ capture }) => (id = capture?.id ?? ''));
+  await client.call('capture.start', { lab, nodes: [from, to], link: true, network: 'mgmt' });
+  await answer('link', lab, from, to, '--cut', '--one-way', '--port', '6643');
+  const lost = async (service: string) => {
+    const { rows } = await client.call('capture.sequence', { id, service, folds: true, count: 1000 });
+    return rows.flatMap((row) => (row.type === 'message' && row.fate === 'lost' ? [row] : []));
+  };
+  await until(async () => (await lost('NB Raft')).find(({ name }) => name === 'append_request') ?? null);
+  await answer('heal', lab);
+  expect(new Set((await lost('NB Raft')).map((row) => `${row.from} ${row.to}`))).toEqual(new Set([`${from} ${to}`]));
+  expect(await lost('SB Raft')).toEqual([]);
+  await client.call('capture.stop', { lab });
 });
 
 test.each(['tcp prot 1', '-w/tmp/x', 'tcp; echo $(id)'])(

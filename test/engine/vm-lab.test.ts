@@ -63,6 +63,12 @@ it('deploys OVN on three machines, each with a kernel of its own', { timeout: 60
   await inNode('node-1', 'ping', '-c', '1', '-W', '10', '-I', 'vm1', '10.0.0.3');
 });
 
+it('captures at the switch, where there are no filters', async () => {
+  const lines = await run('capture', lab, 'all', '--network', 'mgmt', '--list', '--for', '5s');
+  expect(lines).toMatch(/node-\d > node-\d +NB Raft +\d+ +append_request: heartbeat/);
+  expect(await quorate('capture', lab, 'node-1', 'arp', '--list')).toMatchObject({ exitCode: 2, stdout: '' });
+});
+
 it('cuts a machine off and connects it again', async () => {
   await run('cut', lab, 'node-3');
   const { nodes: views } = await answer<LabView>('inspect', lab);

@@ -8,6 +8,7 @@ import type { MemberView } from '../../../shared/model/lab.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 import type { FoundNode } from '../../../electron/engines/found.ts';
+import { Captures } from '../../../electron/captures/captures.ts';
 import { createHandlers, type HandlerParts } from '../../../electron/handlers.ts';
 import { labelledRequest } from '../../../electron/labs/lab-view.ts';
 import { Labs } from '../../../electron/labs/labs.ts';
@@ -84,7 +85,8 @@ export class ToyLab {
       });
     const serve = (walkthroughs: Walkthroughs) => {
       // Terminals, images and drills are not used here.
-      const parts = { engine, recipes, labs, runs, walkthroughs } as unknown as HandlerParts;
+      const captures = new Captures(() => Promise.reject(new Error('The toy has no packets.')));
+      const parts = { engine, recipes, labs, runs, walkthroughs, captures } as unknown as HandlerParts;
       return createHandlers({ ...parts, history: { keep: () => undefined, watch: () => () => undefined } });
     };
     let handlers = serve((this.walkthroughs = open()));
