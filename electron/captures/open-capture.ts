@@ -103,7 +103,7 @@ const noCaptures = () =>
 const noFilters = () =>
   new LabError('input/invalid', 'Virtual machines are captured at their switch, which has no filters.', {
     field: 'filter',
-    fix: 'Filter afterwards, e.g. `quorate capture LAB NODE | tcpdump -r - FILTER`.',
+    fix: 'Capture without one, and filter the packets with Wireshark or `tcpdump -r`.',
   });
 
 async function allListening(taps: readonly Tap[], signal: AbortSignal): Promise<void> {

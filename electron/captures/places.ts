@@ -47,10 +47,11 @@ export function placesOf(
     hasNetwork(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
   if (places.length === 0) {
     const [first] = absent;
-    const message = absent.map((node) => `${node.node} ${why(node)}.`).join(' ') || `${lab} has no nodes.`;
-    const verb = first !== undefined && hasNetwork(first) ? 'reconnect' : 'start';
-    const fix = `\`quorate ${verb} ${lab}${first === undefined ? '' : ` ${first.node}`}\``;
-    throw new LabError('node/not-running', message, { fix });
+    if (first === undefined) throw new LabError('node/not-running', `${lab} has no nodes.`);
+    const fix = hasNetwork(first)
+      ? `\`quorate reconnect ${lab} ${first.node}\``
+      : `\`quorate start ${lab} ${first.node}\``;
+    throw new LabError('node/not-running', absent.map((node) => `${node.node} ${why(node)}.`).join(' '), { fix });
   }
   if (places.length > captureLimits.interfaces)
     throw new LabError(

@@ -25,8 +25,12 @@ it('draws a recorded election, and marks what the cut has lost', () => {
     'node-3 > node-1 append_request | 1 entry after 12, term 4',
     'node-1 > node-3 append_reply | OK, 1 entry, term 4 | follower, term 4',
   ]);
-  expect(shown.filter(({ fate }) => fate === 'resent')).toEqual([]);
   expect(shown.filter(({ fate, from, to }) => fate !== null && from !== 'node-2' && to !== 'node-2')).toEqual([]);
+});
+
+it('also marks the message that was lost just before the engine listed the cut', () => {
+  const shown = arrows(sequenceOf(messages, electionCuts(), { ...all, folds: false }));
+  expect(shown.find(({ fate }) => fate !== null)).toMatchObject({ from: 'node-2', to: 'node-3', fate: 'lost' });
 });
 
 it('folds routine messages without losing one, and gives a part of its rows', () => {

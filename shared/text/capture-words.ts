@@ -1,4 +1,4 @@
-import type { CaptureEnd, CaptureRequest } from '../model/capture.ts';
+import { captureLimits, type CaptureEnd, type CaptureRequest } from '../model/capture.ts';
 import { diskSize } from './disk-size.ts';
 import { listed, plural } from './sentences.ts';
 
@@ -26,7 +26,8 @@ export function droppedWords({ dropped }: CaptureEnd): string | null {
 }
 
 /** The words of the command that does the same. */
-export function captureCommand(lab: string, { nodes, link, network, filter = '' }: CaptureRequest): readonly string[] {
+export function captureCommand(lab: string, request: CaptureRequest): readonly string[] {
+  const { nodes, link, network, filter = '', seconds = captureLimits.seconds.usual } = request;
   return [
     'quorate',
     'capture',
@@ -34,6 +35,7 @@ export function captureCommand(lab: string, { nodes, link, network, filter = '' 
     nodes.length === 0 ? 'all' : nodes.join(','),
     ...(link === true ? ['--link'] : []),
     ...(network === undefined ? [] : ['--network', network]),
+    ...(seconds === captureLimits.seconds.usual ? [] : ['--for', `${seconds}s`]),
     ...(filter.startsWith('-') ? ['--'] : []),
     ...(filter === '' ? [] : [filter]),
   ];

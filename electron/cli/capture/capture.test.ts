@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { captureCommand } from '../../../shared/text/capture-words.ts';
 import { capturedLab } from '../../../test/fakes/captures/captured-lab.ts';
 import { udpFrame } from '../../../test/fakes/captures/frames.ts';
 import { commandLine } from '../../../test/fakes/cli/command-line.ts';
@@ -48,6 +49,15 @@ it('passes a filter as one last argument, also if it looks like an option', asyn
   const { lab, run } = await setUp();
   await run('-c', '1', '--', '-z', '$(id);');
   expect(lab.tcpdumps.get('node-1')?.command.filter((word) => word.includes('$(id)'))).toEqual(['-z $(id);']);
+});
+
+it('reads the command that the app shows as the same request', async () => {
+  const request = { nodes: ['a', 'b'], link: true, network: 'mgmt', filter: '-x y', seconds: 30 };
+  const openCapture = vi.fn(() => Promise.reject(new Error('far enough')));
+  const client = { call: () => Promise.resolve({ state: 'ready' }), subscribe: () => () => {} };
+  const backend = { client, openCapture, stdout: new PassThrough() };
+  await commandLine(backend, ...captureCommand('lab', request).slice(1));
+  expect(openCapture).toHaveBeenCalledWith('lab', request, expect.anything());
 });
 
 it('replaces a file only by a capture that has worked', async () => {

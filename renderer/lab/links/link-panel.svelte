@@ -44,7 +44,6 @@
     {#if bad.length === 0}<p class="dim t12">{words.form.normal}</p>{/if}
     <!-- There are no actions for a past view. -->
     {#if lab.past.shown === null}
-      <div><CaptureButton nodes={[from, to]} /></div>
       {#if bad.length > 0 && links.canHeal}
         <div>
           <Button
@@ -58,6 +57,7 @@
       {/if}
       {#if failure.error !== null}<Failure error={failure.error} />{/if}
       {#key `${from} ${to}`}<LinkFields {from} {to} present={bad[0]} />{/key}
+      <div><CaptureButton nodes={[from, to]} /></div>
     {/if}
   </div>
 </Section>
