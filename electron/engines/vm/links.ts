@@ -19,9 +19,9 @@ export function switchLinks(api: DockerApi, socketPath: string): EngineLinks {
       const body = { Links: linksIn(wanted, role) };
       if (JSON.stringify(body.Links) === JSON.stringify(linksIn(before, role))) return [];
       const path = `/networks/${encodeURIComponent(name)}/links`;
-      const words = ['-X', 'PUT', '--data', JSON.stringify(body), `http://localhost${path}`];
+      const words = ['--data', JSON.stringify(body), `http://localhost${path}`];
       const line = shellLine(['curl', '--unix-socket', socketPath, ...words]);
-      return [{ line, call: { method: 'PUT', path, body, what: `change the links of the network ${name}` } }];
+      return [{ line, call: { method: 'POST', path, body, what: `change the links of the network ${name}` } }];
     });
     return { wanted, calls };
   };

@@ -98,7 +98,7 @@ export function routesOf({
     // Not part of Docker's API.
     'GET /networks/:id/frames': ({ parameters: { id = '' }, query, response }) =>
       wiretap(networks.need(id).switch, query.get('node') ?? '', response),
-    'PUT /networks/:id/links': ({ parameters: { id = '' }, body }) => networks.setLinks(id, body()),
+    'POST /networks/:id/links': ({ parameters: { id = '' }, body }) => networks.setLinks(id, body()),
 
     'GET /volumes': ({ query }) => ({ Volumes: volumes.list().filter(({ Labels: labels }) => matches(labels, query)) }),
     'POST /volumes/create': ({ body }) => volumes.create(body()),
