@@ -81,7 +81,7 @@ export function noLinks(why: string): EngineLinks {
     if (edit([]).length === 0) return [];
     throw new LabError('input/invalid', why, {
       field: 'lab',
-      fix: 'Deploy the lab on Docker, on Podman or with `--on vm`. `quorate cut` disconnects a whole node.',
+      fix: 'Disconnect a whole node instead, or deploy the lab on Docker, Podman or virtual machines of this computer.',
     });
   };
   return { change: refuse, lines: refuse, check: () => Promise.resolve([]) };

@@ -43,8 +43,8 @@ export function linkProgram(
 export function untilReady(program: Attached, node: string, links: readonly LabLink[]): Promise<void> {
   let output = '';
   const fix = links.some(isAtSender)
-    ? 'Delays, rates and faults of an underlay need Linux 5.16; cuts and loss with `--network mgmt` need 5.13. `quorate doctor --links` tries both.'
-    : 'Cuts and loss need Linux 5.13 with nftables. `quorate doctor --links` tries this.';
+    ? 'Delays, rates and faults of an underlay need Linux 5.16; cuts and loss in the management network need 5.13.'
+    : 'Cuts and loss need Linux 5.13 with nftables.';
   return new Promise((resolve, reject) => {
     const fail = (message: string, options = {}) => {
       clearTimeout(timer);
