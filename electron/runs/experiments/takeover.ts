@@ -25,9 +25,13 @@ export class Takeover {
     const { byHand } = stage.lab.canary;
     if (byHand === undefined) return stage.work('failover', title, (task) => this.#awaitWrites(task));
     const heirs = await stage.work('failover', title, (task) => this.#heirs(task));
+    const view = await stage.look();
+    // A promotion also compares with a leader that is disconnected, to which its own client has gone on writing.
+    const isCut = view.nodes.some(({ name, cut }) => cut === true && name === stage.leaderIn(view));
     for (const node of heirs) {
       try {
-        return await this.actions.runAsItIs({ flow: byHand.promote, node });
+        const asked = { flow: byHand.promote, node };
+        return await (isCut ? this.actions.run(asked) : this.actions.runAsItIs(asked));
       } catch (error) {
         // A standby can have received more than it shows. The promotion of another one is refused then.
         if (node === heirs.at(-1) || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
