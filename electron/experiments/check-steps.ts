@@ -47,7 +47,7 @@ export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterabl
     }
     if (step.kind !== 'action' || actions.includes(step.action)) return;
     const near = didYouMean(step.action, actions);
-    const fix = near === null ? '`quorate do LAB` lists the actions of a lab.' : `Did you mean "${near}"?`;
+    const fix = near === null ? 'The reference of the recipes lists their actions.' : `Did you mean "${near}"?`;
     refuse('do', `No recipe has an action "${shorten(step.action)}".`, fix);
   });
 }

@@ -49,7 +49,7 @@ export function experimentSchema(actions: readonly string[]): object {
   return {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
     title: 'Quorate experiment',
-    description: 'A schedule of faults for `quorate experiment LAB FILE`. File name: *.experiment.yaml',
+    description: 'A schedule of faults for a lab of Quorate. File name: *.experiment.yaml',
     type: 'object',
     properties: {
       experiment: { description: fileKeys.experiment, type: 'string' },

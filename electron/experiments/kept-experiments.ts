@@ -48,7 +48,7 @@ export class KeptExperiments extends ResultLines<StoredExperiment> {
     if (read.success) return read.output;
     throw new LabError('input/unknown', `There is no report of an experiment "${shorten(id)}".`, {
       field: 'id',
-      fix: '`quorate report` lists them.',
+      fix: `Only the last ${maxStoredExperiments} are kept.`,
     });
   }
 

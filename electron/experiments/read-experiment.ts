@@ -41,8 +41,7 @@ export function readExperiment(text: string): ExperimentFile {
   const { mistakes } = values;
   mistakes.push(...yaml.faults.map(({ at, message, fix }) => mistake(at, '', message, fix)));
   if (yaml.map === null || yaml.map.has('recipe')) {
-    if (yaml.map !== null)
-      values.refuse(null, 'This is a lab file, not an experiment.', '`quorate deploy FILE` deploys it.');
+    if (yaml.map !== null) values.refuse(null, 'This is a lab file, not an experiment.', 'Deploy it instead.');
     if (mistakes.length === 0) values.refuse(null, 'The file must have the keys `experiment:` and `steps:`.');
     return { experiment: { title: '', description: '', schedule: { steps: [] } }, mistakes };
   }

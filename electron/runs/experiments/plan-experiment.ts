@@ -84,7 +84,7 @@ function startOf({ view, canary }: ExperimentLab): { readonly clients: readonly 
   if (view.state === 'incomplete' || database === undefined)
     throw refuse(`${view.name} is only partly deployed.`, `\`quorate finish ${view.name}\``);
   const { leader, leaders, state } = quorumOf(database);
-  const repair = `Repair the lab first. \`quorate inspect ${view.name}\` says how.`;
+  const repair = 'Repair the lab first.';
   if (state === 'split') throw refuse(`${database.title} is split: ${listed(leaders)} each accept writes.`, repair);
   if (leader === null) throw refuse(`${database.title} has no leader at the moment.`, repair);
   const serves = (node: string) =>
