@@ -143,3 +143,10 @@ it('adds a link to the present cuts, but replaces them with a partition', () => 
   expect(linkForecast(lab, between(1, 2))).toEqual(['No side has the 2 of 3 votes for OVN NB, so writes stop']);
   expect(linkForecast(lab, isolated, 'partition')).toEqual(linkForecast(linkedLab([nb], []), isolated));
 });
+
+it('leaves no client to a server that the load balancer does not reach', () => {
+  const lab = linkedLab(managed(), [], { entry: 'balancer' });
+  expect(linkForecast(lab, [{ from: 'balancer', to: 'node-1', delayMs: 0, loss: 100 }])).toEqual([
+    'Clients no longer reach the active server, node-1, so writes to OVN NB stop',
+  ]);
+});

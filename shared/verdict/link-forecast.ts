@@ -112,6 +112,9 @@ function copyOutcome(database: DatabaseView, lab: LabView): readonly string[] {
   const names = far.map(({ node }) => node);
   const managed = managerOutcome(database, lab, own.node);
   if (managed !== null) return managed;
+  // With an entry, the clients on its own node go through that, too.
+  if (own.reachedBy?.length === 0 && lab.nodes.some(({ entry }) => entry === true))
+    return [`Clients no longer reach ${words.theActive}, ${own.node}, so writes to ${subject} stop`];
   if (far.length === 0) return [`Replication of ${subject} goes on`];
   const { count = 0, among = followers(database) } = database.needsFollowers ?? {};
   const waits = among.filter((node) => !names.includes(node) && own.cutFrom?.includes(node) !== true).length < count;
