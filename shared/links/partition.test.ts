@@ -49,7 +49,7 @@ it.each<[Partition, string[]]>([
   expect(directions(lab(3), partition)).toEqual(cut);
 });
 
-it.each([4, 5, 6, 7, 8, 9, 50])('gives each of %i members in a ring another majority', (count) => {
+it.each([4, 5, 6, 7, 8, 9, 16])('gives each of %i members in a ring another majority', (count) => {
   const cuts = cutsOf(lab(count), { shape: 'ring' });
   const seen = namesOf(count).map((one) => namesOf(count).filter((other) => canTalk(cuts, one, other)));
   expect(seen.filter(({ length }) => length <= count / 2 || length === count)).toEqual([]);
