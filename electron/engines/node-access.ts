@@ -17,7 +17,8 @@ export interface ExecOptions {
 
 /** A running command in a node, with its streams. */
 export interface Attached {
-  write(bytes: Uint8Array): void;
+  /** @param sent called when there is room for more. It may never be if the command ends */
+  write(bytes: Uint8Array, sent?: () => void): void;
   /** Closes stdin: the command sees end of file. */
   endInput(): void;
   /** Stdout, or with a tty everything the terminal prints. */

@@ -11,6 +11,7 @@
 #
 # Frames to Quorate:
 #   O  stdout     X  stderr     Q  ended, with its exit code
+#   A  the number of bytes of input that were passed on or dropped since the last such frame, once these are 256 KiB
 #   H  the first frame
 #
 # The program ends with its input, but not before the commands that still run. Docker 20.10 does not close this input if Quorate is
@@ -24,7 +25,7 @@ $0 = 'quorate-agent';
 my $answer_until = time + 15;
 my $is_answered;
 my $is_closed;     # Quorate is gone.
-my %running;       # by id: { in, unsent, ends, O, X, status, code, is_paused, is_unwanted }
+my %running;       # by id: { in, unsent, unreported, ends, O, X, status, code, is_paused, is_unwanted }
 my @left_open;     # output pipes that a daemon keeps open after the command that started it
 
 sub send_unless_closed {
@@ -111,14 +112,18 @@ sub forward_output {
 
 # Passes input on as far as the command reads it.
 sub forward_input {
-  my ($command) = @_;
-  return unless $command->{in};
-  if (length $command->{unsent}) {
+  my ($id) = @_;
+  my $command = $running{$id};
+  my $before = length $command->{unsent};
+  if (!$command->{in}) { $command->{unsent} = '' }
+  elsif ($before) {
     my $length = syswrite $command->{in}, $command->{unsent};
     if (defined $length) { substr($command->{unsent}, 0, $length) = '' }
     elsif (!is_temporary()) { @$command{ 'unsent', 'ends' } = ('', 1) }
   }
   delete $command->{in} if $command->{ends} && !length $command->{unsent};
+  $command->{unreported} += $before - length $command->{unsent};
+  send_unless_closed('A', $id, delete $command->{unreported}) if $command->{unreported} >= 256 * 1024;
 }
 
 # The command has ended, so the rest of its output is in its pipes. If a daemon still has them open, they stay open here too, since
@@ -152,7 +157,7 @@ sub handle_frame {
   elsif ($type eq 'P') { $command->{is_paused} = 1 }
   elsif ($type eq 'G') { $command->{is_paused} = 0 }
   elsif ($type eq 'C') { @$command{ 'is_unwanted', 'ends', 'is_paused' } = (1, 1, 0) }
-  forward_input($command);
+  forward_input($id);
 }
 
 my $input = '';
@@ -181,7 +186,7 @@ while (1) {
     for my $type ('O', 'X') {
       forward_output($id, $type) if $command->{$type} && vec $readable, fileno $command->{$type}, 1;
     }
-    forward_input($command) if $command->{in} && vec $writable, fileno $command->{in}, 1;
+    forward_input($id) if $command->{in} && vec $writable, fileno $command->{in}, 1;
     if (!defined $command->{code} && vec $readable, fileno $command->{status}, 1) {
       # There is no exit code if the whole session of the command was killed.
       my $length = sysread $command->{status}, my $code, 3;

@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
-import type { Attached } from '../../engines/node-access.ts';
 import { needReady, type EngineCli } from '../cli.ts';
 import { runningNodeOf } from './find-node.ts';
+import { passInput } from './pass-input.ts';
 import { passOutput } from './pass-output.ts';
 
 /** The exit code that shells use for a command ended by Ctrl-C. */
@@ -11,9 +11,16 @@ const interruptedCode = 128 + constants.signals.SIGINT;
 /**
  * Runs a command in a node, connected to the streams of this process. Ctrl-C ends the command in the node.
  * Returns its exit code.
+ * @param options `input`: false leaves our own input unread, e.g. for a loop in a script
  * @throws LabError 'input/unknown' | 'node/not-running' if the node stopped while the command ran
  */
-export async function exec(cli: EngineCli, lab: string, nodeName: string, command: readonly string[]): Promise<number> {
+export async function exec(
+  cli: EngineCli,
+  lab: string,
+  nodeName: string,
+  command: readonly string[],
+  { input = true } = {},
+): Promise<number> {
   if (nodeName === '--')
     throw new LabError('input/invalid', 'The node is missing.', {
       field: 'node',
@@ -27,18 +34,13 @@ export async function exec(cli: EngineCli, lab: string, nodeName: string, comman
   const attached = await cli.engine.attach(node.id, words, { tty: false });
   const stop = () => void attached.kill();
   cli.signal.addEventListener('abort', stop);
-  passInput(cli.stdin, attached);
+  if (input) passInput(cli.stdin, attached);
+  else attached.endInput();
   passOutput(attached, cli.stdout, cli.stderr);
   const code = await new Promise<number | null>((resolve) => attached.onEnd(resolve));
   cli.signal.removeEventListener('abort', stop);
-  cli.stdin.destroy();
+  if (input) cli.stdin.destroy();
   if (cli.signal.aborted) return interruptedCode;
   if (code === null) throw new LabError('node/not-running', `${nodeName} stopped while the command ran.`);
   return code;
-}
-
-function passInput(from: NodeJS.ReadStream, attached: Attached): void {
-  from.on('data', (bytes: Buffer) => attached.write(bytes));
-  from.on('end', () => attached.endInput());
-  from.on('error', () => attached.endInput());
 }

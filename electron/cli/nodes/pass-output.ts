@@ -1,9 +1,13 @@
 import type { Attached } from '../../engines/node-access.ts';
 
-/** Copies a command's output to our own streams, and pauses the command while a reader is slow. */
-export function passOutput(attached: Attached, stdout: NodeJS.WriteStream, stderr: NodeJS.WriteStream | null): void {
-  const slow = new Set<NodeJS.WriteStream>();
-  const passTo = (stream: NodeJS.WriteStream) => (bytes: Uint8Array) => {
+/** Copies a command's output to streams, and pauses the command while a reader is slow. */
+export function passOutput(
+  attached: Attached,
+  stdout: NodeJS.WritableStream,
+  stderr: NodeJS.WritableStream | null,
+): void {
+  const slow = new Set<NodeJS.WritableStream>();
+  const passTo = (stream: NodeJS.WritableStream) => (bytes: Uint8Array) => {
     // Data that was already read still arrives after a pause.
     if (stream.write(bytes) || slow.has(stream)) return;
     slow.add(stream);

@@ -1,5 +1,8 @@
 import { Duplex } from 'node:stream';
 
+/** Bytes of input that may be on their way to the command. It must exceed those after which the agent reports. */
+const inputWindow = 1024 * 1024;
+
 /**
  * Input and output of a command that a node's agent runs. The output has the same frames as that of an engine,
  * see `commands/demux.ts`.
@@ -7,6 +10,9 @@ import { Duplex } from 'node:stream';
 export class AgentStream extends Duplex {
   #isPaused = false;
   #hasEnded = false;
+  #underWay = 0;
+  /** Ends the write that has filled the window. */
+  #release: (() => void) | null = null;
 
   /**
    * @param send sends a frame about this command to the agent: `I`, `E`, `P`, `G` or `C`, see
@@ -26,9 +32,19 @@ export class AgentStream extends Duplex {
     this.#isPaused = true;
   }
 
+  /** The agent no longer holds so many bytes of the input. */
+  taken(bytes: number): void {
+    this.#underWay -= bytes;
+    if (this.#underWay >= inputWindow && !this.#hasEnded) return;
+    const release = this.#release;
+    this.#release = null;
+    release?.();
+  }
+
   /** Ends the output. */
   finish(): void {
     this.#hasEnded = true;
+    this.taken(0);
     if (!this.destroyed) this.push(null);
   }
 
@@ -38,8 +54,11 @@ export class AgentStream extends Duplex {
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
+    if (this.#hasEnded) return done();
     this.send('I', chunk);
-    done();
+    this.#underWay += chunk.length;
+    if (this.#underWay < inputWindow) done();
+    else this.#release = done;
   }
 
   override _final(done: () => void): void {

@@ -1,5 +1,8 @@
 import { once } from 'node:events';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { startLocally, type LocalProgram } from '../../../test/fakes/engines/local-program.ts';
 import { Demux } from './demux.ts';
 import { nodeProgram } from './program.ts';
@@ -92,4 +95,27 @@ test('ends with its input, but not before its commands', async () => {
   expect(await local.exited).toBe(0);
   // After the end of its input, the agent sends no more output.
   expect(await ended).toMatchObject({ stdout: '', code: null });
+});
+
+test('takes no more than its window of input while the command does not read, and all of it afterwards', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-agent-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const gate = join(folder, 'gate');
+  await shell('mkfifo "$GATE"', { GATE: gate }).ended;
+  const { stream, ended } = shell('read go < "$GATE"; wc -c', { GATE: gate }, true);
+  let sent = 0;
+  for (let chunk = 0; chunk < 64; chunk++) stream.write(Buffer.alloc(65_536), () => sent++);
+  stream.end();
+  await shell('true').ended;
+  expect(sent).toBeLessThan(20);
+  await shell('echo > "$GATE"', { GATE: gate }).ended;
+  expect(await ended).toMatchObject({ stdout: `${64 * 65_536}\n`, code: 0 });
+});
+
+test('drops the input of a command that has closed it', async () => {
+  const { stream, ended } = shell('exec <&-; echo $$; exec sleep 30', {}, true);
+  const [frame] = await once(stream, 'data');
+  for (let chunk = 0; chunk < 64; chunk++) await new Promise((resolve) => stream.write(Buffer.alloc(65_536), resolve));
+  process.kill(Number(frame.subarray(8).toString()));
+  expect((await ended).code).toBe(143);
 });

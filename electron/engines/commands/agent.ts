@@ -100,6 +100,7 @@ export class NodeAgent {
     const running = this.#running.get(id);
     if (running === undefined) return;
     if (type === 'O' || type === 'X') return running.stream.deliver(type === 'O' ? 1 : 2, bytes);
+    if (type === 'A') return running.stream.taken(Number(bytes.toString()));
     running.code = Number(bytes.toString());
     this.#running.delete(id);
     running.stream.finish();

@@ -40,8 +40,9 @@ export class AttachedStream implements Attached {
     socket.once('close', () => void this.finish());
   }
 
-  write(bytes: Uint8Array): void {
-    if (this.socket.writable) this.socket.write(bytes);
+  write(bytes: Uint8Array, sent?: () => void): void {
+    if (this.socket.writable) this.socket.write(bytes, () => sent?.());
+    else sent?.();
   }
 
   endInput(): void {
