@@ -15,6 +15,7 @@ export const lazyPackages = {
   pg: ['pg'],
   pino: ['pino'],
   tar: ['tar-stream'],
+  'tar-files': ['tar'],
   ws: ['ws'],
   xml: ['@xmldom/xmldom'],
   xterm: ['@xterm/addon-serialize', '@xterm/addon-unicode11', '@xterm/headless'],

@@ -55,7 +55,7 @@ export async function readDeployInput(cli: Cli, target: string, options: InputOp
 }
 
 /** The names of recipes contain neither dots nor slashes. */
-function isFile(target: string): boolean {
+export function isFile(target: string): boolean {
   return /[./\\]/.test(target);
 }
 

@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
 import { note, requireConsent, type Cli } from '../cli.ts';
-import { readDeployInput, type DeployInput, type InputOptions } from './deploy-input.ts';
+import { isFile, readDeployInput, type DeployInput, type InputOptions } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
 
@@ -16,7 +17,9 @@ export async function deploy(cli: Cli, target: string, options: DeployOptions): 
   await cli.client.call('engine.look', {});
   const asked = await readDeployInput(cli, target, options);
   if (options.replace === true) await destroyOld(cli, asked, options);
-  const { runId, lab, warning } = await located(asked, () => cli.client.call('lab.deploy', asked.input));
+  const { runId, lab, warning } = await located(asked, () =>
+    cli.client.call('lab.deploy', asked.input).catch((error: unknown) => Promise.reject(withWaysOn(error, target))),
+  );
   if (warning !== undefined) note(cli, `warning: ${warning}`);
   await followRun(cli, runId, { keep: options.keep === true, lines: true });
   if (cli.json) return;
@@ -25,6 +28,14 @@ export async function deploy(cli: Cli, target: string, options: DeployOptions): 
     cli,
     `${lab} is ready. Next: \`quorate inspect ${lab}\`, \`quorate shell ${lab} node-1\`, \`quorate destroy ${lab}\``,
   );
+}
+
+/** Who deploys a lab that exists usually wants to change it. */
+function withWaysOn(error: unknown, target: string): unknown {
+  if (!(error instanceof LabError) || error.code !== 'input/taken' || error.field !== 'name') return error;
+  const change = isFile(target) ? `, change that lab with \`${shellLine(['quorate', 'apply', target])}\`,` : ',';
+  const fix = `${error.fix ?? 'Use another name'}${change} or add \`--replace\` to delete it with its data`;
+  return new LabError(error.code, error.message, { field: 'name', fix });
 }
 
 async function located<T>({ locate }: DeployInput, ask: () => Promise<T>): Promise<T> {

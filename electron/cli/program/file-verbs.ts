@@ -1,6 +1,7 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
+import type { ApplyOptions } from '../labs/apply.ts';
 import type { FilesOptions } from '../labs/files.ts';
-import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
 /** Adds the commands that check, play and print files. */
@@ -13,6 +14,28 @@ export function addFileVerbs(program: Command, runner: Runner): void {
     .addOption(json())
     .action((file: string, options: Options<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.validate(cli, file)),
+    );
+  program
+    .command('export')
+    .description('print the lab file of a lab')
+    .argument('<lab>')
+    .addOption(json())
+    .action((lab: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.exportLab(cli, lab)),
+    );
+  program
+    .command('apply')
+    .description('show how a lab file differs from its lab; add or remove nodes, and run new actions')
+    .argument('<file>')
+    .option('--name <name>', 'the lab, if the file names none or another')
+    .option('--dry-run', 'only show the differences')
+    .addOption(
+      new Option('--interrupted <what>', 'what to do with an action that has not ended').choices(['repeat', 'skip']),
+    )
+    .addOption(yes())
+    .addOption(json())
+    .action((file: string, options: Options<ApplyOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.apply(cli, file, options)),
     );
   program
     .command('script')

@@ -71,6 +71,25 @@ export const guides: Readonly<Record<string, Guide>> = {
     examples: {
       'exec demo node-1 ovn-nbctl show': 'one program',
       "exec demo node-1 -- sh -c 'ps -e | wc -l'": 'a pipe on the node',
+      'exec -n demo node-1 hostname': 'in a loop that reads lines',
+    },
+  },
+  cp: {
+    notes: [
+      'If the target is a folder, the copy goes into it. A file that exists is overwritten, and keeps its owner.',
+    ],
+    examples: {
+      'cp demo schema.sql node-1:/root': 'a file into a node',
+      'cp demo node-1:/var/log/ovn logs': 'a folder out of it',
+    },
+  },
+  forward: {
+    notes: [
+      'It prints the local address once it listens; with `--json`, one line with `lab`, `node`, `port` and `address`. The exit code is 0 after Ctrl-C, and 1 if the lab is destroyed.',
+    ],
+    examples: {
+      'forward demo node-1 6641': 'the same port on this computer',
+      'forward demo leader 5432:15432': 'the primary, also after a failover',
     },
   },
   logs: {
@@ -202,6 +221,13 @@ export const guides: Readonly<Record<string, Guide>> = {
   validate: {
     notes: ['Creates nothing and needs no container engine. Exit codes: 0 no mistakes, 2 the file has some.'],
     examples: { 'validate demo.quorate.yaml': 'before you deploy it' },
+  },
+  export: { examples: { 'export demo > demo.quorate.yaml': 'to share or to edit' } },
+  apply: {
+    notes: [
+      'The exit code is 2 if a difference needs a new lab. With `--json`, it prints `lab`, `needsReplace`, `add`, `remove` and `actions` before it changes anything.',
+    ],
+    examples: { 'apply demo.quorate.yaml --dry-run': 'what would change', 'apply demo.quorate.yaml': 'change it' },
   },
   script: { examples: { 'script microovn > deploy.sh': 'what a deploy would run' } },
   files: {

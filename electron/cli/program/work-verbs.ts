@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import { logLevels } from '../../../shared/model/logs.ts';
 import type { DoOptions } from '../labs/do.ts';
+import type { CopyOptions } from '../nodes/copy.ts';
 import { exec } from '../nodes/exec.ts';
 import type { LogsOptions } from '../nodes/logs.ts';
 import { json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
@@ -19,9 +20,31 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .argument('<lab>')
     .argument('<node>')
     .argument('<command...>')
+    .option('-n, --no-input', 'do not read the input, e.g. in a loop of a script; put it before the lab')
     .passThroughOptions()
-    .action((lab: string, node: string, command: string[]) =>
-      runner.withEngine((cli) => exec(cli, lab, node, command)),
+    .action((lab: string, node: string, command: string[], options: { input: boolean }) =>
+      runner.withEngine((cli) => exec(cli, lab, node, command, options)),
+    );
+  program
+    .command('cp')
+    .description('copy a file or a folder into a node, or out of it')
+    .argument('<lab>')
+    .argument('<from>', 'a path on this computer, or NODE:PATH')
+    .argument('<to>', 'the other kind of path')
+    .option('--user <name>', 'who reads or writes in the node; default: root')
+    .addOption(json())
+    .action((lab: string, from: string, to: string, options: Options<CopyOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.copy(cli, lab, from, to, options)),
+    );
+  program
+    .command('forward')
+    .description('make a port of a node reachable on 127.0.0.1, until Ctrl-C')
+    .argument('<lab>')
+    .argument('<node>', 'a node, or `leader`, which follows a failover')
+    .argument('<port>', 'PORT or PORT:LOCAL; a local port 0 is any free one')
+    .addOption(json())
+    .action((lab: string, node: string, ports: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.forward(cli, lab, node, ports)),
     );
   program
     .command('logs')

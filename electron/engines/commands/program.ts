@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../package-root.ts';
 
 /** A file in `resources/node-programs/`. */
-export type NodeProgram = 'agent' | 'relay';
+export type NodeProgram = 'agent' | 'relay' | 'pipe';
 
 const commands = new Map<NodeProgram, readonly string[]>();
 

@@ -9,6 +9,7 @@ import { label } from '../../engines/labels.ts';
 import { requestOf } from '../../labs/request-of.ts';
 import type { RunsDeps } from '../deps.ts';
 import { nodesWithImage } from '../node-images.ts';
+import { readNewest, writeEverywhere } from './node-records.ts';
 
 /**
  * Stores which of the actions after a deploy have run. A label of the lab lists the actions, but labels cannot be changed. So their states are in
@@ -21,7 +22,6 @@ const schema = v.object({
   seq: v.pipe(v.number(), v.integer()),
   states: v.array(v.picklist(followUpStates)),
 });
-type StoredStates = v.InferOutput<typeof schema>;
 
 /** The actions after the deploy of a lab, with their states. */
 export interface FollowUpList {
@@ -47,7 +47,7 @@ export async function readFollowUps(
   const { then: actions = [] } = request;
   if (actions.length === 0) return { request, actions: [], seq: 0 };
   const recipe = recipes.get(request.recipe);
-  const stored = await readStates(engine, found);
+  const stored = await readNewest(engine, found, path, schema);
   const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
   const known = recipe === undefined ? [] : actionsToFollow(recipe.info);
   const states = actions.map((action, index) => ({
@@ -70,13 +70,7 @@ export async function writeStates(
   lab: string,
   states: { readonly seq: number; readonly states: readonly FollowUpState[] },
 ): Promise<void> {
-  const { nodes } = await engine.list(lab);
-  const content = JSON.stringify(states);
-  const written = await Promise.allSettled(
-    nodes.map(({ id }) => engine.copyInto(id, [{ path, content, mode: 0o600 }])),
-  );
-  const failed = written.find((one) => one.status === 'rejected');
-  if (failed !== undefined && written.every(({ status }) => status === 'rejected')) throw failed.reason;
+  await writeEverywhere(engine, lab, path, states);
 }
 
 /**
@@ -88,29 +82,10 @@ export async function preserveStates(
   lab: string,
 ): Promise<() => Promise<void>> {
   const found = await engine.list(lab);
-  const stored = (requestOf(lab, found).then ?? []).length === 0 ? null : await readStates(engine, found);
+  const stored = (requestOf(lab, found).then ?? []).length === 0 ? null : await readNewest(engine, found, path, schema);
   return async () => {
     if (stored !== null) await writeStates(engine, lab, stored).catch(() => undefined);
   };
-}
-
-/** The latest states on any node that can be read. */
-async function readStates(
-  engine: Pick<Engine, 'copyFrom'>,
-  { nodes }: Pick<Found, 'nodes'>,
-): Promise<StoredStates | null> {
-  const files = await Promise.allSettled(nodes.map(({ id }) => engine.copyFrom(id, path)));
-  const stored = files.flatMap((one) => (one.status === 'fulfilled' && one.value !== null ? parse(one.value) : []));
-  return stored.toSorted((a, b) => b.seq - a.seq)[0] ?? null;
-}
-
-function parse(content: Uint8Array): readonly StoredStates[] {
-  try {
-    return [v.parse(schema, JSON.parse(Buffer.from(content).toString('utf8')))];
-  } catch {
-    // Only partly written. The other nodes have the states, too.
-    return [];
-  }
 }
 
 /** Whether an action could have been started although no node has the states. Impossible if the lab was never set up. */

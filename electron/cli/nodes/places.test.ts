@@ -1,0 +1,34 @@
+import { describe, expect, it } from 'vitest';
+import { labView } from '../../../test/e2e/lab/views.ts';
+import { readCopy } from './copy-places.ts';
+import { leaderIn, readPorts } from './forward-target.ts';
+
+describe('the paths of cp', () => {
+  it.each([
+    ['a.txt', 'node-1:/tmp', { direction: 'in', node: 'node-1', remote: '/tmp', local: 'a.txt' }],
+    ['node-2:a:b', './c:d', { direction: 'out', node: 'node-2', remote: 'a:b', local: './c:d' }],
+    ['c:\\a', 'node-1:.', { direction: 'in', node: 'node-1', remote: '.', local: 'c:\\a' }],
+  ])('%s to %s', (from, to, copy) => expect(readCopy(from, to)).toEqual(copy));
+
+  it.each([
+    ['a', 'b', 'Exactly one'],
+    ['node-1:a', 'node-2:b', 'Exactly one'],
+    ['a', 'node-1:', 'is empty'],
+  ])('%s to %s is refused', (from, to, message) => expect(() => readCopy(from, to)).toThrow(message));
+});
+
+describe('forward', () => {
+  it('reads a port, and another local one', () => {
+    expect(['80', '80:8080', '80:0'].map((text) => readPorts(text).local)).toEqual([80, 8080, 0]);
+  });
+
+  it.each(['', '0', '65536', '80:65536', 'http', '80:', '1:2:3'])('refuses the port "%s"', (text) => {
+    expect(() => readPorts(text)).toThrow('is not a port');
+  });
+
+  it('goes to the leader of the right database, and to none without a majority', () => {
+    const leaders = { cluster: 1, nb: 2, sb: 3 };
+    expect(['nb', 'sb'].map((id) => leaderIn(labView({ nodes: 3, leaders }), id))).toEqual(['node-2', 'node-3']);
+    expect(leaderIn(labView({ nodes: 3, leaders, fate: { 1: 'killed', 3: 'killed' } }), 'nb')).toBeNull();
+  });
+});

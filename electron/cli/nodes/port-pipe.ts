@@ -1,0 +1,38 @@
+import type { Socket } from 'node:net';
+import { LabError } from '../../../shared/errors.ts';
+import { nodeProgram } from '../../engines/commands/program.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import { passInput } from './pass-input.ts';
+import { passOutput } from './pass-output.ts';
+
+/** Milliseconds that a server has to close its end after the client has gone. Killing the program costs more. */
+const linger = 2000;
+
+/**
+ * Connects a client to a port of a node, through a command in that node. Resolves when either side has closed.
+ * @param client paused, and with `allowHalfOpen`
+ * @throws LabError 'source/silent' if the port refuses, 'node/not-running'
+ */
+export async function pipeToPort(engine: NodeAccess, node: FoundNode, port: number, client: Socket): Promise<void> {
+  const addresses = node.attached.map(({ address }) => address);
+  const attached = await engine.attach(node.id, [...nodeProgram('pipe'), String(port), ...addresses], { tty: false });
+  let reason = '';
+  let timer: NodeJS.Timeout | undefined;
+  const leave = () => {
+    attached.endInput();
+    // Nobody reads its output any more.
+    attached.resume();
+    timer = setTimeout(() => void attached.kill(), linger).unref();
+  };
+  passInput(client, attached);
+  passOutput(attached, client, null);
+  attached.onError((bytes) => (reason += Buffer.from(bytes).toString()));
+  if (client.destroyed) leave();
+  else client.once('close', leave).resume();
+  const code = await new Promise((resolve) => attached.onEnd(resolve));
+  clearTimeout(timer);
+  client.off('close', leave).destroySoon();
+  if (code === null) throw new LabError('node/not-running', `${node.node} has stopped.`);
+  if (reason !== '') throw new LabError('source/silent', `Port ${port} of ${node.node}: ${reason.trim()}.`);
+}
