@@ -5,11 +5,14 @@ import { unknownCause } from '../recipes/causes.ts';
 import { HealedLinks } from './healed-links.ts';
 
 const databases = [cluster(['up', 'up', 'up'])];
-const warnings = ['node-2', 'node-3'].map((node) => ({ code: 'replica/unreachable', message: '', fix: unknownCause, node }) as const);
+const warnings = ['node-2', 'node-3'].map(
+  (node) => ({ code: 'replica/unreachable', message: '', fix: unknownCause, node }) as const,
+);
 
 it('knows the cause of what a healed link leaves behind, but not forever', () => {
   const healed = new HealedLinks();
-  const fixesAt = (at: number) => healed.explain({ ...linkedLab(databases, [], { warnings }), at }).warnings.map(({ fix }) => fix);
+  const fixesAt = (at: number) =>
+    healed.explain({ ...linkedLab(databases, [], { warnings }), at }).warnings.map(({ fix }) => fix);
   healed.explain({ ...linkedLab(databases, between(1, 2)), at: 1000 });
   expect(fixesAt(2000)).toEqual([expect.stringContaining('A link of node-2 was bad'), unknownCause]);
   expect(fixesAt(40_000)).toEqual([unknownCause, unknownCause]);

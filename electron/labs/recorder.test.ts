@@ -96,7 +96,16 @@ test('returns the lab as it was at a moment, and nothing for a time without obse
   const recorder = new Recorder(() => now);
   const logical = { nb: { answers: false }, ports: [] };
   const seen = (state: string) =>
-    recorder.view({ name: 'a', at: now, state, nodes: [], members: [], databases: [], logical } as unknown as LabView);
+    recorder.view({
+      name: 'a',
+      at: now,
+      state,
+      nodes: [],
+      networks: [],
+      members: [],
+      databases: [],
+      logical,
+    } as unknown as LabView);
   seen('unknown');
   recorder.observing('a', true);
   seen('forming');

@@ -54,7 +54,11 @@ linkFaultSuite({
       const all = [lab.leader, ...lab.followers];
       await lab.link(all, all, { delayMs: 700, loss: 0 });
       for (let round = 0; round < 3; round++)
-        await lab.shows({ headline: /^Can lose any 1 node/, warnings: ['link/slow'], also: ['replica/half-connected'] });
+        await lab.shows({
+          headline: /^Can lose any 1 node/,
+          warnings: ['link/slow'],
+          also: ['replica/half-connected'],
+        });
       await lab.survives(lab.leader, true);
     },
     'a proof is right, and leaves the links as they were': async (lab) => {
