@@ -20,6 +20,7 @@ import { directClient } from './rpc/direct-client.ts';
 import type { Handlers } from './rpc/door.ts';
 import { History } from './runs/history/history.ts';
 import { keepRun } from './runs/history/run-entries.ts';
+import { lockLab } from './runs/lab-lock.ts';
 import type { LiveRun } from './runs/live-run.ts';
 import { openRunOf } from './runs/recovery/open-run.ts';
 import { Runs } from './runs/runs.ts';
@@ -90,6 +91,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     saveDrill,
     experiments,
     onRun,
+    // The engine of a caller is not shared with other processes.
+    ...(options.watch === undefined ? { lockLab } : {}),
   });
   const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
   const captures = new Captures(open);

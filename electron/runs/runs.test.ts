@@ -3,6 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import { RunsOnFake, secret } from '../../test/fakes/runs/runs-on-fake.ts';
 import { deferred } from '../lib/deferred.ts';
 import { recipes } from '../products/index.ts';
+import { lockLab } from './lab-lock.ts';
 
 let fake: RunsOnFake;
 beforeEach(() => {
@@ -44,6 +45,19 @@ describe('a run', () => {
     await made;
     expect((await fake.runs.done(runId)).receipt).toMatchObject({ removed: [{ kind: 'network', name: 'a-mgmt' }] });
     expect(await fake.everything()).toBe(0);
+  });
+
+  it('keeps other processes from changing its lab until it ends, but not from destroying it', async () => {
+    const lab = `locked-${process.pid}`;
+    const [one, other] = [fake.makeRuns({ lockLab }), fake.makeRuns({ lockLab })] as const;
+    await one.done((await one.deploy({ recipe: 'ovn-raft', name: lab })).runId);
+    fake.unmet = 'waiting';
+    const first = await one.addMember(lab);
+    await expect(other.addMember(lab)).rejects.toThrow(`Another Quorate process is changing ${lab}.`);
+    await one.cancel(first.runId);
+    const second = await other.addMember(lab);
+    expect((await one.done((await one.destroy(lab)).runId)).kind).toBe('destroy');
+    await other.cancel(second.runId);
   });
 
   it('is the only one that changes its lab', async () => {

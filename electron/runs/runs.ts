@@ -29,6 +29,7 @@ import { refuseDuringExperiment } from './experiments/plan-experiment.ts';
 import { fittingExperiments, previewExperiment } from './experiments/preview.ts';
 import { freeNode } from './free-node.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
+import { changedElsewhere, type LockLab } from './lab-lock.ts';
 import { labScript, planDeploy } from './lab-script.ts';
 import { LiveRun } from './live-run.ts';
 import type { RunPlan } from './run-plan.ts';
@@ -49,6 +50,8 @@ export interface RunsParts extends Omit<RunsDeps, 'engine'> {
   readonly engine: Engines;
   /** Gets each run before it starts, for the command history. */
   readonly onRun?: (run: LiveRun) => void;
+  /** Without it, only the runs of this backend take turns. */
+  readonly lockLab?: LockLab;
 }
 
 /** Everything that changes a lab. A lab has one run at a time, which can be watched, cancelled, retried and undone. */
@@ -77,7 +80,10 @@ export class Runs {
     // No await from here until the name is reserved.
     const request = this.#read(input, names);
     const lab = request.name;
-    const runId = await this.#begin(lab, (plans) => plans.deploy(request), engineFor(this.deps.engine, request));
+    const runId = await this.#begin(lab, (plans) => plans.deploy(request), {
+      at: engineFor(this.deps.engine, request),
+      always: true,
+    });
     return { runId, lab };
   }
 
@@ -164,9 +170,9 @@ export class Runs {
   }
 
   /** @throws LabError that {@link prove} would throw */
-  async previewProof(lab: string, nodes: readonly string[]): Promise<ProofPreview> {
+  async previewProof(lab: string, asked: Omit<ProofAsked, 'limit'>): Promise<ProofPreview> {
     this.#refuseBusy(lab);
-    return previewProof({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab, nodes);
+    return previewProof({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab, asked);
   }
 
   /** Tests the headline with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
@@ -176,7 +182,7 @@ export class Runs {
 
   /** Removes everything with the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
-    return { runId: await this.#begin(lab, (plans) => plans.destroy(lab, keepSnapshots)) };
+    return { runId: await this.#begin(lab, (plans) => plans.destroy(lab, keepSnapshots), { always: true }) };
   }
 
   /** The snapshots of one lab or of all labs, newest first. Includes those of destroyed labs. */
@@ -216,8 +222,7 @@ export class Runs {
 
   /** Runs the remaining steps of a failed run. @throws LabError 'lab/busy' */
   async retry(runId: string): Promise<{ readonly runId: string }> {
-    const run = this.#failed(runId);
-    this.#follow(run, run.retry());
+    await this.#resume(runId, (run) => run.retry());
     return { runId };
   }
 
@@ -226,10 +231,8 @@ export class Runs {
   }
 
   async undo(runId: string): Promise<void> {
-    const run = this.#failed(runId);
-    const undone = run.undo();
-    this.#follow(run, undone);
-    await undone;
+    const { ended } = await this.#resume(runId, (run) => run.undo());
+    await ended;
   }
 
   /** One command of a step, with its secrets. @throws LabError 'input/unknown' */
@@ -274,14 +277,21 @@ export class Runs {
 
   /**
    * Makes a plan and runs it. If there is no plan, there is no run.
-   * @param at the engine of a new lab
+   * @param options `at`: the engine of a new lab. `always`: also while another process changes the lab, since a destroy has to work, and the
+   * engine itself refuses a second lab with the same name
    * @throws LabError 'lab/busy'
    */
-  async #begin(lab: string, prepare: Prepare, at?: Promise<Engine>): Promise<string> {
+  async #begin(
+    lab: string,
+    prepare: Prepare,
+    { at, always }: { at?: Promise<Engine>; always?: true } = {},
+  ): Promise<string> {
     this.#refuseBusy(lab);
     this.#preparing.add(lab);
+    let unlock = () => {};
     try {
       const deps = { ...this.deps, engine: await (at ?? this.deps.engine.of(lab)) };
+      unlock = await this.#lock(deps, lab, always);
       const plan = await prepare(new Plans(deps, this.#subnets), deps);
       // After another run has changed the lab, an earlier failed one can no longer be retried or undone.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
@@ -292,10 +302,38 @@ export class Runs {
       this.#forgetOld();
       run.watch(() => this.#changed());
       this.deps.onRun?.(run);
-      this.#follow(run, run.run());
+      this.#follow(run, run.run(), unlock);
       return run.id;
+    } catch (error) {
+      unlock();
+      throw error;
     } finally {
       this.#preparing.delete(lab);
+    }
+  }
+
+  /** @returns a function that releases the lab @throws LabError 'lab/busy' */
+  async #lock(deps: RunsDeps, lab: string, always = false): Promise<() => void> {
+    const unlock = await this.deps.lockLab?.(deps.engine, lab);
+    if (unlock !== null || always) return unlock ?? (() => {});
+    // These say what the other process does.
+    await refuseDuringProof(deps.engine, lab);
+    await refuseDuringExperiment(deps, lab);
+    throw changedElsewhere(lab);
+  }
+
+  /** Continues a failed run in one way or the other. @returns its end */
+  async #resume(runId: string, how: (run: LiveRun) => Promise<void>): Promise<{ readonly ended: Promise<void> }> {
+    const { lab } = this.#failed(runId);
+    const unlock = await this.#lock({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab);
+    try {
+      const run = this.#failed(runId);
+      const ended = how(run);
+      this.#follow(run, ended, unlock);
+      return { ended };
+    } catch (error) {
+      unlock();
+      throw error;
     }
   }
 
@@ -303,12 +341,13 @@ export class Runs {
     return new Plans({ ...this.deps, engine: await this.deps.engine.of(lab) }, this.#subnets);
   }
 
-  #follow(run: LiveRun, running: Promise<void>): void {
+  #follow(run: LiveRun, running: Promise<void>, unlock: () => void): void {
     const { labs } = this.deps;
     labs.setRun(run.lab, run.id);
     const release = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
     const releaseTerminals = run.kind === 'restore-snapshot' ? this.deps.holdTerminals?.(run.lab) : undefined;
     void running.finally(() => {
+      unlock();
       release();
       releaseTerminals?.();
       this.#subnets.forget(run.lab);

@@ -25,17 +25,31 @@ function lockAddress(name) {
  * @returns {Promise<T>}
  */
 export async function withProcessLock(name, work, { limit, tooLong }) {
+  const release = await takeProcessLock(name, limit);
+  if (release === null) throw tooLong();
+  try {
+    return await work();
+  } finally {
+    release();
+  }
+}
+
+/**
+ * Takes the lock of {@link withProcessLock}.
+ * @param {string} name
+ * @param {number} limit ms to wait for each other caller
+ * @returns {Promise<(() => void) | null>} a function that releases it; null if another caller has kept it
+ */
+export async function takeProcessLock(name, limit) {
   const address = lockAddress(name);
   /** @type {Set<import('node:net').Socket>} */
   const waiting = new Set();
   const server = createServer((socket) => waiting.add(socket.on('error', () => undefined)));
-  while (!(await acquire(server, address))) if (!(await released(address, limit))) throw tooLong();
-  try {
-    return await work();
-  } finally {
+  while (!(await acquire(server, address))) if (!(await released(address, limit))) return null;
+  return () => {
     server.close();
     for (const socket of waiting) socket.destroy();
-  }
+  };
 }
 
 /** @param {unknown} error */

@@ -1,6 +1,6 @@
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import { recipes } from '../../../electron/products/index.ts';
-import { Runs } from '../../../electron/runs/runs.ts';
+import { Runs, type RunsParts } from '../../../electron/runs/runs.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
@@ -38,7 +38,7 @@ export class RunsOnFake {
   }
 
   /** Creates the runs of another backend, which does not know the existing ones. */
-  makeRuns(): Runs {
+  makeRuns(more: Pick<RunsParts, 'lockLab'> = {}): Runs {
     const labs: RunsDeps['labs'] = {
       find: async (lab) => {
         const found = await this.engine.list(lab);
@@ -66,7 +66,7 @@ export class RunsOnFake {
       },
     };
     const closeTerminals = (lab: string, node?: string) => this.closed.push(node ?? lab);
-    return new Runs({ engine: this.engine, labs, images, recipes, closeTerminals });
+    return new Runs({ engine: this.engine, labs, images, recipes, closeTerminals, ...more });
   }
 
   /** Deploys the lab `a`, and waits until the run has ended. */
