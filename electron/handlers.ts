@@ -124,7 +124,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'experiment.preview': ({ lab, source }) => runs.previewExperiment(lab, source),
       'lab.experiment': ({ lab, ...asked }) => runs.experiment(lab, asked),
       'experiment.report': ({ id }) => parts.experiments.report(id),
-      'proof.preview': ({ lab, nodes }) => runs.previewProof(lab, nodes),
+      'proof.preview': ({ lab, ...asked }) => runs.previewProof(lab, asked),
       'lab.prove': ({ lab, ...asked }) => runs.prove(lab, asked),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
       'snapshot.take': ({ lab, name }) => runs.takeSnapshot(lab, name),

@@ -195,6 +195,14 @@ export interface Canary {
    * @param typed the commands of `promote` that were run: the broken node can still have the only active copy of a database that was not promoted
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
+  /** Data on a leader that no kill leaves, and that no snapshot brings back. A proof needs `force` if there is any. */
+  readonly lostByKill?: {
+    find(node: string): NodeCommand;
+    /** A sentence without its full stop, from what the command has printed. Null for nothing. */
+    loss(node: string, printed: string): string | null;
+    /** A sentence that says how to keep it. */
+    readonly instead: string;
+  };
   /** The recipe's settings that can change after the deploy, as they are observed now. Reports of experiments name them. */
   settingsNow?(database: DatabaseView): LabRequest['settings'];
   /** What experiments need if the product promotes no other server by itself. */

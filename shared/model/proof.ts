@@ -7,6 +7,7 @@ export const proofLimit = { least: 5, usual: 90, most: 600 } as const;
 export const proofInput = {
   /** The nodes to kill. Empty: all. */
   nodes: v.optional(v.array(v.string()), []),
+  force: v.optional(v.boolean()),
   limit: v.optional(
     v.pipe(v.number(), v.integer(), v.minValue(proofLimit.least), v.maxValue(proofLimit.most)),
     proofLimit.usual,
@@ -17,6 +18,8 @@ export interface ProofAsked {
   readonly nodes: readonly string[];
   /** See {@link proofLimit}. */
   readonly limit: number;
+  /** Also if the kills erase data. */
+  readonly force?: boolean | undefined;
 }
 
 /**

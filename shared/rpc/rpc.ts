@@ -178,7 +178,7 @@ export const callSchemas = {
   /** The whole report of an experiment of the topic `experiments`. */
   'experiment.report': v.strictObject({ id: v.string() }),
   /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
-  'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes }),
+  'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes, force: proofInput.force }),
   /** Kills one node after the other while a client writes, and puts the lab back. The run's `proof` has the result. */
   'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
   /** The snapshots of one lab or of all, newest first, including those of destroyed labs. */

@@ -62,6 +62,20 @@ describe('a switchover', () => {
     await has('node-2', 'b');
   });
 
+  it('and a proof are refused while an unlogged table has rows', async () => {
+    await lab.sql('node-1', 'CREATE UNLOGGED TABLE "a cache" AS SELECT 1');
+    const loss = 'node-1 has the only copy of the unlogged table postgres."a cache".';
+    expect((await lab.refused('promote', 'node-2')).message).toContain(loss);
+    await expect(lab.open.runs.previewProof(name, { nodes: [] })).rejects.toThrow(loss);
+    await lab.sql('node-1', 'DROP TABLE "a cache"');
+  });
+
+  it('to a standby that would be read-only is refused', async () => {
+    await lab.set('node-2', 'SET default_transaction_read_only = on');
+    expect((await lab.refused('promote', 'node-2')).message).toContain('would refuse writes as the primary');
+    await lab.set('node-2', 'RESET default_transaction_read_only');
+  });
+
   it('starts the old primary again if the promotion fails', async () => {
     const request = '/var/lib/postgresql/17/main/promote';
     // pg_ctl cannot write its request through this link.

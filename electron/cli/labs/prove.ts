@@ -8,6 +8,7 @@ import { readLimit } from './read-limit.ts';
 
 export interface ProveOptions {
   readonly yes?: true;
+  readonly force?: true;
   /** Seconds. */
   readonly limit: string;
 }
@@ -21,10 +22,11 @@ export interface ProveOptions {
 export async function prove(cli: Cli, lab: string, nodes: readonly string[], options: ProveOptions): Promise<number> {
   const limit = readLimit(options.limit, proofLimit);
   await needEngine(cli);
-  const preview = await cli.client.call('proof.preview', { lab, nodes: [...nodes] });
+  const asked = { lab, nodes: [...nodes], ...(options.force ? { force: true } : {}) };
+  const preview = await cli.client.call('proof.preview', asked);
   for (const paragraph of proofNotice(preview)) note(cli, paragraph);
   await requireConsent(cli, options, `Prove "${preview.headline}" on ${lab}?`, 'Nothing was changed.');
-  const { runId } = await cli.client.call('lab.prove', { lab, nodes: [...nodes], limit });
+  const { runId } = await cli.client.call('lab.prove', { ...asked, limit });
   const printResult = (proof: ProofView) => print(cli, proof, () => proofLines(proof));
   const failed = ({ proof }: RunView) => {
     if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)

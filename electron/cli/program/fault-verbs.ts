@@ -55,6 +55,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .argument('<lab>')
     .argument('[node...]', 'the nodes to kill; default: all')
     .option('--limit <seconds>', 'time in which writes must work again after a kill', String(proofLimit.usual))
+    .option('--force', "also if a kill erases data, such as PostgreSQL's unlogged tables")
     .addOption(yes())
     .addOption(json())
     .action((lab: string, nodes: readonly string[], options: Options<ProveOptions>) =>

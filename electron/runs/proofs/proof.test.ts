@@ -122,7 +122,7 @@ describe('a proof', () => {
     };
     lab.engine.onExec = ({ node }) =>
       node.node === 'node-2' && isStopped ? { stdout: 'down: /etc/service/cron: 5s, normally up\n' } : {};
-    expect(await lab.runs.previewProof('a', [])).toMatchObject({
+    expect(await lab.runs.previewProof('a', { nodes: [] })).toMatchObject({
       nodes: ['node-3', 'node-1', 'node-2'],
       held: ['cron is stopped on node-2'],
     });

@@ -1,3 +1,4 @@
+import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
@@ -6,7 +7,8 @@ import { positionText } from '../observe/wal-position.ts';
 import { on, procedureStep } from '../../../recipes/commands.ts';
 import { acceptLosses, consentTo } from '../../../recipes/losses.ts';
 import type { ActionRequest } from '../../../recipes/recipe.ts';
-import { rewindTo, startServer, stopServer } from '../commands.ts';
+import { unloggedTables } from '../unlogged.ts';
+import { asPostgres, rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
 import { askServer, type ServedCopy } from '../copies/read-copy.ts';
@@ -58,12 +60,28 @@ export function compareStep(promotion: Promotion): Step {
       if (loss !== null) losses.set(other, loss);
     }
     const ahead = [...losses.keys()].flatMap((other) => copies.get(other) ?? []);
-    const lost = acceptLosses([...losses.values()], consentTo('promote', asked), instead(promotion, ahead));
+    const unlogged = await Promise.all(
+      old.map(async (one) => unloggedTables.loss(one, (await operator.attempt(unloggedTables.find(one))).stdout)),
+    );
+    const keep = losses.size > 0 ? instead(promotion, ahead) : unloggedTables.instead;
+    const lost = acceptLosses([...losses.values(), ...unlogged], consentTo('promote', asked), keep);
+    if (old.length > 0) await refuseReadOnly(operator, asked, node);
     for (const other of old.filter((one) => following.includes(one)))
       await checkLogin(operator, other, node, hostOf(asked, node));
     const compared = [...copies.keys()].filter((other) => !skipped.includes(other));
     const has = `${node} is at ${positionText(own.end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
     return `${lost ?? has}${skipped.length === 0 ? '' : ` Not compared, and not erased: ${listed(skipped)}.`}`;
+  });
+}
+
+/** @throws LabError 'input/invalid' if a working primary would be stopped for one that accepts no writes */
+async function refuseReadOnly(operator: Operator, asked: ActionRequest, node: string): Promise<void> {
+  const setting = 'default_transaction_read_only';
+  const query = `SELECT setting FROM pg_settings WHERE name = '${setting}' AND source = 'configuration file'`;
+  const { force, howToForce } = consentTo('promote', asked);
+  if (force || (await operator.run(asPostgres(node, 'psql', '-XAtc', query))) !== 'on') return;
+  throw new LabError('input/invalid', `${node} has ${setting} = on, so it would refuse writes as the primary.`, {
+    fix: `Turn it off there first. To promote it as it is: ${howToForce}`,
   });
 }
 
