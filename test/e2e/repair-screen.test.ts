@@ -149,3 +149,20 @@ for (const [colorScheme, width] of [
       });
     }
   });
+
+test('a repair with a long command leaves the canvas its room', async ({ page }) => {
+  const view = viewOf([primary('node-1', [2, 3]), standby('node-2', 1), standby('node-3', 1)]);
+  const command = `psql -c "ALTER SYSTEM SET default_transaction_read_only = off" -c "SELECT pg_reload_conf()"`;
+  const remedies = [{ do: 'type', node: 'node-1', command }] as const;
+  const why = 'node-1 refuses clients: cannot execute INSERT in a read-only transaction';
+  await page.setViewportSize({ width: 1024, height: 720 });
+  await openView(page, {
+    ...view,
+    databases: view.databases.map((database) => ({ ...database, outage: { why } })),
+    warnings: [{ code: 'client/refused', message: why, node: 'node-1', database: 'postgres', remedies }],
+  });
+  await expect(buttons(page)).toHaveAttribute('title', `Type ${command}`);
+  await page.screenshot({ path: join(root, 'test', 'output', 'long-repair.png') });
+  expect((await buttons(page).boundingBox())?.width).toBeLessThan(300);
+  await expect(nodeOn(page, 'node-1')).toBeInViewport();
+});

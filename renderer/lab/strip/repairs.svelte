@@ -54,6 +54,7 @@
     background: var(--danger-soft);
   }
   span {
+    display: block;
     max-width: 260px;
     overflow: hidden;
     text-overflow: ellipsis;
