@@ -26,7 +26,12 @@ const ledBy = (leader: string, traits = {}) => ({
   ),
 });
 
-function probing(attempt: (one: Attempt) => unknown, traits = {}, links = noLinks) {
+function probing(
+  attempt: (one: Attempt) => unknown,
+  traits = {},
+  links = noLinks,
+  canRunOn: (node: string) => boolean = () => true,
+) {
   let part!: Required<Part>;
   const tried: string[] = [];
   const lab = {
@@ -44,6 +49,7 @@ function probing(attempt: (one: Attempt) => unknown, traits = {}, links = noLink
       await attempt(one);
     },
     explain: () => ({ fix: 'Mend it.' }),
+    canRunOn,
   });
   part.follow(names.map((name) => ({ name, id: name, state: 'running', since: 0, detached: [] })));
   const after = async (ms: number, leader = 'node-1') => {
@@ -115,4 +121,18 @@ test('where every server passes writes on, clients can write as long as they rea
   expect([one.outage, one.clientCheck]).toEqual([undefined, { from: 'node-1', address: 'tcp:node-3', works: true }]);
   expect(names.map((node) => canWriteTo(one, [node]).can)).toEqual([true, true, false]);
   expect((await reaching()).outage?.why).toBe('clients cannot reach node-1');
+});
+
+test('forgets a write from the node of the server as soon as another node can try', async () => {
+  let able = ['node-1'];
+  const { after, part } = probing(
+    ({ from }) => from === 'node-1' || Promise.reject(silent),
+    {},
+    noLinks,
+    (node) => able.includes(node),
+  );
+  expect((await after(1)).database.clientCheck).toMatchObject({ from: 'node-1', works: true });
+  able = names;
+  expect([(await after(1)).database.clientCheck, part.waiting]).toEqual([undefined, true]);
+  expect((await after(4000)).database.clientCheck).toMatchObject({ from: 'node-2', works: false });
 });

@@ -147,7 +147,9 @@ class ClientPaths implements Part {
   #follow(targets: readonly Target[]): readonly { readonly target: Target; readonly path: ClientPath }[] {
     const seen = targets.map((target) => {
       const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
-      const key = JSON.stringify([target, id, since, this.#reachedBy(target.node)]);
+      // At first, the server's own node may be the only one that has responded.
+      const isLocal = this.#clientsOf(target.node).includes(target.node);
+      const key = JSON.stringify([target, id, since, this.#reachedBy(target.node), isLocal]);
       return { key, target, path: this.#paths.get(key) ?? this.#open(target) };
     });
     const next = new Map(seen.map(({ key, path }) => [key, path]));
