@@ -55,7 +55,7 @@ export interface HandlerParts {
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
   const { health, places, images, recipes, labs, runs, terminals, captures, kept, walkthroughs } = parts;
-  const actions = new KeptActions(parts, parts.history);
+  const actions = new KeptActions(parts, parts.history, (lab) => runs.refuseDuringExperiment(lab));
   const networks = new Networks(parts);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
   const validated = (input: RequestInput): RequestInput => {

@@ -215,6 +215,12 @@ export class Runs {
     await engine.snapshots.remove(await findSnapshot(engine, lab, name));
   }
 
+  /** Its report would show faults that no longer acted. @throws LabError 'lab/busy' while an experiment runs, in any process */
+  async refuseDuringExperiment(lab: string): Promise<void> {
+    if (this.#open().some((run) => run.lab === lab && run.experiment !== undefined)) this.#refuseBusy(lab);
+    await refuseDuringExperiment({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab);
+  }
+
   /** Resolves when the run has stopped and was undone. */
   async cancel(runId: string): Promise<void> {
     await this.#run(runId).cancel();

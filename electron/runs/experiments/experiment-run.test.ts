@@ -30,6 +30,14 @@ test('counts what an isolated primary acknowledges as lost, and leaves one prima
   expect(lab.reports.map(({ history }) => history.length)).toEqual([3]);
 });
 
+test('lets nobody else change the links until it has ended', async () => {
+  const started = await lab.start(split);
+  const { lab: name } = await lab.follow(started, 'Wait 3 s');
+  await expect(lab.runs.refuseDuringExperiment(name)).rejects.toMatchObject({ code: 'lab/busy' });
+  await lab.follow(started);
+  await expect(lab.runs.refuseDuringExperiment(name)).resolves.toBeUndefined();
+});
+
 test.each([
   ['at its end', split],
   ['in its schedule', [...split, 'heal', '{ do: rejoin, on: old }']],

@@ -14,6 +14,8 @@ export class KeptActions {
   constructor(
     private readonly deps: { readonly engine: Engines } & Omit<LinkDeps, 'engine'>,
     private readonly history: Pick<History, 'keep'>,
+    /** @throws LabError if the links of this lab must stay as they are */
+    private readonly beforeLinks: (lab: string) => Promise<void> = () => Promise.resolve(),
   ) {}
 
   /** See {@link actOnNode}. */
@@ -47,6 +49,7 @@ export class KeptActions {
     work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
   ): Promise<LinksChanged> {
     const { labs, images } = this.deps;
+    await this.beforeLinks(lab);
     const deps = { engine: await this.deps.engine.of(lab), labs, images };
     const entry = new KeptEntry('', (next) => this.history.keep(lab, next));
     const onCommand = (line: string, done: Promise<unknown>) => entry.add([line], done);
