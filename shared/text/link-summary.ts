@@ -65,7 +65,12 @@ function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly strin
 export function slowSummary(links: readonly LinkState[]): string {
   const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))].toSorted(compareNames);
   const faults = [...new Set(links.map(faultWords))];
-  const which = nodes.length === 2 ? `The link between ${listed(nodes)} is` : `Links between ${someNodes(nodes)} are`;
+  const centre = nodes.find((node) => links.every(({ from, to }) => from === node || to === node));
+  const among =
+    centre === undefined
+      ? someNodes(nodes)
+      : `${centre} and each of ${someNodes(nodes.filter((node) => node !== centre))}`;
+  const which = nodes.length === 2 ? `The link between ${listed(nodes)} is` : `Links between ${among} are`;
   const more = faults.length > mostClauses ? ['and more'] : [];
   return `${which} bad (${[...faults.slice(0, mostClauses), ...more].join('; ')})`;
 }

@@ -46,6 +46,7 @@
 
 <style>
   .box {
+    container-type: inline-size;
     position: relative;
     flex: 1;
     min-height: 0;

@@ -83,7 +83,8 @@
 
 <style>
   .diagram {
-    --lane: 120px;
+    /* The lanes give way first, since the text has the terms and the votes. */
+    --lane: clamp(72px, calc((100cqw - 344px) / max(var(--parties), 1)), 120px);
     --columns: 120px calc(var(--parties) * var(--lane)) minmax(184px, 1fr);
     min-width: min-content;
     padding-bottom: 4px;
