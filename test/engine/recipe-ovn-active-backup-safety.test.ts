@@ -43,9 +43,12 @@ it('refuses to promote a backup that lacks rows, and changes nothing', async () 
   await lab.on('node-2', 'ovn-nbctl', '--wait=sb', '--timeout=20', 'ls-add', 'still-active');
 });
 
-it('does not let a finish turn the stopped active server into a backup', async () => {
+it('does not start the stopped active server without its file, or as a backup', async () => {
   await lab.on('node-2', 'ovn-ctl', 'stop_ovsdb');
   await seenAs('node-2', 'stopped');
+  await lab.on('node-2', 'mv', '/var/lib/ovn/ovnnb_db.db', '/root/');
+  expect(await refused('start-servers', 'node-2')).toContain('node-1 and node-3 would lose all rows');
+  await lab.on('node-2', 'mv', '/root/ovnnb_db.db', '/var/lib/ovn/');
   await lab.open.done(lab.open.runs.finish(name));
   expect((await lab.roles()).active).toEqual(['node-2']);
   expect(await sets('node-2')).toContain('precious');

@@ -65,9 +65,11 @@ export function northdOptions(nb: Server, sb: Server): readonly string[] {
 /** Debian's units read the options of `ovn-ctl` from it. */
 export const optionsFile = '/etc/default/ovn-central';
 
+export const databaseFile = ({ id }: OvnDatabase) => `/var/lib/ovn/ovn${id}_db.db`;
+
 /** Keeps the file of a stopped server, which gives up its rows if it starts as a backup. */
-export const keepFile = (node: string, { id }: OvnDatabase) =>
-  on(node, 'cp', '--backup=numbered', `/var/lib/ovn/ovn${id}_db.db`, `/var/lib/ovn/ovn${id}_db.backup`);
+export const keepFile = (node: string, database: OvnDatabase) =>
+  on(node, 'cp', '--backup=numbered', databaseFile(database), `/var/lib/ovn/ovn${database.id}_db.backup`);
 
 /** Saves options for the next start of the node in the file that Debian's units read. */
 export function saveOptions(node: string, options: readonly string[]): NodeCommand {

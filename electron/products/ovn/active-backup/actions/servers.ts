@@ -1,9 +1,15 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Step } from '../../../../steps/step.ts';
-import { nodeAction, type ActionRequest, type RecipeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep } from '../../../../recipes/commands.ts';
-import { appctl, databases, keepFile, startWithSavedOptions } from '../commands.ts';
+import type { Operator, Step } from '../../../../steps/step.ts';
+import {
+  nodeAction,
+  type ActionRequest,
+  type NodeActionRequest,
+  type RecipeAction,
+} from '../../../../recipes/recipe.ts';
+import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
+import { acceptLosses, consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import { appctl, databaseFile, databases, keepFile, startWithSavedOptions, type OvnDatabase } from '../commands.ts';
 import { activePlaces } from '../resize.ts';
 import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
@@ -16,10 +22,10 @@ export const startServersAction = nodeAction({
   info: {
     id: 'start-servers',
     title: 'Start the servers on NODE',
-    help: 'Starts the stopped database servers on this node, in the roles saved in /etc/default/ovn-central. A server that was promoted comes back active. One that starts as a backup gives up its rows, so its file is copied first.',
+    help: 'Starts the stopped database servers on this node, in the roles saved in /etc/default/ovn-central. A server that was promoted comes back active. One that starts as a backup gives up its rows, so its file is copied first. Refused if the file of an active server is gone, because its backups would copy the empty database.',
     group: 'Servers',
     repairs: 'server',
-    parameters: [],
+    parameters: [forceParameter],
   },
   plan: (asked) => {
     const { node } = asked;
@@ -39,6 +45,7 @@ export const startServersAction = nodeAction({
       (one) => replicaOn(databaseIn(view, one), node)?.kind === 'stopped' && activeNodes(view, one).length > 0,
     );
     return [
+      ...checkFilesSteps(asked, missing),
       commandsStep('start', `Start the servers of ${node}`, [
         [...kept.map((database) => keepFile(node, database)), startWithSavedOptions(node)],
       ]),
@@ -58,6 +65,26 @@ export const startServersAction = nodeAction({
     ];
   },
 });
+
+/** Without its file, a server starts with an empty database, and its backups copy that within a second. */
+function checkFilesSteps(asked: NodeActionRequest, stopped: readonly OvnDatabase[]): readonly Step[] {
+  const { node } = asked;
+  const followed = stopped.flatMap((database) => {
+    const replicas = databaseIn(viewOf(asked), database)?.replicas ?? [];
+    const backups = replicas.filter(({ answers, leads, sync }) => answers && leads === false && sync?.node === node);
+    return backups.length === 0 ? [] : [{ database, backups: backups.map((backup) => backup.node) }];
+  });
+  const check = async (operator: Operator) => {
+    const losses = [];
+    for (const { database, backups } of followed) {
+      const { exitCode } = await operator.attempt(on(node, 'test', '-s', databaseFile(database)));
+      if (exitCode !== 0)
+        losses.push(`The file of ${database.short} on ${node} is gone, so ${listed(backups)} would lose all rows`);
+    }
+    return acceptLosses(losses, consentTo('start-servers', asked), 'Promote a backup instead.') ?? '';
+  };
+  return followed.length === 0 ? [] : [procedureStep('files', `Check that ${node} still has its files`, check)];
+}
 
 /** Starts northd on the node with the active Northbound. */
 export const startNorthdAction: RecipeAction = {
