@@ -15,7 +15,7 @@ const database = {
 
 interface Question {
   readonly method: string;
-  answer(result: unknown): void;
+  answer(result: unknown, error?: string): void;
 }
 
 /** A server that gives the answers of a test, one by one. */
@@ -30,7 +30,10 @@ class Server {
     return {
       write: (line) => {
         const { id, method } = JSON.parse(line) as { id: number; method: string };
-        this.questions.push({ method, answer: (result) => text(JSON.stringify({ id, result, error: null })) });
+        this.questions.push({
+          method,
+          answer: (result, error) => text(JSON.stringify({ id, result, error: error ?? null })),
+        });
       },
       onText: (listener) => (text = listener),
       onAbsent: () => {},
@@ -46,13 +49,13 @@ class Server {
   }
 
   /** Waits for a request, and answers it. */
-  async answer(method: string, result: unknown): Promise<void> {
+  async answer(method: string, result: unknown, error?: string): Promise<void> {
     for (let turn = 0; !this.questions.some((one) => one.method === method); turn++) {
       if (turn === 100) throw new Error(`no request ${method}`);
       await vi.advanceTimersByTimeAsync(10);
     }
     const at = this.questions.findIndex((one) => one.method === method);
-    this.questions.splice(at, 1)[0]?.answer(result);
+    this.questions.splice(at, 1)[0]?.answer(result, error);
     await vi.advanceTimersByTimeAsync(0);
   }
 }
@@ -120,4 +123,13 @@ test('a role without its status is not taken for an answer of the next process',
   await server.answer('monitor_cond', row(true));
   await vi.advanceTimersByTimeAsync(200);
   expect([source.answers, source.row?.leads]).toEqual([true, true]);
+});
+
+test('a server that has left its cluster responds, and nobody waits for its row', async () => {
+  server.restart();
+  await server.answer('set_db_change_aware', {});
+  await server.answer('monitor_cond', {});
+  await server.answer('cluster/status', null, 'unknown cluster');
+  await vi.advanceTimersByTimeAsync(200);
+  expect([source.answers, source.left, source.settled, source.monitors]).toEqual([true, true, true, null]);
 });

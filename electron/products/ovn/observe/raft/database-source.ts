@@ -73,7 +73,7 @@ export class DatabaseSource {
   }
 
   get answers(): boolean {
-    return this.#server.responds && this.#isCurrent && this.#row !== null;
+    return this.#server.responds && this.#isCurrent && (this.#row !== null || this.#left);
   }
 
   /** The first answer is still missing, and nothing has failed. */
@@ -88,7 +88,7 @@ export class DatabaseSource {
 
   /** Null until the server has sent the row of its database. */
   get lastAnswerAt(): Millis | null {
-    if (this.#row === null) return null;
+    if (this.#row === null && !this.#left) return null;
     return this.#isCurrent ? this.#server.lastAnswerAt : this.#lastHeard;
   }
 
@@ -137,7 +137,7 @@ export class DatabaseSource {
 
   /** For more monitors in the same session; null while there is none. */
   get monitors(): Monitors | null {
-    return this.answers ? this.#server.monitors : null;
+    return this.answers && this.#row !== null ? this.#server.monitors : null;
   }
 
   /** @param pace milliseconds between two questions for `cluster/status` */
@@ -171,6 +171,7 @@ export class DatabaseSource {
   }
 
   #rowChanged(row: ServerRow | null): void {
+    if (row !== null && row.model !== 'clustered') this.#left = false;
     if (this.#pending !== null) {
       this.#pending.row = row;
       return;
@@ -197,7 +198,8 @@ export class DatabaseSource {
 
   async #askStatus(session: JsonRpcSession): Promise<void> {
     const row = this.#pending === null ? this.#row : this.#pending.row;
-    if (row?.model !== 'clustered') return;
+    // A server that has left its cluster closes the database, so it has no row.
+    if (row === null ? this.#tables === null : row.model !== 'clustered') return;
     try {
       const answer = await session.call(
         'cluster/status',
@@ -211,7 +213,7 @@ export class DatabaseSource {
       this.#left = false;
       const { term, role, leader } = this.#status;
       // The row that belongs to this status arrives in a moment, over the other socket.
-      if (row.leads !== (this.#status.role === 'leader')) return;
+      if (row?.leads !== (this.#status.role === 'leader')) return;
       const moved = term !== before?.term || role !== before.role || leader !== before.leader;
       this.options.onChange(moved ? 'status' : wasCurrent && isSameStatus(before, this.#status) ? 'same' : 'facts');
     } catch (error) {
