@@ -55,3 +55,10 @@ it('counts a changed row of two backups only for the one that was written later'
   expect(await onlyOn(nodes, nb, 'a', 'b')).toContain('1 row: Logical_Switch row');
   expect(await onlyOn(nodes, nb, 'b', 'a')).toBeNull();
 });
+
+it('counts a changed row for both if a compaction hides which was written later', async () => {
+  const nodes = operator({ a: [{ row: 'new' }], b: [{ row: 'old' }] });
+  const compacted: Operator = { ...nodes, run: async (command) => (command.node === 'b' ? '' : nodes.run(command)) };
+  expect(await onlyOn(compacted, nb, 'a', 'b')).toContain('1 row');
+  expect(await onlyOn(compacted, nb, 'b', 'a')).toContain('1 row');
+});

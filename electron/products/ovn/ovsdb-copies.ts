@@ -77,7 +77,7 @@ export async function notCopied(
 
 /**
  * What one copy has and another lacks, if neither follows the other. OVSDB has no positions in a log. So rows with different contents, and deleted ones,
- * only count if the copy's file was written later.
+ * only count if the copy's file was written later, or if that is not known.
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function onlyOn(
@@ -90,10 +90,19 @@ export async function onlyOn(
     await rowsOn(operator, node, database),
     await rowsOn(operator, other, database),
   );
-  const writtenAt = async (where: string) =>
-    Number(await operator.run(on(where, 'stat', '--format=%.3Y', `/var/lib/ovn/ovn${database.id}_db.db`)));
   const unclear = [...changed, ...surplus];
-  const isNewer = unclear.length > 0 && (await writtenAt(node)) > (await writtenAt(other));
+  const [own, theirs] =
+    unclear.length === 0
+      ? [0, 0]
+      : [await writtenAt(operator, database, node), await writtenAt(operator, database, other)];
+  const isNewer = own === null || theirs === null || own > theirs;
   const rows = [...missing, ...(isNewer ? unclear : [])];
   return rows.length === 0 ? null : `${database.short} on ${other} lacks writes of ${node} to ${rowWords(rows)}`;
+}
+
+/** When the last transaction was written. Null if a compaction has rewritten the file since (ovsdb(5): its record has such a comment). */
+async function writtenAt(operator: Operator, { id }: Database, node: string): Promise<number | null> {
+  const script = `tail -n 1 "$0" | grep -q '"_comment":"compact' || stat --format=%.3Y "$0"`;
+  const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`));
+  return printed === '' ? null : Number(printed);
 }
