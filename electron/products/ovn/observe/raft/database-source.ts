@@ -199,7 +199,8 @@ export class DatabaseSource {
   async #askStatus(session: JsonRpcSession): Promise<void> {
     const row = this.#pending === null ? this.#row : this.#pending.row;
     // A server that has left its cluster closes the database, so it has no row.
-    if (row === null ? this.#tables === null : row.model !== 'clustered') return;
+    const hasNoRow = this.#tables !== null && this.#readRow() === null;
+    if (!hasNoRow && row?.model !== 'clustered') return;
     try {
       const answer = await session.call(
         'cluster/status',
