@@ -18,6 +18,8 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate script x': /"Copy as script" in the app/,
   'quorate deploy … --set-file x=FILE': /Write its lines below/,
   'quorate remote remove x': /Choose another name/,
+  // The error first says how to keep the data, which also lets the app's proof run.
+  'quorate prove x --force': /in a shell/,
   'quorate deploy FILE': /^\s*description: /,
   // The import of the app reads preseeds itself, and has a button for the similar lab.
   'quorate deploy lxd --set-file bootstrapPreseed=FILE': /Pass it to a recipe/,

@@ -62,6 +62,6 @@ async function refuseLosses({ engine }: RunsDeps, lab: WritableLab): Promise<voi
       const words = known(lostByKill.find(node).words, new Map());
       return lostByKill.loss(node, (await engine.exec(foundNode(lab, node).id, words, { timeout: 30_000 })).stdout);
     });
-  const howToForce = `\`quorate prove ${lab.request.name} --force\``;
+  const howToForce = `\`quorate prove ${lab.request.name} --force\` in a shell`;
   acceptLosses(await Promise.all(losses), { force: false, howToForce }, lostByKill.instead);
 }
