@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { place, primary, server } from '../../../../test/fakes/products/postgres-servers.ts';
+import { place, primary, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
 import { streaming } from '../traits.ts';
 import { readReplicas, type ServerFacts } from './database-view.ts';
 import { postgresWarnings } from './warnings.ts';
@@ -41,4 +41,9 @@ it('does not choose between two stopped primaries whose timelines are not known'
 
 it('does not advise starting a primary that has failed for an unknown reason', () => {
   expect(fixes(stoppedPrimary('node-1', 'PANIC:  something new'))).toEqual([undefined, 'The cause is not known.']);
+});
+
+it('advises resuming the replay of a standby that does not connect because it is paused', () => {
+  const paused = standby('node-2', 1, { paused: true, receiver: null });
+  expect(fixes(primary('node-1', []), paused).join()).toContain('pg_wal_replay_resume()');
 });
