@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import type {
@@ -9,9 +8,8 @@ import type {
 } from '../../shared/model/experiment.ts';
 import { proofTitle, type ProofAsked, type ProofPreview } from '../../shared/model/proof.ts';
 import type { FollowUp, LabRequest, RequestInput } from '../../shared/model/request.ts';
-import type { RunKind, RunView } from '../../shared/model/run.ts';
+import type { RunKind } from '../../shared/model/run.ts';
 import { takeTitle, type Snapshot } from '../../shared/model/snapshot.ts';
-import type { Engine, Engines } from '../engines/engine.ts';
 import { cardOf, readShipped } from '../experiments/sources.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
@@ -21,56 +19,27 @@ import { clearInterrupted, findSnapshot, forgetRestore, listSnapshots, nameOfNew
 import { refuseDuringProof } from './snapshots/of-proofs.ts';
 import { planRestore } from './snapshots/restore.ts';
 import { planTake } from './snapshots/take.ts';
-import type { RunsDeps } from './deps.ts';
 import type { ActionInput } from '../requests/read-next.ts';
 import { engineFor } from './engine-for.ts';
 import { takenNames } from './engine-names.ts';
 import { refuseDuringExperiment } from './experiments/plan-experiment.ts';
 import { fittingExperiments, previewExperiment } from './experiments/preview.ts';
 import { freeNode } from './free-node.ts';
-import { observeDuringRun } from './hold-for-waits.ts';
-import { changedElsewhere, type LockLab } from './lab-lock.ts';
 import { labScript, planDeploy } from './lab-script.ts';
-import { LiveRun } from './live-run.ts';
-import type { RunPlan } from './run-plan.ts';
+import { LiveRuns, type Prepare } from './live-runs.ts';
 import { Plans } from './plans.ts';
 import { planProof } from './proofs/plan-proof.ts';
 import { previewProof } from './proofs/preview.ts';
 import { inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
-import { SubnetChoice } from './subnet-choice.ts';
 
-/** How many ended runs are kept in memory. */
-const remembered = 50;
-
-/** Makes the plan of a run. The dependencies have the engine of its lab. */
-type Prepare = (plans: Plans, deps: RunsDeps) => Promise<RunPlan>;
-
-export interface RunsParts extends Omit<RunsDeps, 'engine'> {
-  readonly engine: Engines;
-  /** Gets each run before it starts, for the command history. */
-  readonly onRun?: (run: LiveRun) => void;
-  /** Without it, only the runs of this backend take turns. */
-  readonly lockLab?: LockLab;
-}
-
-/** Everything that changes a lab. A lab has one run at a time, which can be watched, cancelled, retried and undone. */
-export class Runs {
-  readonly #runs = new Map<string, LiveRun>();
-  /** Labs whose next run is being planned. */
-  readonly #preparing = new Set<string>();
-  readonly #subnets: SubnetChoice;
-  readonly #listeners = new Set<(runs: readonly RunView[]) => void>();
-
-  constructor(private readonly deps: RunsParts) {
-    this.#subnets = new SubnetChoice(deps.engine);
-  }
-
+/** Everything that users can ask to be changed in a lab. */
+export class Runs extends LiveRuns {
   /** Checks a request and its plan, and fills in its defaults, without creating anything. @throws LabError 'input/*' | 'engine/*' */
   async check(input: RequestInput): Promise<LabRequest> {
     const request = this.#read(input, await takenNames(this.deps.engine, input.name));
     await engineFor(this.deps.engine, request);
-    await planDeploy(this.deps, this.#subnets, request);
+    await planDeploy(this.deps, this.subnets, request);
     return request;
   }
 
@@ -80,7 +49,7 @@ export class Runs {
     // No await from here until the name is reserved.
     const request = this.#read(input, names);
     const lab = request.name;
-    const runId = await this.#begin(lab, (plans) => plans.deploy(request), {
+    const runId = await this.begin(lab, (plans) => plans.deploy(request), {
       at: engineFor(this.deps.engine, request),
       always: true,
     });
@@ -93,7 +62,7 @@ export class Runs {
    * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user has to decide about it
    */
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
-    const runId = await this.#begin(lab, async (plans, deps) => {
+    const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       return planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, () => plans.finish(lab, from));
     });
@@ -107,7 +76,7 @@ export class Runs {
 
   /** @throws LabError 'input/invalid' if the lab has the maximum number of nodes, or a member without a container */
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
-    this.#refuseBusy(lab);
+    this.refuseBusy(lab);
     const { found, view } = await inspectLab(this.deps, lab);
     const max = this.deps.recipes.get(labelledRequest(lab, found).recipe)?.info.maxNodes;
     const node = freeNode(found, membersWithoutContainer(found, view), max);
@@ -143,23 +112,23 @@ export class Runs {
 
   /** Repairs the node that a drill left broken. The new run shows the same drill. @throws LabError 'input/invalid' if no node is broken */
   async repair(runId: string): Promise<{ readonly runId: string }> {
-    const run = this.#run(runId);
-    this.#refuseBusy(run.lab);
+    const run = this.runOf(runId);
+    this.refuseBusy(run.lab);
     const { after } = run;
     if (after === null || run.view().drill?.restored !== false)
       throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
-    return { runId: await this.#begin(run.lab, () => Promise.resolve(after)) };
+    return { runId: await this.begin(run.lab, () => Promise.resolve(after)) };
   }
 
   /** The experiments that are part of Quorate: all, or those that can run in a lab. */
   async experiments(lab?: string): Promise<readonly ExperimentCard[]> {
     if (lab === undefined) return (await readShipped()).map(cardOf);
-    return fittingExperiments({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab);
+    return fittingExperiments(await this.depsOf(lab), lab);
   }
 
   /** What an experiment would do, or its mistakes. @throws LabError 'input/*' */
   async previewExperiment(lab: string, source: ExperimentSource): Promise<ExperimentPreview> {
-    return previewExperiment({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab, source);
+    return previewExperiment(await this.depsOf(lab), lab, source);
   }
 
   /** Runs a schedule of faults while a client on every node writes. @throws LabError 'input/*' | 'lab/busy' before anything is changed */
@@ -171,8 +140,8 @@ export class Runs {
 
   /** @throws LabError that {@link prove} would throw */
   async previewProof(lab: string, asked: Omit<ProofAsked, 'limit'>): Promise<ProofPreview> {
-    this.#refuseBusy(lab);
-    return previewProof({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab, asked);
+    this.refuseBusy(lab);
+    return previewProof(await this.depsOf(lab), lab, asked);
   }
 
   /** Tests the headline with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
@@ -182,7 +151,7 @@ export class Runs {
 
   /** Removes everything with the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
-    return { runId: await this.#begin(lab, (plans) => plans.destroy(lab, keepSnapshots), { always: true }) };
+    return { runId: await this.begin(lab, (plans) => plans.destroy(lab, keepSnapshots), { always: true }) };
   }
 
   /** The snapshots of one lab or of all labs, newest first. Includes those of destroyed labs. */
@@ -192,7 +161,7 @@ export class Runs {
 
   /** Saves all nodes of a lab at the same moment. @throws LabError 'input/*' before anything is saved */
   async takeSnapshot(lab: string, asked?: string): Promise<{ readonly runId: string; readonly name: string }> {
-    this.#refuseBusy(lab);
+    this.refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
     await refuseDuringProof(engine, lab);
     await clearInterrupted(engine, lab);
@@ -205,74 +174,30 @@ export class Runs {
 
   /** Replaces a lab by a snapshot, or creates it again if it was destroyed. @throws LabError 'input/*' | 'engine/*' before anything is changed */
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
-    return { runId: await this.#begin(lab, (_plans, deps) => planRestore(deps, lab, name)) };
+    return { runId: await this.begin(lab, (_plans, deps) => planRestore(deps, lab, name)) };
   }
 
   /** @throws LabError 'input/unknown', 'lab/busy' */
   async removeSnapshot(lab: string, name: string): Promise<void> {
-    this.#refuseBusy(lab);
+    this.refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
     await engine.snapshots.remove(await findSnapshot(engine, lab, name));
   }
 
   /** Its report would show faults that no longer acted. @throws LabError 'lab/busy' while an experiment runs, in any process */
   async refuseDuringExperiment(lab: string): Promise<void> {
-    if (this.#open().some((run) => run.lab === lab && run.experiment !== undefined)) this.#refuseBusy(lab);
-    await refuseDuringExperiment({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab);
-  }
-
-  /** Resolves when the run has stopped and was undone. */
-  async cancel(runId: string): Promise<void> {
-    await this.#run(runId).cancel();
-  }
-
-  /** Runs the remaining steps of a failed run. @throws LabError 'lab/busy' */
-  async retry(runId: string): Promise<{ readonly runId: string }> {
-    await this.#resume(runId, (run) => run.retry());
-    return { runId };
-  }
-
-  async keep(runId: string): Promise<void> {
-    this.#failed(runId).keep();
-  }
-
-  async undo(runId: string): Promise<void> {
-    const { ended } = await this.#resume(runId, (run) => run.undo());
-    await ended;
-  }
-
-  /** One command of a step, with its secrets. @throws LabError 'input/unknown' */
-  reveal(runId: string, step: string, command: number): { readonly line: string; readonly output: string } {
-    const record = this.#run(runId).record.steps.find((one) => one.step.id === step)?.commands[command];
-    if (record === undefined) throw new LabError('input/unknown', `Step ${step} has no command ${command}.`);
-    return { line: record.line, output: record.output };
-  }
-
-  /** Passes on the current view, then each change. @returns a function that ends this */
-  watch(runId: string, onValue: (run: RunView) => void): () => void {
-    return this.#run(runId).watch(onValue);
-  }
-
-  /** Passes on the runs that are active or wait for the user. @returns a function that ends this */
-  watchAll(onValue: (runs: readonly RunView[]) => void): () => void {
-    this.#listeners.add(onValue);
-    onValue(this.#open());
-    return () => this.#listeners.delete(onValue);
-  }
-
-  /** Resolves when the run is neither running nor being undone. */
-  async done(runId: string): Promise<RunView> {
-    return this.#run(runId).settled();
+    if (this.open().some((run) => run.lab === lab && run.experiment !== undefined)) this.refuseBusy(lab);
+    await refuseDuringExperiment(await this.depsOf(lab), lab);
   }
 
   /** The plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
   async script(target: { readonly lab: string } | { readonly recipe: string }): Promise<string> {
-    return labScript(this.deps, this.#subnets, target);
+    return labScript(this.deps, this.subnets, target);
   }
 
   /** Starts a run whose plan depends on the nodes. @param title for the time until it is planned */
   #change(kind: RunKind, lab: string, title: string, plan: Prepare): Promise<string> {
-    return this.#begin(lab, async (plans, deps) => {
+    return this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await refuseDuringExperiment(deps, lab);
       const planned = await planWhenIdle(deps, { kind, lab, title }, () => plan(plans, deps));
@@ -281,128 +206,12 @@ export class Runs {
     });
   }
 
-  /**
-   * Makes a plan and runs it. If there is no plan, there is no run.
-   * @param options `at`: the engine of a new lab. `always`: also while another process changes the lab, since a destroy has to work, and the
-   * engine itself refuses a second lab with the same name
-   * @throws LabError 'lab/busy'
-   */
-  async #begin(
-    lab: string,
-    prepare: Prepare,
-    { at, always }: { at?: Promise<Engine>; always?: true } = {},
-  ): Promise<string> {
-    this.#refuseBusy(lab);
-    this.#preparing.add(lab);
-    let unlock = () => {};
-    try {
-      const deps = { ...this.deps, engine: await (at ?? this.deps.engine.of(lab)) };
-      unlock = await this.#lock(deps, lab, always);
-      const plan = await prepare(new Plans(deps, this.#subnets), deps);
-      // After another run has changed the lab, an earlier failed one can no longer be retried or undone.
-      for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
-      const { engine, images, labs } = deps;
-      const record = labs.record.bind(labs);
-      const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, { engine, images, labs, record });
-      this.#runs.set(run.id, run);
-      this.#forgetOld();
-      run.watch(() => this.#changed());
-      this.deps.onRun?.(run);
-      this.#follow(run, run.run(), unlock);
-      return run.id;
-    } catch (error) {
-      unlock();
-      throw error;
-    } finally {
-      this.#preparing.delete(lab);
-    }
-  }
-
-  /** @returns a function that releases the lab @throws LabError 'lab/busy' */
-  async #lock(deps: RunsDeps, lab: string, always = false): Promise<() => void> {
-    const unlock = await this.deps.lockLab?.(deps.engine, lab);
-    if (unlock !== null || always) return unlock ?? (() => {});
-    // These say what the other process does.
-    await refuseDuringProof(deps.engine, lab);
-    await refuseDuringExperiment(deps, lab);
-    throw changedElsewhere(lab);
-  }
-
-  /** Continues a failed run in one way or the other. @returns its end */
-  async #resume(runId: string, how: (run: LiveRun) => Promise<void>): Promise<{ readonly ended: Promise<void> }> {
-    const { lab } = this.#failed(runId);
-    const unlock = await this.#lock({ ...this.deps, engine: await this.deps.engine.of(lab) }, lab);
-    try {
-      const run = this.#failed(runId);
-      const ended = how(run);
-      this.#follow(run, ended, unlock);
-      return { ended };
-    } catch (error) {
-      unlock();
-      throw error;
-    }
+  /** Also refuses the names of labs that are being deployed and are not in the engine yet. */
+  #read(input: RequestInput, names: readonly string[]): LabRequest {
+    return readRequest(input, { recipes: this.deps.recipes, taken: [...names, ...this.busyLabs()] });
   }
 
   async #plansOf(lab: string): Promise<Plans> {
-    return new Plans({ ...this.deps, engine: await this.deps.engine.of(lab) }, this.#subnets);
-  }
-
-  #follow(run: LiveRun, running: Promise<void>, unlock: () => void): void {
-    const { labs } = this.deps;
-    labs.setRun(run.lab, run.id);
-    const release = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
-    const releaseTerminals = run.kind === 'restore-snapshot' ? this.deps.holdTerminals?.(run.lab) : undefined;
-    void running.finally(() => {
-      unlock();
-      release();
-      releaseTerminals?.();
-      this.#subnets.forget(run.lab);
-      labs.setRun(run.lab, null);
-    });
-  }
-
-  #refuseBusy(lab: string): void {
-    const busy = [...this.#runs.values()].find((run) => run.lab === lab && run.isBusy);
-    if (busy === undefined && !this.#preparing.has(lab)) return;
-    throw new LabError('lab/busy', `${lab} is being changed: ${busy?.view().title ?? 'a run is starting'}.`, {
-      fix: 'Wait until this has ended, or cancel it.',
-    });
-  }
-
-  /** @throws LabError 'input/invalid' if the run has not failed */
-  #failed(runId: string): LiveRun {
-    const run = this.#run(runId);
-    this.#refuseBusy(run.lab);
-    if (run.canResume) return run;
-    throw new LabError('input/invalid', `This run cannot be retried, kept or undone: its state is ${run.state}.`, {
-      field: 'runId',
-    });
-  }
-
-  #run(runId: string): LiveRun {
-    const run = this.#runs.get(runId);
-    if (run === undefined) throw new LabError('input/unknown', `There is no run ${runId}.`, { field: 'runId' });
-    return run;
-  }
-
-  /** Also refuses the names of labs that are being deployed and are not in the engine yet. */
-  #read(input: RequestInput, names: readonly string[]): LabRequest {
-    const making = [...this.#runs.values()].filter((run) => run.isBusy).map((run) => run.lab);
-    return readRequest(input, { recipes: this.deps.recipes, taken: [...names, ...this.#preparing, ...making] });
-  }
-
-  #open(): readonly RunView[] {
-    return [...this.#runs.values()].filter((run) => run.isBusy || run.state === 'failed').map((run) => run.view());
-  }
-
-  #changed(): void {
-    if (this.#listeners.size === 0) return;
-    const open = this.#open();
-    for (const listener of this.#listeners) listener(open);
-  }
-
-  #forgetOld(): void {
-    const ended = [...this.#runs.values()].filter((run) => !run.isBusy && run.state !== 'failed');
-    for (const run of ended.slice(0, Math.max(0, ended.length - remembered))) this.#runs.delete(run.id);
+    return new Plans(await this.depsOf(lab), this.subnets);
   }
 }

@@ -1,6 +1,7 @@
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import { recipes } from '../../../electron/products/index.ts';
-import { Runs, type RunsParts } from '../../../electron/runs/runs.ts';
+import type { RunsParts } from '../../../electron/runs/live-runs.ts';
+import { Runs } from '../../../electron/runs/runs.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
