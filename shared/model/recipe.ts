@@ -27,6 +27,8 @@ export interface RecipeInfo {
   readonly console: readonly string[];
   /** Commands for nodes that are not members, by their role (`NodeView.aside`). */
   readonly asideConsole?: Readonly<Record<string, readonly string[]>>;
+  /** How programs on the user's computer connect. Missing if the recipe does not say. */
+  readonly connections?: readonly Connection[];
   /** The role of the node through which all clients connect, if labs can have one, e.g. `balancer`. */
   readonly entryRole?: string;
   /** The privileges of the nodes, each with its reason. */
@@ -67,6 +69,21 @@ export interface LabDocument {
   readonly note: string;
   /** Key of the recipe's setting that accepts this text for another lab. */
   readonly setting?: string;
+}
+
+/** A way to use a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows these commands. */
+export interface Connection {
+  /** What it connects to, e.g. `OVN Northbound`. */
+  readonly title: string;
+  /** The TCP port in the nodes, or the key of the integer setting that has it. Its leader is used, if it has one. */
+  readonly port: number | string;
+  /**
+   * Lines for a POSIX shell. `$lab` is replaced by the name of the lab, `$node` by a running member, and `$port` by the port on 127.0.0.1.
+   * They fetch passwords and keys with `quorate exec` or `quorate cp`, so that none is shown.
+   */
+  readonly commands: readonly string[];
+  /** The setting that a lab needs for it. */
+  readonly where?: Where;
 }
 
 /** A privilege of a node, and its reason. */
