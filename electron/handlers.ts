@@ -1,3 +1,5 @@
+import { LabError } from '../shared/errors.ts';
+import { requestOf } from './labs/request-of.ts';
 import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
@@ -62,14 +64,24 @@ export function createHandlers(parts: HandlerParts): Handlers {
     readRequest(input, { recipes, taken: [] });
     return input;
   };
+  const cards = () => Promise.all([...recipes.values()].map((recipe) => cardOf(recipe, images.state(recipe.image))));
+  const labRecipe = async (lab: string) => {
+    const { recipe } = requestOf(lab, await labs.find(lab));
+    return { card: (await cards()).find(({ kind }) => kind === recipe) ?? null };
+  };
+  const noFolders = () => Promise.reject(new LabError('input/unknown', 'There are no recipes that are folders.'));
   return {
     calls: {
       'engine.look': () => health.look(),
       'engine.places': ({ check }) => places.list(check === true),
       'engine.forget': () => places.forgetRemoved(),
       'damaged.remove': ({ path }) => parts.damaged.remove(path),
-      'recipe.list': () =>
-        Promise.all([...recipes.values()].map((recipe) => cardOf(recipe, images.state(recipe.image)))),
+      'recipe.list': cards,
+      'recipe.look': noFolders,
+      'recipe.approve': noFolders,
+      'recipe.remove': noFolders,
+      'recipe.keepTest': noFolders,
+      'lab.recipe': ({ lab }) => labRecipe(lab),
       'image.old': () => images.old(),
       'image.removeOld': () => images.removeOld(),
       'lab.check': (input) =>
@@ -156,6 +168,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
     },
     topics: {
       engine: (_input, push) => health.watch(push),
+      recipes: (_input, push) => (void cards().then(push), () => {}),
+      labRecipe: ({ lab }, push, end) => (void labRecipe(lab).then(push, () => end(null)), () => {}),
       images: (_input, push) => watchImages(images, recipes, (listener) => health.watch(listener), push),
       netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),

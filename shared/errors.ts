@@ -7,6 +7,7 @@ export type ErrorCode =
   | 'input/invalid' // a value is not valid; `field` names it
   | 'input/unknown' // there is no such recipe, lab, node, option or call
   | 'input/taken' // the name is in use
+  | 'input/unapproved' // the user has not approved this recipe, or one of its needs; `recipeVersion` names it
   | 'engine/unreachable' // no container engine responds
   | 'engine/denied' // this user has no permission to use the engine
   | 'engine/refused' // the engine responded with an error
@@ -48,6 +49,8 @@ export interface WireError {
   readonly detail?: string;
   /** The other errors, if several inputs were wrong. Each has another `field`, or another place in it. */
   readonly others?: readonly WireError[];
+  /** With `input/unapproved`: the hash for `recipe.look` and `recipe.approve`. */
+  readonly recipeVersion?: string;
 }
 
 export interface LabErrorOptions {
@@ -57,6 +60,7 @@ export interface LabErrorOptions {
   readonly at?: TextPosition;
   readonly detail?: string;
   readonly others?: readonly WireError[];
+  readonly recipeVersion?: string;
 }
 
 /** The error class of Quorate. Any other error is a bug, and is sent to clients as `internal`. */
@@ -67,6 +71,7 @@ export class LabError extends Error {
   readonly at: TextPosition | undefined;
   readonly detail: string | undefined;
   readonly others: readonly WireError[] | undefined;
+  readonly recipeVersion: string | undefined;
 
   constructor(
     readonly code: ErrorCode,
@@ -79,6 +84,7 @@ export class LabError extends Error {
     this.at = options.at;
     this.detail = options.detail;
     this.others = options.others;
+    this.recipeVersion = options.recipeVersion;
   }
 }
 
@@ -93,6 +99,7 @@ export function toWireError(thrown: unknown): WireError {
       ...(thrown.at === undefined ? {} : { at: thrown.at }),
       ...(thrown.detail === undefined ? {} : { detail: thrown.detail }),
       ...(thrown.others === undefined ? {} : { others: thrown.others }),
+      ...(thrown.recipeVersion === undefined ? {} : { recipeVersion: thrown.recipeVersion }),
     };
   }
   if (thrown instanceof Error && thrown.name === 'AbortError') return { code: 'cancelled', message: 'Cancelled.' };

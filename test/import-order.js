@@ -15,7 +15,7 @@ const rows = [
   ['experiments'],
   ['logs', 'captures', 'runs'],
   ['walkthroughs'],
-  ['products'],
+  ['products', 'recipe-folders'],
   ['.'],
   ['serve', 'shell'],
   ['cli'],

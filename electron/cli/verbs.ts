@@ -20,6 +20,7 @@ export { heal, link, partition } from './labs/link.ts';
 export { logs } from './nodes/logs.ts';
 export { graph, trace } from './labs/network.ts';
 export { prove } from './labs/prove.ts';
+export { removeRecipe } from './recipes/remove.ts';
 export { report } from './labs/report.ts';
 export { shell } from './nodes/shell.ts';
 export { recipes, script } from './labs/show.ts';

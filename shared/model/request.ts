@@ -67,6 +67,8 @@ export interface LabRequest {
   readonly name: string;
   /** E.g. `ovn-raft`. */
   readonly recipe: string;
+  /** If the recipe is a folder: the SHA-256 of the version that the lab has. */
+  readonly recipeVersion?: string;
   /** Number of nodes at the deploy. */
   readonly nodes: number;
   /** Memory limit of each node. */
@@ -133,7 +135,10 @@ export const settingsInput = v.pipe(
 
 /** The input of a deploy. Only the recipe is required. `readRequest` checks names and limits. */
 export const requestInput = v.strictObject({
+  /** A name, or the absolute path of a folder. */
   recipe: v.string(),
+  /** A certain version of a recipe that is a folder, also one that was not added. */
+  recipeVersion: v.optional(v.string()),
   name: v.optional(v.string()),
   nodes: v.optional(v.union([v.number(), v.string()])),
   memoryMiB: v.optional(v.union([v.number(), v.string()])),

@@ -27,6 +27,15 @@ import {
 } from '../model/link.ts';
 import type { LogBatch } from '../model/logs.ts';
 import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
+import {
+  recipeApproval,
+  recipeHash,
+  recipeSource,
+  recipeTestResult,
+  type LookedAtRecipe,
+  type RecipeReview,
+  type RecipeVersion,
+} from '../model/recipe-folder.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
 import type { NodeLines } from '../node-lines.ts';
 import type { RunView } from '../model/run.ts';
@@ -78,6 +87,16 @@ export const callSchemas = {
   /** Deletes one of the files of the topic `damaged`. */
   'damaged.remove': v.strictObject({ path: v.string() }),
   'recipe.list': v.strictObject({}),
+  /** Reads a recipe that is a folder, and runs nothing of it. From then on, this backend knows its hash. */
+  'recipe.look': recipeSource,
+  /** Lets a version of `recipe.look` run, and keeps a copy of it. Until then, calls that need it fail with `input/unapproved`. */
+  'recipe.approve': recipeApproval,
+  /** Takes an added recipe off the list, and ends its approvals. Its labs keep working. */
+  'recipe.remove': v.strictObject({ name: v.string() }),
+  /** Keeps the result of `quorate recipe test` for a version. */
+  'recipe.keepTest': v.strictObject({ hash: recipeHash, result: recipeTestResult }),
+  /** The version of its recipe that a lab has. */
+  'lab.recipe': labName,
   /** Node images from other versions of Quorate. */
   'image.old': v.strictObject({}),
   /** Removes the old images that no container uses. */
@@ -267,6 +286,11 @@ interface Outputs {
   'engine.forget': readonly string[];
   'damaged.remove': void;
   'recipe.list': readonly RecipeCard[];
+  'recipe.look': LookedAtRecipe;
+  'recipe.approve': RecipeReview;
+  'recipe.remove': void;
+  'recipe.keepTest': void;
+  'lab.recipe': LabRecipe;
   'image.old': readonly OldImage[];
   'image.removeOld': readonly RemovedImage[];
   'lab.check': LabRequest;
@@ -356,6 +380,17 @@ export interface RecipeCard extends RecipeInfo {
   readonly imageError?: WireError;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
+  /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */
+  readonly version?: RecipeVersion;
+}
+
+/** The recipe of a lab. */
+export interface LabRecipe {
+  /** Null if it cannot be read. The lab then has terminals, faults and destroy, and `problem` says why. */
+  readonly card: RecipeCard | null;
+  readonly problem?: string;
+  /** A sentence, if a new lab would get another version, or the recipe is no longer there. */
+  readonly changed?: string;
 }
 
 export type CallName = keyof typeof callSchemas;
@@ -364,6 +399,10 @@ export type CallOutput<N extends CallName> = Outputs[N];
 
 export const topicSchemas = {
   engine: v.strictObject({}),
+  /** `recipe.list`, and again when any process has added, removed or tested a recipe. */
+  recipes: v.strictObject({}),
+  /** `lab.recipe`, and again after each change. */
+  labRecipe: labName,
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
   /** The last line of the build of the image that faults of links and captures need; null while it is not being built. */
@@ -403,6 +442,8 @@ export const topicSchemas = {
 
 interface TopicValues {
   engine: EngineHealth;
+  recipes: readonly RecipeCard[];
+  labRecipe: LabRecipe;
   images: Readonly<Record<string, ImageState | WireError>>;
   netImage: string | null;
   labs: readonly LabSummary[];

@@ -1,11 +1,13 @@
 import { Option, type Command } from 'commander';
 import type { ApplyOptions } from '../labs/apply.ts';
 import type { FilesOptions } from '../labs/files.ts';
+import { addRecipeVerbs } from './recipe-verbs.ts';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
 /** Adds the commands that check, play and print files. */
 export function addFileVerbs(program: Command, runner: Runner): void {
+  addRecipeVerbs(program, runner);
   addWalkthroughVerbs(program, runner);
   program
     .command('validate')

@@ -176,6 +176,8 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
       calls,
       topics: {
         engine: always<'engine'>(scene.engine ?? ready),
+        recipes: silent,
+        labRecipe: silent,
         images: always<'images'>({}),
         netImage: always<'netImage'>(null),
         labs: always<'labs'>(scene.labs ?? []),
