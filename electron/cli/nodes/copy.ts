@@ -6,7 +6,7 @@ import type { Attached } from '../../engines/node-access.ts';
 import { print, type Cli } from '../cli.ts';
 import { readCopy, type Copy } from './copy-places.ts';
 import { runningNode } from './find-node.ts';
-import { passInput } from './pass-input.ts';
+import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 
 export interface CopyOptions {

@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import { needReady, type EngineCli } from '../cli.ts';
 import { runningNodeOf } from './find-node.ts';
-import { passInput } from './pass-input.ts';
+import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 
 /** The exit code that shells use for a command ended by Ctrl-C. */

@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { nodeProgram } from '../../engines/commands/program.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
-import { passInput } from './pass-input.ts';
+import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 
 /** Milliseconds that a server has to close its end after the client has gone. Killing the program costs more. */

@@ -1,4 +1,4 @@
-import type { Attached } from '../../engines/node-access.ts';
+import type { Attached } from '../engines/node-access.ts';
 
 /** Copies a stream to a command's input, as fast as the command reads it. @param onError called instead of ending the input */
 export function passInput(
