@@ -1,0 +1,200 @@
+import type { RoleWords } from '../../../shared/model/database.ts';
+import type { Connection } from '../../../shared/model/recipe.ts';
+import type { Parameter, Setting } from '../../../shared/model/request.ts';
+import type { Need } from '../../engines/specs.ts';
+
+/** The file in a recipe's folder. The first name is the usual one. */
+export const recipeFileNames = ['recipe.yaml', 'recipe.yml'] as const;
+
+/** Size of the largest `recipe.yaml`, in bytes. A lab carries it in a label. */
+export const largestRecipeFile = 48 * 1024;
+
+/** A script for `bash -eu -o pipefail -c` in a node. Values reach it only as the variables of `variables.ts`. */
+export type Script = string;
+
+/**
+ * A checked `recipe.yaml` with all defaults. Its maps are lists here, in the order of the file. Every name that refers to another part exists.
+ * Apart from scripts, its texts have one line, a limited length and no control characters. `keys.ts` describes each key for authors.
+ */
+export interface RecipeFile {
+  readonly format: 1;
+  readonly name: string;
+  readonly title: string;
+  readonly summary: string;
+  readonly purpose: string | null;
+  readonly nodes: { readonly default: number; readonly max: number };
+  readonly memoryMiB: number;
+  readonly needs: readonly { readonly need: Need; readonly reason: string }[];
+  readonly settings: readonly Parameter[];
+  readonly services: readonly FileService[];
+  /** At least one. */
+  readonly databases: readonly FileDatabase[];
+  /** For the shell of the user's own machine. Quorate only shows these commands. */
+  readonly connect: readonly Connection[];
+  /** Names for captures, apart from the ports of databases. */
+  readonly ports: readonly FilePort[];
+  /** Log files, apart from the output of services. */
+  readonly logs: readonly FileLog[];
+  /** Names of the product's programs: letters, digits, `_`, `.` and `-`. */
+  readonly programs: readonly string[];
+  /** For every new node. */
+  readonly prepare: readonly FileStep[];
+  /** The nodes that run `bootstrap`. Always `all` without `join`. */
+  readonly founders: 'first' | 'all';
+  /** At least one step. */
+  readonly bootstrap: readonly FileStep[];
+  /** Empty if nodes cannot be added and removed. */
+  readonly join: readonly FileStep[];
+  /** Before the container of a node is removed. */
+  readonly leave: readonly FileStep[];
+  /** After that. None of these steps is `on: node`. */
+  readonly forget: readonly FileStep[];
+  readonly actions: readonly FileAction[];
+  /** Without it, the recipe has no drills, proofs or experiments. */
+  readonly canary: FileCanary | null;
+  readonly console: readonly string[];
+  readonly tests: readonly FileTest[];
+}
+
+/** A program that the node's supervisor runs, once a step has enabled it. Its output is a log of the same name. */
+export interface FileService {
+  readonly name: string;
+  readonly run: Script;
+  /** Null for root, here and in the other parts. */
+  readonly user: string | null;
+}
+
+export interface FileDatabase {
+  readonly id: string;
+  readonly title: string;
+  readonly short: string;
+  /** Beside the title, e.g. `Raft`. */
+  readonly label: string;
+  readonly kind: 'majority' | 'primary';
+  /** Prints the status line. */
+  readonly status: Script;
+  /** Of `status` and `kill`. */
+  readonly user: string | null;
+  /** The service that is, or starts, its server. */
+  readonly service: string | null;
+  /** Kills its server. Null: kill `service`. The canary's database has at least one of the two. */
+  readonly kill: Script | null;
+  readonly words: RoleWords;
+  /** TCP. Both can be the same port. */
+  readonly ports: { readonly peers: number; readonly clients: number | null } | null;
+  /** Only for `majority`. */
+  readonly leaderless: boolean;
+  /** Only for `majority`: every server takes writes and passes them to the leader. */
+  readonly forwardsWrites: boolean;
+  /** Only for `majority`. */
+  readonly withoutQuorum: 'freezes' | null;
+  /** Only for `primary`. `needs`: id of a `majority` database. Null if a person promotes. */
+  readonly promotedBy: { readonly title: string; readonly needs: string | null } | null;
+  /** Only for `primary` without `promotedBy`: id of the action that promotes its node. It has `on: node`. */
+  readonly promote: string | null;
+}
+
+export interface FilePort {
+  readonly port: number;
+  readonly transport: 'TCP' | 'UDP';
+  readonly name: string;
+}
+
+/** It has no patterns for times and levels: a stranger's regular expression would run in Quorate's process. */
+export interface FileLog {
+  readonly name: string;
+  /** Absolute. */
+  readonly path: string;
+  /** Set if only this user may read it. */
+  readonly user: string | null;
+}
+
+export interface FileStep {
+  readonly title: string;
+  readonly run: Script;
+  /**
+   * - `node`: the node in question. In an action of the whole lab, that is one working member.
+   * - `peer`: one working member, not the node in question if there is another. In `bootstrap`: once, on the first founder.
+   * - `leader`: of {@link mainDatabase}.
+   * - `others`, `all`: the running members without or with the node in question, one after the other. Not in `prepare` and `bootstrap`.
+   */
+  readonly on: 'node' | 'peer' | 'leader' | 'others' | 'all';
+  readonly user: string | null;
+  /** Name of the variable that has its output in the later steps of the run. Never with `others` or `all`. */
+  readonly save: string | null;
+  /** Whether it is repeated after a failure, until `timeout`. A list: only if its output contains one of these texts. */
+  readonly retry: boolean | readonly string[];
+  /** In seconds. */
+  readonly timeout: number;
+}
+
+export interface FileAction {
+  readonly id: string;
+  readonly title: string;
+  readonly help: string;
+  readonly group: string;
+  readonly on: 'lab' | 'node';
+  readonly whichNode: string | null;
+  /** Variables of its steps. Their names differ from those of the recipe's settings. */
+  readonly settings: readonly Parameter[];
+  /** Id of a database that must take writes. */
+  readonly needs: string | null;
+  /** The data that it erases, for the question before it runs. */
+  readonly loses: string | null;
+  /** At most one action has each value, and it has `on: node`. `old primary`: its node follows `$leader` afterwards. */
+  readonly repairs: 'server' | 'old primary' | null;
+  readonly onlyReads: boolean;
+  /** At least one. */
+  readonly steps: readonly FileStep[];
+}
+
+/** The test client. Its scripts can run on any node. Exit code 0 means yes. */
+export interface FileCanary {
+  readonly database: string;
+  /** Seconds within which writes work again after the leader is lost. */
+  readonly failover: number;
+  readonly user: string | null;
+  /** Before the first write of each drill. It must also succeed if it has run before. */
+  readonly prepare: Script | null;
+  /** Stores `$n` for `$drill` as a client on this node would. It finds the server itself. */
+  readonly write: Script;
+  /** Stores `$n` for `$drill` on the server at the address `$server`, and on no other. */
+  readonly writeTo: Script | null;
+  /** Texts in the output of a failed write that prove that it was not stored. */
+  readonly refused: readonly string[];
+  /** Whether the copy on this node has `$n` for `$drill`. */
+  readonly has: Script;
+  /** Prints a line `DRILL N` for each stored write of all drills, as a client on this node reads them. */
+  readonly list: Script;
+  /** Removes the writes of `$drill`. It also succeeds if there are none. */
+  readonly remove: Script;
+  /** Whether a write on the clients' path would be accepted. It commits nothing. */
+  readonly probe: Script | null;
+}
+
+/** A state for `quorate recipe test`. It has at most one of `do` and `run`. */
+export interface FileTest {
+  readonly title: string;
+  /** Null: the default of the recipe. */
+  readonly nodes: number | null;
+  /** Valid values for some of the recipe's settings. */
+  readonly set: Readonly<Record<string, Setting>>;
+  /** Id of an action. */
+  readonly do: string | null;
+  /** Valid values for some settings of that action. */
+  readonly with: Readonly<Record<string, Setting>>;
+  readonly run: Script | null;
+  /** Where `run` runs, and the node of `do` and `repair` if they need one. `follower`: any one. */
+  readonly on: 'leader' | 'follower' | 'followers' | 'all';
+  /** Id of an action that makes the lab healthy again. */
+  readonly repair: string | null;
+  /** A number: it can lose any so many nodes. `followers`: it can lose a follower, but not the leader. */
+  readonly expect: number | 'followers' | 'no-writes' | 'split';
+}
+
+/** The database whose leader is `$leader`: that of the canary, or the first. */
+export function mainDatabase({ databases, canary }: Pick<RecipeFile, 'databases' | 'canary'>): FileDatabase {
+  const main = databases.find(({ id }) => id === canary?.database) ?? databases[0];
+  if (main === undefined) throw new Error('A checked recipe has a database.');
+  return main;
+}

@@ -1,0 +1,62 @@
+import type { FileStep, RecipeFile, Script } from './recipe-file.ts';
+import type { Path } from './tree.ts';
+import type { ScriptKind } from './variables.ts';
+
+/** A script of a recipe, and where it is. */
+export interface RecipeScript {
+  /** Its keys in the file, e.g. `['join', 0, 'run']`. */
+  readonly path: Path;
+  /** For people, e.g. `join: Add a learner`. */
+  readonly title: string;
+  readonly text: Script;
+  readonly kind: ScriptKind;
+  readonly user: string | null;
+}
+
+/** The lists of steps that a recipe can have, apart from those of actions. */
+export const phases = ['prepare', 'bootstrap', 'join', 'leave', 'forget'] as const;
+
+const canaryScripts = {
+  prepare: 'client',
+  write: 'write',
+  writeTo: 'writeTo',
+  has: 'write',
+  list: 'client',
+  remove: 'series',
+  probe: 'client',
+} as const;
+
+/** Everything of `recipe.yaml` that runs in nodes. */
+export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
+  const { services, databases, actions, canary, tests } = recipe;
+  const one = (path: Path, title: string, text: Script | null, rest: Pick<RecipeScript, 'kind' | 'user'>) =>
+    text === null ? [] : [{ path, title, text, ...rest }];
+  const ofSteps = (path: Path, of: string, steps: readonly FileStep[]) =>
+    steps.flatMap(({ title, run, user }, at) =>
+      one([...path, at, 'run'], `${of}: ${title}`, run, { kind: 'step', user }),
+    );
+  return [
+    ...services.flatMap(({ name, run, user }) =>
+      one(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
+    ),
+    ...databases.flatMap((database) =>
+      (['status', 'kill'] as const).flatMap((key) =>
+        one(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
+          kind: 'node',
+          user: database.user,
+        }),
+      ),
+    ),
+    ...phases.flatMap((phase) => ofSteps([phase], phase, recipe[phase])),
+    ...actions.flatMap(({ id, steps }) => ofSteps(['actions', id, 'steps'], `action ${id}`, steps)),
+    ...Object.entries(canaryScripts).flatMap(([key, kind]) =>
+      one(['canary', key], `canary: ${key}`, canary?.[key as keyof typeof canaryScripts] ?? null, {
+        kind,
+        user: canary?.user ?? null,
+      }),
+    ),
+    ...tests.flatMap(({ title, run }, at) =>
+      one(['tests', at, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
+    ),
+  ];
+}

@@ -1,0 +1,25 @@
+const ofNode = ['lab', 'node', 'address'] as const;
+const ofClient = [...ofNode, 'addresses', 'members'] as const;
+
+/**
+ * The variables that Quorate sets for each kind of script. All scripts also get the recipe's settings. Steps also get the values that earlier
+ * steps have saved, and the settings of their action.
+ */
+export const variablesOf = {
+  /** Services, `status` and `kill`: the environment of the node. */
+  node: ofNode,
+  /** Steps, and `run` of a test. */
+  step: [...ofClient, 'leader', 'leaderAddress'],
+  /** The canary's `prepare`, `list` and `probe`. A client has to find the leader itself. */
+  client: ofClient,
+  /** The canary's `remove`. */
+  series: [...ofClient, 'drill'],
+  /** The canary's `write` and `has`. */
+  write: [...ofClient, 'drill', 'n'],
+  writeTo: [...ofClient, 'drill', 'n', 'server'],
+} as const;
+
+export type ScriptKind = keyof typeof variablesOf;
+
+/** What stands for a value in `connect`. */
+export const connectVariables = ['port', 'lab', 'node'] as const;
