@@ -12,7 +12,10 @@ export interface ServedCopy extends Copy {
 /** What a standby has received counts, since a promotion applies it. After a restart, it has replayed more than it has received. */
 const position = `CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_flush_lsn() END`;
 
-const copyQuery = `SELECT system_identifier, pg_is_in_recovery(), ${position}, (SELECT max(name) FROM pg_ls_waldir() WHERE length(name) = 24), bytes_per_wal_segment FROM pg_control_system(), pg_control_init()`;
+/** The newest segment of each timeline. */
+const newestSegments = `SELECT string_agg(name, ',') FROM (SELECT max(name) AS name FROM pg_ls_waldir() WHERE length(name) = 24 GROUP BY left(name, 8)) AS newest`;
+
+const copyQuery = `SELECT system_identifier, pg_is_in_recovery(), ${position}, (${newestSegments}), bytes_per_wal_segment FROM pg_control_system(), pg_control_init()`;
 
 /** Asks the server of a node. @throws LabError 'command/*' | 'source/unreadable' */
 export async function askServer(operator: Operator, node: string): Promise<ServedCopy> {
@@ -21,7 +24,7 @@ export async function askServer(operator: Operator, node: string): Promise<Serve
   const end = readPosition(at);
   if (end === null || !/^\d+$/.test(bytes)) throw unreadable(node, row);
   const segmentBytes = BigInt(bytes);
-  const history = await historyOf(operator, node, readSegments([newest], segmentBytes));
+  const history = await historyOf(operator, node, readSegments(newest.split(','), segmentBytes));
   return { node, system, isPrimary: recovery === 'f', history, end, segmentBytes };
 }
 
@@ -56,10 +59,14 @@ export async function segmentsOf(
 
 /** Segments tell the timeline. The control file is late after a promotion, and a standby also fetches history files that it cannot follow. */
 async function historyOf(operator: Operator, node: string, segments: readonly Segment[]): Promise<readonly Timeline[]> {
-  if (segments.length === 0) throw new LabError('source/unreadable', `${node} has no write-ahead log.`);
-  const current = Math.max(...segments.map(({ timeline }) => timeline));
-  const file = `${walFolder}/${current.toString(16).toUpperCase().padStart(8, '0')}.history`;
-  return readHistory(current === 1 ? '' : await operator.run(asPostgres(node, 'cat', file)), current);
+  for (const current of [...new Set(segments.map(({ timeline }) => timeline))].toSorted((a, b) => b - a)) {
+    if (current === 1) return readHistory('', current);
+    const file = `${walFolder}/${current.toString(16).toUpperCase().padStart(8, '0')}.history`;
+    // pg_rewind 17 keeps a segment of the timeline that it has discarded, but not its history.
+    const text = await operator.run(asPostgres(node, 'sh', '-c', `test ! -e ${file} || cat ${file}`));
+    if (text !== '') return readHistory(text, current);
+  }
+  throw new LabError('source/unreadable', `${node} has no write-ahead log.`);
 }
 
 const unreadable = (node: string, detail: string) =>
