@@ -32,6 +32,12 @@ test('a healthy lab needs nothing, nor does one that a run is changing', () => {
   expect(offered(lab(['running', 'stopped'], cluster(['up', 'silent']), { state: 'forming' }))).toEqual([]);
 });
 
+test.for(['proof/running', 'experiment/running'] as const)('nothing is offered beside %s', (code) => {
+  const broken = lab(['running', 'stopped', 'running'], dqlite(['up', 'gone', 'up']));
+  expect(offered(broken)).toEqual(['start a node-2']);
+  expect(offered({ ...broken, warnings: [{ code, message: '' }] })).toEqual([]);
+});
+
 test('brings back voters, the stopped ones together', () => {
   const database = dqlite(['gone', 'gone', 'paused', 'cut', 'up']);
   expect(offered(lab(['stopped', 'stopped', 'paused', 'cut', 'running'], database))).toEqual([

@@ -16,6 +16,8 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
   if (lab.state === 'forming') return [];
+  // These break the lab on purpose, and put it back themselves.
+  if (lab.warnings?.some(({ code }) => code === 'proof/running' || code === 'experiment/running') === true) return [];
   // Any other repair would be discarded by that.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
   const nodes = nodeRepairs(lab);
