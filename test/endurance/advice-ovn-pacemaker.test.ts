@@ -1,5 +1,6 @@
 import { pacemakerChange } from './hunt/changes-pacemaker.ts';
 import { adviceSuite, type AdviceCase } from './ovn-advice.ts';
+import { control, virtualIp } from './pacemaker-faults.ts';
 
 const changed = (title: string, code: string, says: RegExp): AdviceCase => ({
   title,
@@ -47,6 +48,36 @@ adviceSuite({
     changed('a backup is unhealthy', 'replica/blocked', /#health-disk=red|node-health-strategy/),
     changed('only two servers may run', 'replica/blocked', /clone-max=/),
     changed('a backup is in standby', 'replica/blocked', /pcs node unstandby/),
+    {
+      title: 'the address is disabled',
+      strike: typed('pcs resource disable VirtualIP'),
+      code: 'resource/disabled',
+      says: /pcs resource enable VirtualIP/,
+      stops: 'for clients',
+    },
+    {
+      title: 'the address was removed from its interface',
+      // The first monitor runs after the start. It would repair this.
+      strike: typed(`crm_resource --wait --timeout=50; set -- ${virtualIp}; ip address del "$1" dev "$2"`),
+      code: 'address/nowhere',
+      says: /pcs resource refresh VirtualIP/,
+      stops: 'for clients',
+    },
+    {
+      title: 'a backup was made active by hand',
+      strike: ({ sh, followers: [node] }) =>
+        sh(node, `crm_resource --wait --timeout=50; ${control} ovsdb-server/disconnect-active-ovsdb-server`),
+      code: 'resource/role-differs',
+      says: /pcs resource restart/,
+      stops: 'for clients',
+    },
+    {
+      title: 'no server may be promoted',
+      strike: typed('pcs resource meta ovndb_servers-master promoted-max=0'),
+      code: 'failover/stuck',
+      says: /promoted-max=0/,
+      stops: 'for clients',
+    },
     {
       title: 'the server of a backup is killed',
       strike: ({ sh, followers: [node] }) => sh(node, 'pkill -KILL -F /var/run/ovn/ovnnb_db.pid'),

@@ -28,7 +28,7 @@ export interface Fault {
   readonly canLose: CanLose;
   /** Code of the expected warning. If it is not set, there must be no warning about a server. */
   readonly warning?: string;
-  /** Other {@link causes} that are true, at least for a moment. */
+  /** Other warnings that are true, at least for a moment. */
   readonly also?: readonly string[];
   /** Where a person promotes: number of backups that are said to be in sync. */
   readonly inSync?: number;
@@ -155,7 +155,12 @@ const summaryOf = (view: LabView, id: string): string =>
   `${verdictOf(view, view.at).text} ${followers(databaseIn(view, id)).length}`;
 
 /** What is still shown incorrectly, in words. Null if everything is correct. @param left nodes that the fault left usable */
-function unmet(view: LabView, id: string, { canLose, warning, inSync }: Fault, left: readonly string[]): string | null {
+function unmet(
+  view: LabView,
+  id: string,
+  { canLose, warning, also = [], inSync }: Fault,
+  left: readonly string[],
+): string | null {
   const database = databaseIn(view, id);
   const { text, detail, ground, expendable } = verdictOf(view, view.at);
   const { leader: active, state } = quorumOf(database);
@@ -174,7 +179,7 @@ function unmet(view: LabView, id: string, { canLose, warning, inSync }: Fault, l
     (isDown || state === 'quorum') &&
     (inSync === undefined || inSync === ready) &&
     (warning === undefined
-      ? own.every((code) => !code.startsWith('replica/'))
+      ? own.every((code) => !code.startsWith('replica/') || also.includes(code))
       : codes.some((code) => code === warning));
   if (isRight) return null;
   return `"${text}" (${detail}), can lose ${expendable.join() || 'none'}, ${ready} in sync; warnings: ${codes.join(', ') || 'none'}`;

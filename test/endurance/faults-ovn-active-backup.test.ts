@@ -35,6 +35,8 @@ const faults: readonly Fault[] = [
       },
       canLose: 'backups',
       inSync: 1,
+      // Its server still responds, and says so after some seconds.
+      also: action === 'cut' ? ['replica/not-in-sync'] : [],
     },
   ]),
   {

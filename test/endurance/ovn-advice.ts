@@ -17,8 +17,8 @@ export interface AdviceCase {
   readonly code: string;
   /** Matches the message, the advice and the quote of the warning, a line each. */
   readonly says: RegExp;
-  /** Changes no longer take effect, and the headline must be red. */
-  readonly stops?: true;
+  /** The headline must be red. `true`: changes no longer take effect, even if they are sent to the server itself. */
+  readonly stops?: true | 'for clients';
   /** What the user does by hand, where the warning has no command. Otherwise its commands are run. */
   mend?(lab: ChangedLab): Promise<unknown>;
 }
@@ -105,7 +105,7 @@ export function adviceSuite({ recipe, settings, end, cases }: AdviceSuite): void
     await one.strike(lab);
     const isExpected = (warning: Warning) => warning.code === one.code && one.says.test(wordsOf(warning));
     const isRed = (view: LabView) => verdictOf(view, view.at).mark === 'danger';
-    await shown((view) => view.warnings.some(isExpected) && isRed(view) === (one.stops === true));
+    await shown((view) => view.warnings.some(isExpected) && isRed(view) === (one.stops !== undefined));
     const expected = latest.warnings.find(isExpected);
     if (one.stops === true) expect(await takesEffect()).toBe(false);
     await (one.mend?.(lab) ?? followAll(lab, expected));

@@ -4,12 +4,12 @@ import { pacemakerChange } from './hunt/changes-pacemaker.ts';
 
 const file = '/var/lib/ovn/ovnnb_db.db';
 const pidFile = '/var/run/ovn/ovnnb_db.pid';
-const control = 'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl';
+export const control = 'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl';
 const resource = 'ovndb_servers';
 const clone = 'ovndb_servers-master';
 
 /** Shell words: the virtual IP address with its prefix, and its interface. */
-const virtualIp = "$(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, $2 }')";
+export const virtualIp = "$(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, $2 }')";
 
 /** A failover of a cluster on a busy machine takes this long, in milliseconds. */
 export const refusal = 30_000;
@@ -208,8 +208,8 @@ export const failoverFaults: readonly Fault[] = [
     'fencing is on without a device',
     'fencing is on with a device that lacks the promoted node',
     'the address is unmanaged',
+    'only the promoted node has capacity',
   ].map((title) => changed(title, { canLose: 'backups', warning: 'failover/blocked' })),
-  changed('only the promoted node has capacity', { canLose: 'backups', warning: 'replica/blocked' }),
   changed('the address avoids both backups', { canLose: 'backups', warning: 'replica/blocked' }),
   changed('the cluster is opt-in, and one backup was forgotten', { canLose: 1, warning: 'replica/blocked' }),
   changed('fencing is on with a device that works', { canLose: 1 }),
