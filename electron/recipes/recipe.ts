@@ -6,7 +6,7 @@ import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Found } from '../engines/found.ts';
 import type { Subnets } from '../engines/subnets.ts';
-import type { NodeCommand, Operator, Step } from '../steps/step.ts';
+import type { NodeCommand, Operator, Printed, Step } from '../steps/step.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
 import type { ClientNode, TestClient } from './test-client.ts';
@@ -199,7 +199,7 @@ export interface Canary {
   readonly lostByKill?: {
     find(node: string): NodeCommand;
     /** A sentence without its full stop, from what the command has printed. Null for nothing. */
-    loss(node: string, printed: string): string | null;
+    loss(node: string, printed: Printed): string | null;
     /** A sentence that says how to keep it. */
     readonly instead: string;
   };

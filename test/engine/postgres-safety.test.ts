@@ -70,6 +70,12 @@ describe('a switchover', () => {
     await lab.sql('node-1', 'DROP TABLE "a cache"');
   });
 
+  it('is refused while a database cannot be searched for such tables', async () => {
+    await lab.sql('node-1', 'CREATE DATABASE closed', "ALTER DATABASE closed SET session_preload_libraries = 'gone'");
+    expect((await lab.refused('promote', 'node-2')).message).toMatch(/node-1 may have unlogged tables, .*"gone"/);
+    await lab.sql('node-1', 'DROP DATABASE closed');
+  });
+
   it('to a standby that would be read-only is refused', async () => {
     await lab.set('node-2', 'SET default_transaction_read_only = on');
     expect((await lab.refused('promote', 'node-2')).message).toContain('would refuse writes as the primary');
@@ -156,5 +162,24 @@ describe('after the primary is killed', () => {
     await lab.flow('promote', 'node-1');
     expect(await lab.rows('node-1')).toContain('forced');
     expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
+  });
+
+  it('an unlogged table of a second primary keeps it from being erased', async () => {
+    await lab.flow('promote', 'node-3', { others: false });
+    await lab.sql('node-3', 'SET synchronous_commit = local', 'CREATE UNLOGGED TABLE cache AS SELECT 1');
+    const loss = 'node-3 has the only copy of the unlogged table postgres.cache.';
+    expect((await lab.refused('rejoin', 'node-3')).message).toContain(loss);
+    const removal = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-3', false));
+    expect(removal.message).toContain(loss);
+    await lab.flow('rejoin', 'node-3', { force: true });
+  });
+
+  it('a promotion does not wait for a standby whose replay is paused', async () => {
+    await lab.flow('replay', 'node-3', { paused: true });
+    const { steps } = await lab.flow('promote', 'node-2');
+    expect(steps.at(-1)?.note).toContain('node-3 follows when its replay is resumed.');
+    await lab.flow('replay', 'node-3', { paused: false });
+    await lab.write('node-2', 'resumed');
+    await has('node-3', 'resumed');
   });
 });

@@ -14,6 +14,7 @@ import { askServer } from './copies/read-copy.ts';
 import { copyStep, nodeKind, passwordStep } from './deploy.ts';
 import { healthStep } from './health-step.ts';
 import { databaseOf, placeAt, primaryOf } from './server-state.ts';
+import { unloggedLoss } from './unlogged.ts';
 
 /** A new node becomes another standby. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
@@ -66,11 +67,13 @@ function keepWrites(lab: Removal, database: DatabaseView): readonly Step[] {
       const loss = await (isCompared
         ? lossByComparing(operator, database, node, keepers)
         : lossByFiles(operator, node, keepers[0]));
+      const unlogged = replicaOn(database, node)?.kind === 'active' ? await unloggedLoss(operator, node) : null;
       const instead = isCompared
         ? `Save them first, e.g. with \`pg_dump\` on ${node}.`
         : `Start ${keepers.length === 0 ? 'another server' : node}, so that Quorate can compare them.`;
       return (
-        acceptLosses([loss], consentToRemove(request.name, node, force), instead) ?? `${node} has no commit of its own.`
+        acceptLosses([loss, unlogged], consentToRemove(request.name, node, force), instead) ??
+        `${node} has no commit of its own.`
       );
     }),
   ];

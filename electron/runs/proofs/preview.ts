@@ -60,7 +60,7 @@ async function refuseLosses({ engine }: RunsDeps, lab: WritableLab): Promise<voi
     .filter(({ answers, leads }) => answers && leads === true)
     .map(async ({ node }) => {
       const words = known(lostByKill.find(node).words, new Map());
-      return lostByKill.loss(node, (await engine.exec(foundNode(lab, node).id, words, { timeout: 30_000 })).stdout);
+      return lostByKill.loss(node, await engine.exec(foundNode(lab, node).id, words, { timeout: 30_000 }));
     });
   const howToForce = `\`quorate prove ${lab.request.name} --force\` in a shell`;
   acceptLosses(await Promise.all(losses), { force: false, howToForce }, lostByKill.instead);

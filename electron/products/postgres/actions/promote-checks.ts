@@ -7,7 +7,7 @@ import { positionText } from '../observe/wal-position.ts';
 import { on, procedureStep } from '../../../recipes/commands.ts';
 import { acceptLosses, consentTo } from '../../../recipes/losses.ts';
 import type { ActionRequest } from '../../../recipes/recipe.ts';
-import { unloggedTables } from '../unlogged.ts';
+import { unloggedLoss, unloggedTables } from '../unlogged.ts';
 import { asPostgres, rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
@@ -60,9 +60,7 @@ export function compareStep(promotion: Promotion): Step {
       if (loss !== null) losses.set(other, loss);
     }
     const ahead = [...losses.keys()].flatMap((other) => copies.get(other) ?? []);
-    const unlogged = await Promise.all(
-      old.map(async (one) => unloggedTables.loss(one, (await operator.attempt(unloggedTables.find(one))).stdout)),
-    );
+    const unlogged = await Promise.all(old.map((one) => unloggedLoss(operator, one)));
     const keep = losses.size > 0 ? instead(promotion, ahead) : unloggedTables.instead;
     const lost = acceptLosses([...losses.values(), ...unlogged], consentTo('promote', asked), keep);
     if (old.length > 0) await refuseReadOnly(operator, asked, node);

@@ -58,6 +58,9 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const { node, old, standbys, following, silent, far, farStandbys, database } = promotion;
   const host = hostOf(asked, node);
   const rewound = old.filter((one) => following.includes(one));
+  // A standby only connects to its new primary when its replay goes on.
+  const held = following.filter((one) => replicaOn(database, one)?.sync?.paused === true);
+  const awaited = following.filter((one) => !held.includes(one));
   return [
     ...leaveSteps(
       node,
@@ -83,10 +86,11 @@ function plan(asked: NodeActionRequest): readonly Step[] {
     {
       kind: 'wait',
       id: 'settled',
-      title: following.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
+      title: awaited.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
       timeout: 60_000,
-      unmet: (view) => unmet(view, node, following),
-      tells: (view) => tell(view, node, far),
+      unmet: (view) => unmet(view, node, awaited),
+      tells: (view) =>
+        [tell(view, node, far), ...held.map((one) => `${one} follows when its replay is resumed.`)].join(' '),
       script: [status(node)],
     },
   ];

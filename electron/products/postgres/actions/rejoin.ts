@@ -6,12 +6,14 @@ import type { Operator, Step } from '../../../steps/step.ts';
 import { procedureStep } from '../../../recipes/commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../../recipes/losses.ts';
 import { nodeAction, type NodeActionRequest } from '../../../recipes/recipe.ts';
+import { query } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import type { Copy } from '../copies/history.ts';
 import { askServer } from '../copies/read-copy.ts';
 import { missingStandby, status } from '../health-step.ts';
 import { databaseOf, hostOf, primaryOf } from '../server-state.ts';
 import { replicaOn } from '../../../recipes/promote-by-hand.ts';
+import { unloggedLoss } from '../unlogged.ts';
 import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
@@ -66,9 +68,10 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   async function compare(operator: Operator, copy: Copy | null, isFirst: boolean): Promise<string> {
     const keeper = await askServer(operator, primary);
     const loss = await lossOf(operator, node, copy, keeper);
+    const unlogged = isFirst && kind === 'active' ? await unloggedLoss(operator, node) : null;
     const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
     const consent = consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {});
-    const lost = acceptLosses([loss], consent, `Save them first, e.g. with \`pg_dump\` on ${node}.`);
+    const lost = acceptLosses([loss, unlogged], consent, `Save them first, e.g. with \`pg_dump\` on ${node}.`);
     if (obstacle !== null)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
     return lost ?? `${primary} has every commit of ${node}.`;
@@ -90,9 +93,13 @@ function plan(asked: NodeActionRequest): readonly Step[] {
           ),
         ]),
     ...replace,
-    procedureStep('slot', `Check whether ${node} needs a replication slot`, async (operator) => {
+    procedureStep('slot', `Check the settings that ${node} got from ${primary}`, async (operator) => {
       const slot = await provideSlot(operator, node, primary);
-      return slot === null ? '' : `${primary} has the slot ${slot}.`;
+      const delay = await operator.run(query(node, 'SHOW recovery_min_apply_delay'));
+      return [
+        ...(slot === null ? [] : [`${primary} has the slot ${slot}.`]),
+        ...(delay === '0' ? [] : [`${node} applies changes ${delay} late (recovery_min_apply_delay).`]),
+      ].join(' ');
     }),
     {
       kind: 'wait',

@@ -69,7 +69,7 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
       ...readCommits(facts, book),
       ...(since === null ? {} : { leaderlessSince: since }),
       replicas: readReplicas(facts, book).map((one): Replica =>
-        waiting.includes(one.node) ? { ...one, commitsWait: true } : one,
+        waiting.includes(one.node) ? { ...one, commitsWait: true, status: 'commits wait for a standby' } : one,
       ),
     };
     return markLinks(database, lab.links);
