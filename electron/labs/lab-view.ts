@@ -1,3 +1,4 @@
+import { connectionsOf } from '../../shared/connections.ts';
 import type {
   LabState,
   LabView,
@@ -8,6 +9,7 @@ import type {
   Observed,
   Warning,
 } from '../../shared/model/lab.ts';
+import type { Connection } from '../../shared/model/recipe.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
 import { noLinks, type KnownLinks } from '../../shared/verdict/known-links.ts';
@@ -27,6 +29,8 @@ export interface ViewParts {
   readonly recipeTitle: string;
   /** See `RecipeInfo.entryRole`. */
   readonly entryRole?: string | undefined;
+  /** See `RecipeInfo.connections`. */
+  readonly connections?: readonly Connection[] | undefined;
   /** By role. */
   readonly networkTitles: ReadonlyMap<string, string>;
   /** False if the user asked for nodes without a cluster. */
@@ -82,7 +86,8 @@ export function labView(parts: ViewParts): LabView {
     at: now,
     ...(place === undefined ? {} : { place: place.name, cli: place.cli }),
   };
-  return { ...view, warnings: withLinkWarnings(view, links) };
+  const connections = observations === null ? [] : connectionsOf(parts.connections ?? [], view);
+  return { ...view, ...(connections.length === 0 ? {} : { connections }), warnings: withLinkWarnings(view, links) };
 }
 
 /** Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken out of it. */

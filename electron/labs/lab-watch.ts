@@ -153,6 +153,7 @@ export class LabWatch {
       request,
       recipeTitle: recipe?.info.title ?? request.recipe,
       entryRole: recipe?.info.entryRole,
+      connections: recipe?.info.connections,
       networkTitles: new Map(networks.map(({ role, title }) => [role, title])),
       forms: recipe?.formsCluster?.(request) ?? true,
       runId: this.#runId,

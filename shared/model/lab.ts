@@ -251,6 +251,18 @@ export interface Warning extends Advice {
   readonly peers?: readonly string[];
 }
 
+/** How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a node. */
+export interface LabConnection {
+  /** What it connects to, e.g. `OVN Northbound`. */
+  readonly title: string;
+  /** The TCP port in the nodes. */
+  readonly port: number;
+  /** The command that makes the port reachable on 127.0.0.1. It runs until Ctrl+C. */
+  readonly forward: string;
+  /** Lines for a POSIX shell, which use that port. */
+  readonly commands: readonly string[];
+}
+
 /**
  * `forming`: a run of this backend is changing the lab. `complete`: every node is a member, or the lab was
  * deployed without a cluster. `incomplete`: a run was interrupted or has failed; the lab can be finished or
@@ -286,6 +298,8 @@ export interface LabView {
   readonly entities: EntitiesView | null;
   /** Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has none, or they are unknown. */
   readonly config?: Readonly<Record<string, string>>;
+  /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
+  readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
   /** Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green then. */
   readonly unsettled?: true;

@@ -124,6 +124,10 @@ export interface Where {
   readonly is: Setting;
 }
 
+/** Whether something applies to a lab with these settings. */
+export const isFor = ({ where }: { readonly where?: Where }, settings: Readonly<Record<string, Setting>>): boolean =>
+  where === undefined || settings[where.setting] === where.is;
+
 /** A node image from another version of Quorate, e.g. `quorate/ovn:3f2a9c81`, and the containers that use it. */
 export interface OldImage {
   readonly tag: string;

@@ -6,7 +6,7 @@ import {
   type ReplicaKind,
   type Sync,
 } from '../../../shared/model/database.ts';
-import type { EntityView, LabView, MemberView } from '../../../shared/model/lab.ts';
+import type { EntityView, LabConnection, LabView, MemberView } from '../../../shared/model/lab.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { isOutside } from '../../../shared/model/members.ts';
 import { labLinks } from '../../../shared/links/reach.ts';
@@ -49,10 +49,17 @@ function viewLines(view: Inspection): string[] {
     ...(view.members.length === 0 ? [] : ['', ...memberLines(view)]),
     ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
     ...entityLines(view.entities?.entities ?? []),
+    ...(view.connections ?? []).flatMap(connectionLines),
     ...(view.warnings.length === 0 ? [] : ['']),
     ...view.warnings.flatMap((warning) => warningLines(view.name, warning)),
   ];
 }
+
+const connectionLines = ({ title, forward, commands }: LabConnection): string[] => [
+  '',
+  `To connect to ${title}, leave the first command running:`,
+  ...[forward, ...commands].map((line) => `  ${line}`),
+];
 
 function clientLines({ clientCheck }: DatabaseView): string[] {
   if (clientCheck === undefined) return [];

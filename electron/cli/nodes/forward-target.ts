@@ -1,9 +1,7 @@
+import { leaderWord, ledDatabase } from '../../../shared/connections.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
-
-/** In place of the name of a node. */
-export const leaderWord = 'leader';
 
 /** Reads `PORT[:LOCAL]`. A local port 0 means any free one. @throws LabError 'input/invalid' */
 export function readPorts(text: string): { readonly port: number; readonly local: number } {
@@ -17,15 +15,14 @@ export function readPorts(text: string): { readonly port: number; readonly local
 }
 
 /**
- * The id of the database whose leader serves a port. Each database of a lab can have another leader.
+ * The id of the database whose leader serves a port.
  * @throws LabError 'input/invalid' if that is not clear
  */
 export function databaseFor({ name, databases }: LabView, port: number): string {
-  const [only, ...others] = databases;
-  const found = others.length === 0 ? only : databases.find(({ ports }) => ports?.clients === port);
-  if (found !== undefined && found.traits.leaderless !== true) return found.id;
-  const known = databases.flatMap(({ short, ports }) =>
-    ports?.clients === undefined ? [] : `${ports.clients} (${short})`,
+  const found = ledDatabase(databases, port);
+  if (found !== null) return found.id;
+  const known = databases.flatMap(({ short, ports, traits }) =>
+    ports?.clients === undefined || traits.leaderless === true ? [] : `${ports.clients} (${short})`,
   );
   throw new LabError('input/invalid', `No database of ${name} has a leader for port ${port}.`, {
     field: 'port',

@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { leaderWord } from '../../../shared/connections.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
 import { runningNodeOf } from './find-node.ts';
-import { databaseFor, leaderIn, leaderWord, readPorts } from './forward-target.ts';
+import { databaseFor, leaderIn, readPorts } from './forward-target.ts';
 import { pipeToPort } from './port-pipe.ts';
 
 /** Milliseconds for which a new connection waits for a leader. MicroOVN's elections take 16 s. */

@@ -51,6 +51,16 @@ const info: Omit<RecipeInfo, 'flows'> = {
     'cat /etc/openattic/database.ini',
     'curl -H "Authorization: Token $(oaconfig token)" localhost:8080/openattic/api/hosts',
   ],
+  // The database only accepts the other hosts.
+  connections: [
+    {
+      title: 'REST API',
+      port: 8080,
+      commands: [
+        'curl -H "Authorization: Token $(quorate exec -n $lab $node -- oaconfig token)" http://127.0.0.1:$port/openattic/api/hosts',
+      ],
+    },
+  ],
   privileges: [{ text: 'SETUID and SETGID: run PostgreSQL as the user postgres' }],
   canResize: true,
 };

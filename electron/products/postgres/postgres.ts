@@ -18,6 +18,8 @@ import { psql } from './psql.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;
 
+const printPassword = `sed -n 's/^.*:${client}://p' ${clientPasswordFile}`;
+
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'postgres',
   title: 'PostgreSQL',
@@ -50,6 +52,16 @@ const info: Omit<RecipeInfo, 'flows'> = {
     'cat /etc/postgresql/17/main/conf.d/replication.conf',
     'tail /var/log/postgresql/postgresql-17-main.log',
   ],
+  connections: [
+    {
+      title: 'PostgreSQL',
+      port: 5432,
+      commands: [
+        `PGPASSWORD=$(quorate exec -n $lab $node -- ${printPassword}) psql -h 127.0.0.1 -p $port -U ${client} ${client}`,
+      ],
+      where: { setting: 'form', is: true },
+    },
+  ],
   privileges: [{ text: 'SETUID and SETGID: run PostgreSQL as the user postgres' }],
   canResize: true,
 };
@@ -58,7 +70,7 @@ const clientsOf = (lab: string): Clients => ({
   name: client,
   passwordFile: clientPasswordFile,
   passwordIn: (text, hosts) => passwordIn(text, { hosts, user: client, database: client }),
-  printPassword: `sed -n 's/^.*:${client}://p' ${clientPasswordFile}`,
+  printPassword,
   recreate: advise(lab, `This creates the role and the database ${client} again, without its tables`, { do: 'finish' }),
 });
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import { actionsWith, groupsOf, isFor } from './choices.ts';
+import { isFor } from '../../../shared/model/recipe.ts';
+import { actionsWith, groupsOf } from './choices.ts';
 
 const action = (id: string, group: string): ActionInfo => ({
   id,

@@ -1,9 +1,5 @@
-import type { ActionInfo, Where } from '../../../shared/model/recipe.ts';
+import { isFor, type ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
-
-/** Whether something applies to a lab with these settings. */
-export const isFor = ({ where }: { readonly where?: Where }, settings: Readonly<Record<string, Setting>>): boolean =>
-  where === undefined || settings[where.setting] === where.is;
 
 /** The actions of a lab with these settings. */
 export function actionsWith(

@@ -9,6 +9,7 @@
   import { capitalised } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import Connections from './connections.svelte';
   import Facts, { type Fact } from './facts.svelte';
   import Matrix from './matrix.svelte';
   import PanelHead from './panel-head.svelte';
@@ -79,6 +80,7 @@
     />
   </Section>
 {/if}
+<Connections connections={(view.connections ?? []).filter(({ port }) => port === database.ports?.clients)} />
 {#if view.databases.length > 1}
   <Section title={words.all} note={String(view.databases.length)} folded
     ><Matrix databases={view.databases} unexplained /></Section

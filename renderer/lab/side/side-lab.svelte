@@ -8,6 +8,7 @@
   import BadLinks from '../links/bad-links.svelte';
   import type { Made } from '../made.svelte.ts';
   import { labWords } from '../words.ts';
+  import Connections from './connections.svelte';
   import Documents from './documents.svelte';
   import FollowUps from './follow-ups.svelte';
   import Facts, { type Fact } from './facts.svelte';
@@ -83,6 +84,8 @@
 <ReplicationLinks />
 
 {#if view.entities !== null && !isUnformed(view)}<Entities entities={view.entities} />{/if}
+
+<Connections connections={view.connections ?? []} />
 
 <Section title={words.networks} note={String(view.networks.length)} folded><Facts facts={networks} /></Section>
 

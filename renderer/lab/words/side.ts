@@ -24,6 +24,7 @@ export const sideWords = {
       from: 'From',
       to: 'To',
     },
+    connect: { title: 'Connect', note: 'from your computer', then: 'While that runs:' },
     votes: 'Votes',
     all: 'All databases',
     voters: 'Voters',

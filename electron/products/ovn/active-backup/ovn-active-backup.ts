@@ -14,6 +14,7 @@ import { centralLogs } from '../logs.ts';
 import { ovsdbSync, syncPorts } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
 import { ovnPorts } from '../traffic/ports.ts';
+import { ovnConnection } from '../connections.ts';
 
 const northbound = {
   id: 'nb',
@@ -57,6 +58,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     'tail /var/log/ovn/ovsdb-server-nb.log',
     'cat /etc/default/ovn-central',
   ],
+  connections: [ovnConnection('nb', 6641, null), ovnConnection('sb', 6642, null)],
   privileges: [{ text: 'None: the daemons need no capability and no device' }],
   canResize: true,
   hasNetwork: true,

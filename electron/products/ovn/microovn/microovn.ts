@@ -18,6 +18,7 @@ import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
+import { ovnConnection } from '../connections.ts';
 
 const cluster = {
   id: 'cluster',
@@ -27,6 +28,12 @@ const cluster = {
   traits: { ...ovsdbRaft.traits, assignsVotes: true },
   ports: { peers: 6645 },
 } as const;
+
+const clientFiles = {
+  certificate: `${common}/data/pki/client-cert.pem`,
+  key: `${common}/data/pki/client-privkey.pem`,
+  authority: `${common}/data/pki/cacert.pem`,
+};
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'microovn',
@@ -68,6 +75,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     `microovn.ovn-appctl -t ${common}/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound`,
     'ping -c 3 -I vm1 10.0.0.2',
   ],
+  connections: [northbound, southbound].map(({ id, ports }) => ovnConnection(id, ports.clients, clientFiles)),
   privileges: switchPrivileges,
   canResize: true,
   hasNetwork: true,
@@ -89,12 +97,6 @@ const daemon = (program: string, folder: string, service: string) => ({
   run: `${common}/run/${folder}`,
   log: `${common}/logs/${service}.log`,
 });
-
-const clientFiles = {
-  certificate: `${common}/data/pki/client-cert.pem`,
-  key: `${common}/data/pki/client-privkey.pem`,
-  authority: `${common}/data/pki/cacert.pem`,
-};
 
 const sources: OvnSources = {
   databases: [

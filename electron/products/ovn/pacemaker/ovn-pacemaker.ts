@@ -24,6 +24,7 @@ import { pacemakerWarnings } from './warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
 import { ovnPorts } from '../traffic/ports.ts';
+import { byProtocol } from '../connections.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
@@ -52,6 +53,9 @@ const info: Omit<RecipeInfo, 'flows'> = {
     'ip -4 -o address show',
     'ping -c 3 -I vm1 10.0.0.2',
   ],
+  connections: [northbound, southbound].flatMap(({ id }) =>
+    byProtocol(id, `${id}_master_port`, `${id}_master_protocol`, certificateOf('$node')),
+  ),
   entryRole: 'balancer',
   asideConsole: {
     [balancer]: [

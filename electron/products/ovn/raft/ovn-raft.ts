@@ -26,6 +26,7 @@ import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
+import { byProtocol } from '../connections.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-raft',
@@ -70,6 +71,9 @@ const info: Omit<RecipeInfo, 'flows'> = {
     'ovs-appctl -t /var/run/ovn/ovnsb_db.ctl cluster/status OVN_Southbound',
     'ping -c 3 -I vm1 10.0.0.2',
   ],
+  connections: [northbound, southbound].flatMap(({ id, ports }) =>
+    byProtocol(id, ports.clients, 'transport', certificateOf('$node')),
+  ),
   privileges: switchPrivileges,
   canResize: true,
   hasNetwork: true,

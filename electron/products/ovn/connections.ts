@@ -1,0 +1,30 @@
+import type { Connection } from '../../../shared/model/recipe.ts';
+import type { Tls } from './client/test-client.ts';
+
+const titles = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
+
+/** `ovn-nbctl` or `ovn-sbctl` on the user's computer. @param tls the files of a client on `$node`; null for plain TCP */
+export function ovnConnection(database: 'nb' | 'sb', port: Connection['port'], tls: Tls | null): Connection {
+  const client = `ovn-${database}ctl --db`;
+  const commands =
+    tls === null
+      ? [`${client} tcp:127.0.0.1:$port show`]
+      : [
+          `quorate cp $lab $node:${tls.key} $lab-key.pem`,
+          `quorate cp $lab $node:${tls.certificate} $lab-cert.pem`,
+          `quorate cp $lab $node:${tls.authority} $lab-ca.pem`,
+          `${client} ssl:127.0.0.1:$port -p $lab-key.pem -c $lab-cert.pem -C $lab-ca.pem show`,
+        ];
+  return { title: titles[database], port, commands };
+}
+
+/** The same for each value of the setting that chooses between `tcp` and `ssl`. */
+export const byProtocol = (
+  database: 'nb' | 'sb',
+  port: Connection['port'],
+  setting: string,
+  tls: Tls,
+): readonly Connection[] => [
+  { ...ovnConnection(database, port, null), where: { setting, is: 'tcp' } },
+  { ...ovnConnection(database, port, tls), where: { setting, is: 'ssl' } },
+];

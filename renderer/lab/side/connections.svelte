@@ -1,0 +1,43 @@
+<script lang="ts">
+  import type { LabConnection } from '../../../shared/model/lab.ts';
+  import TypedCommand from '../../parts/typed-command.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import Section from './section.svelte';
+
+  interface Props {
+    connections: readonly LabConnection[];
+  }
+  let { connections }: Props = $props();
+
+  const lab = getLab();
+  const words = labWords.side.connect;
+</script>
+
+{#if connections.length > 0 && lab.past.shown === null}
+  <Section title={words.title} note={words.note} folded>
+    {#each connections as { title, forward, commands }, index (index)}
+      <div class="way" role="group" aria-label={title}>
+        <h4 class="t12">{title}</h4>
+        <TypedCommand lines={[forward]} />
+        <p class="sub t12">{words.then}</p>
+        <TypedCommand lines={commands} />
+      </div>
+    {/each}
+  </Section>
+{/if}
+
+<style>
+  .way {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 4px;
+  }
+  .way + .way {
+    margin-top: 12px;
+  }
+  h4 {
+    font-weight: var(--strong);
+    overflow-wrap: anywhere;
+  }
+</style>
