@@ -10,6 +10,7 @@ import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { destroySteps } from './destroy-steps.ts';
 import { planExperiment, planExperimentEnd } from './experiments/plan-experiment.ts';
+import { preserveApplied } from './recovery/applied-actions.ts';
 import { finishSteps, recreateMissing } from './recovery/finish.ts';
 import { nodeAddedBy, type ActionInput } from '../requests/read-next.ts';
 import { FollowUps } from './follow-ups.ts';
@@ -153,16 +154,24 @@ export class Plans {
     return removalWithinCuts(present.view, recipe.removeMember({ ...present, node, force }), { node, force });
   }
 
+  /** New containers lack what the nodes store about their lab. @returns a function that writes it to them */
+  async #preserveRecords(lab: string, steps: readonly Step[]): Promise<() => Promise<void>> {
+    if (!steps.some(({ kind }) => kind === 'nodes')) return () => Promise.resolve();
+    const { engine } = this.deps;
+    const writers = await Promise.all([preserveStates(engine, lab), preserveApplied(engine, lab)]);
+    return async () => void (await Promise.all(writers.map((write) => write())));
+  }
+
   async addMember(lab: string, node: string): Promise<RunPlan> {
     const steps = () => this.#addSteps(lab, node);
-    const nodesMade = await preserveStates(this.deps.engine, lab);
+    const planned = await steps();
     return {
       kind: 'add-node',
       lab,
       title: `Add ${node} to ${lab}`,
-      steps: await steps(),
+      steps: planned,
       replan: steps,
-      nodesMade,
+      nodesMade: await this.#preserveRecords(lab, planned),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -188,7 +197,7 @@ export class Plans {
       await recreateMissing(this.deps, lab);
       return (await this.#actionPlan(lab, asked, { again: true })).steps;
     };
-    const nodesMade = await preserveStates(this.deps.engine, lab);
+    const nodesMade = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
     return { kind: 'flow', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
   }

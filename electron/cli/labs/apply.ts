@@ -106,8 +106,6 @@ async function change(
     await follow(cli, await start(cli, lab, { do: memberActions.add.id, with: {} }));
   for (const on of changes.remove)
     await follow(cli, await start(cli, lab, { do: memberActions.remove.id, on, with: {} }));
-  // New nodes get it, too.
-  if (applied.seq > 0) await store(applied);
   let { actions } = applied;
   for (const [index, action] of changes.actions.entries()) {
     if (index > 0 || !skipsFirst) {

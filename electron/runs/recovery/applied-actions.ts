@@ -27,3 +27,15 @@ export async function readApplied(engine: Pick<Engine, 'list' | 'copyFrom'>, lab
 /** @throws LabError if no node can store it */
 export const writeApplied = (engine: Pick<Engine, 'list' | 'copyInto'>, lab: string, applied: Applied): Promise<void> =>
   writeEverywhere(engine, lab, path, applied);
+
+/**
+ * Reads the record before a run creates containers, which start without it. The others may be replaced or removed later.
+ * @returns a function that writes it to all nodes
+ */
+export async function preserveApplied(
+  engine: Pick<Engine, 'list' | 'copyFrom' | 'copyInto'>,
+  lab: string,
+): Promise<() => Promise<void>> {
+  const applied = await readApplied(engine, lab);
+  return () => (applied.seq === 0 ? Promise.resolve() : writeApplied(engine, lab, applied));
+}
