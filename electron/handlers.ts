@@ -20,6 +20,7 @@ import { Networks } from './products/index.ts';
 import { previewLinks } from './links/change-links.ts';
 import { checkKernel } from './links/check-kernel.ts';
 import { watchLogs } from './logs/watch-logs.ts';
+import { Uploads } from './nodes/uploads.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
@@ -59,6 +60,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
   const { health, places, images, recipes, labs, runs, terminals, captures, kept, walkthroughs } = parts;
   const actions = new KeptActions(parts, parts.history, (lab) => runs.refuseDuringExperiment(lab));
   const networks = new Networks(parts);
+  const uploads = new Uploads(parts.engine);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
   const validated = (input: RequestInput): RequestInput => {
     readRequest(input, { recipes, taken: [] });
@@ -109,6 +111,11 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
       'lab.act': ({ lab, action }) => actions.onLab(lab, action),
       'node.act': ({ lab, node, action }) => actions.onNode(lab, node, action),
+      'upload.existing': (target, signal) => uploads.existing(target, signal),
+      'upload.start': async (asked) => ({ id: await uploads.start(asked) }),
+      'upload.write': (part) => uploads.write(part),
+      'upload.end': ({ id }) => uploads.end(id),
+      'upload.cancel': ({ id }) => uploads.cancel(id),
       'link.set': async ({ lab, ...link }, signal) => void (await actions.setLinks({ lab, links: [link] }, signal)),
       'links.set': (input, signal) => actions.setLinks(input, signal),
       'links.partition': (input, signal) => actions.partition(input, signal),

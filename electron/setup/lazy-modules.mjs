@@ -15,6 +15,7 @@ export const lazyPackages = {
   pg: ['pg'],
   pino: ['pino'],
   tar: ['tar-stream'],
+  // Only `tar` unpacks a stranger's archive to the disk safely, and only `tar-stream` rewrites an archive in memory.
   'tar-files': ['tar'],
   ws: ['ws'],
   xml: ['@xmldom/xmldom'],

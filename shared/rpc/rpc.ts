@@ -41,6 +41,7 @@ import type { NodeLines } from '../node-lines.ts';
 import type { RunView } from '../model/run.ts';
 import { proofInput, type ProofPreview } from '../model/proof.ts';
 import type { Snapshot } from '../model/snapshot.ts';
+import { uploadPart, uploadStart, uploadTarget } from '../model/upload.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
 import { nodeActions } from '../model/node-action.ts';
@@ -130,6 +131,14 @@ export const callSchemas = {
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
   'lab.act': v.strictObject({ lab: v.string(), action: v.picklist(['stop', 'start']) }),
   'node.act': v.strictObject({ lab: v.string(), node: v.string(), action: v.picklist(nodeActions) }),
+  /** Those of the names that exist in a folder of a node. */
+  'upload.existing': v.strictObject(uploadTarget),
+  /** Begins to copy files into a node, which changes at `upload.end`. It is cancelled after a minute without a part. */
+  'upload.start': uploadStart,
+  /** Returns when the node has room for the next part. */
+  'upload.write': uploadPart,
+  'upload.end': v.strictObject({ id: v.string() }),
+  'upload.cancel': v.strictObject({ id: v.string() }),
   /** `links.set` for one direction. */
   'link.set': v.strictObject({ lab: v.string(), ...linkInput.entries }),
   /** Sets or repairs many links at once, and returns when all act. The first fault can build an image: see the topic `netImage`. */
@@ -307,6 +316,11 @@ interface Outputs {
   'lab.destroy': { readonly runId: string };
   'lab.act': void;
   'node.act': void;
+  'upload.existing': readonly string[];
+  'upload.start': { readonly id: string };
+  'upload.write': void;
+  'upload.end': void;
+  'upload.cancel': void;
   'link.set': void;
   'links.set': LinksChanged;
   'links.partition': LinksChanged;

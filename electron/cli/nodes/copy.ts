@@ -1,13 +1,16 @@
-import { cp, lstat, mkdtemp, readdir, realpath, rename, rm, stat } from 'node:fs/promises';
+import { cp, lstat, readdir, realpath, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { Readable } from 'node:stream';
 import { create, extract } from 'tar';
 import { LabError } from '../../../shared/errors.ts';
 import type { Attached } from '../../engines/node-access.ts';
+import { copyEnded, endOfCopy, receive } from '../../nodes/copy-in.ts';
 import { print, type Cli } from '../cli.ts';
 import { readCopy, type Copy } from './copy-places.ts';
 import { runningNode } from './find-node.ts';
 import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
+import { inWorkFolder } from './work-folder.ts';
 
 export interface CopyOptions {
   /** Who reads or writes in the node, instead of root. */
@@ -18,17 +21,11 @@ export interface CopyOptions {
 const pack = `path=$(realpath -e -- "$1") || exit
 cd -- "$(dirname -- "$path")" && exec tar -cf - "./$(basename -- "$path")"`;
 
-/**
- * Arguments: the target, and the name of the source. Nothing changes before all has arrived. A file that exists keeps its owner and mode,
- * since a server may have to read it.
- */
+/** Arguments: the target, the name that the source gets in a folder, and its name in the archive. */
 const unpack = `to=$1
 if [ -d "$to" ]; then to=$to/$2; else case $to in */) echo "$to: No such directory" >&2; exit 1; esac; fi
-work=$(mktemp -d) || exit
-trap 'rm -rf "$work"' EXIT
-trap 'exit 1' HUP TERM PIPE
-tar -xf - --no-same-owner -C "$work" || exit
-if [ -e "$to" ]; then cp -RPT -- "$work"/"$3" "$to"; else mv -T -- "$work"/"$3" "$to"; fi`;
+${receive}
+place "$work/$3" "$to"`;
 
 type Start = (script: string, ...words: readonly string[]) => Promise<Attached>;
 
@@ -58,19 +55,22 @@ async function copyIn(start: Start, { node, remote, local }: Copy): Promise<void
   let failure: Error | null = null;
   // The prefix keeps a name that starts with @ from being read as an archive.
   const archive = create({ cwd: dirname(source), portable: false, strict: true }, [`./${basename(source)}`]);
-  passInput(archive as unknown as NodeJS.ReadableStream, attached, (error) => {
+  async function* withEnd() {
+    yield* archive;
+    yield await endOfCopy();
+  }
+  passInput(Readable.from(withEnd(), { objectMode: false }), attached, (error) => {
     failure = error;
     void attached.kill();
   });
-  await ended(attached, node).catch((error: unknown) => Promise.reject(failure ?? error));
+  await copyEnded(attached, node).catch((error: unknown) => Promise.reject(failure ?? error));
 }
 
 async function copyOut(start: Start, { node, remote, local }: Copy): Promise<void> {
   const isFolder = (await stat(local).catch(() => null))?.isDirectory() === true;
   if (!isFolder && /[/\\]$/.test(local)) throw new LabError('input/invalid', `There is no folder ${local}.`);
   // Beside the target, so that it can be renamed.
-  const work = await mkdtemp(join(isFolder ? local : dirname(local), '.quorate-cp-'));
-  try {
+  await inWorkFolder(isFolder ? local : dirname(local), async (work) => {
     const attached = await start(pack, remote);
     // The library refuses paths that lead out of the folder, also through links.
     const unpacker = extract({ cwd: work, preserveOwner: false, noChmod: true });
@@ -81,16 +81,14 @@ async function copyOut(start: Start, { node, remote, local }: Copy): Promise<voi
     const unpacked = new Promise<Error | null>((done) => unpacker.once('close', () => done(null)).once('error', done));
     passOutput(attached, unpacker as unknown as NodeJS.WritableStream, null);
     attached.endInput();
-    await ended(attached, node).finally(() => unpacker.end());
+    await copyEnded(attached, node).finally(() => unpacker.end());
     const failure = await unpacked;
     if (failure !== null) throw failure;
     const [name] = await readdir(work);
     if (name !== undefined) await place(join(work, name), isFolder ? join(local, nameOf(remote, remote)) : local);
     if (skipped.length > 0)
       throw new LabError('command/failed', 'Not everything was copied as it is.', { detail: skipped.join('\n') });
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+  });
 }
 
 /** As with `cp`, `folder/.` means the contents of that folder. */
@@ -99,15 +97,4 @@ const nameOf = (typed: string, path: string): string => (/(^|[/\\])\.\.?[/\\]*$/
 async function place(from: string, to: string): Promise<void> {
   if ((await lstat(to).catch(() => null)) === null) await rename(from, to);
   else await cp(from, to, { recursive: true, verbatimSymlinks: true });
-}
-
-/** @throws LabError unless the command ends well */
-async function ended(attached: Attached, node: string): Promise<void> {
-  let words = '';
-  attached.onError((bytes) => (words = (words + Buffer.from(bytes).toString()).slice(-4000)));
-  const code = await new Promise((done) => attached.onEnd(done));
-  if (code === null) throw new LabError('node/not-running', `${node} stopped during the copy.`);
-  if (code === 0) return;
-  const fix = words.includes('Permission denied') ? { fix: 'Copy as the owner of the files, with `--user NAME`.' } : {};
-  throw new LabError('command/failed', `The copy has failed on ${node}.`, { detail: words, ...fix });
 }

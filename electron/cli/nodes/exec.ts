@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import { needReady, type EngineCli } from '../cli.ts';
-import { runningNodeOf } from './find-node.ts';
+import { runningNodeOf } from '../../nodes/running-node.ts';
 import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 

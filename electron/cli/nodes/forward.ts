@@ -4,7 +4,7 @@ import { leaderWord } from '../../../shared/connections.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
-import { runningNodeOf } from './find-node.ts';
+import { runningNodeOf } from '../../nodes/running-node.ts';
 import { databaseFor, leaderIn, readPorts } from './forward-target.ts';
 import { pipeToPort } from './port-pipe.ts';
 

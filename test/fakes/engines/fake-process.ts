@@ -40,8 +40,10 @@ export class FakeProcess implements Attached, FakeProgram {
     return this.exited !== null;
   }
 
-  write(bytes: Uint8Array): void {
-    if (this.exited === null) for (const listener of this.listeners.input) listener(bytes);
+  write(bytes: Uint8Array, sent?: () => void): void {
+    if (this.exited !== null) return;
+    for (const listener of this.listeners.input) listener(bytes);
+    if (sent !== undefined) queueMicrotask(sent);
   }
 
   endInput(): void {

@@ -1,0 +1,40 @@
+import * as v from 'valibot';
+
+/** `names`: files and folders that were dropped, without their contents. `chunkBytes` as Base64 fits into a frame. */
+export const uploadLimits = { names: 1000, chunkBytes: 512 * 1024 } as const;
+
+const isName = (text: string): boolean => !['', '.', '..'].includes(text) && !/[/\0]/.test(text);
+const names = v.pipe(
+  v.array(v.pipe(v.string(), v.check(isName, 'it must be the name of a file'))),
+  v.maxLength(uploadLimits.names),
+);
+
+/** Files and folders with these names, in a folder of a node. */
+export const uploadTarget = {
+  lab: v.string(),
+  node: v.string(),
+  folder: v.pipe(v.string(), v.regex(/^\/[^\0]*$/, 'it must begin with /')),
+  names,
+};
+export type UploadTarget = v.InferOutput<v.StrictObjectSchema<typeof uploadTarget, undefined>>;
+
+/** `replace`: those of `names` that may exist. */
+export const uploadStart = v.strictObject({ ...uploadTarget, replace: names });
+export type UploadStart = v.InferOutput<typeof uploadStart>;
+
+/** The next bytes of an upload. */
+export const uploadPart = v.strictObject({
+  id: v.string(),
+  /** Begins a file, or with the size null is a folder. Its path begins with one of the names. */
+  entry: v.optional(
+    v.strictObject({
+      path: v.pipe(
+        v.string(),
+        v.check((path) => path.split('/').every(isName), 'it must be a relative path'),
+      ),
+      size: v.nullable(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
+    }),
+  ),
+  base64: v.string(),
+});
+export type UploadPart = v.InferOutput<typeof uploadPart>;
