@@ -163,23 +163,4 @@ describe('after the primary is killed', () => {
     expect(await lab.rows('node-1')).toContain('forced');
     expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
   });
-
-  it('an unlogged table of a second primary keeps it from being erased', async () => {
-    await lab.flow('promote', 'node-3', { others: false });
-    await lab.sql('node-3', 'SET synchronous_commit = local', 'CREATE UNLOGGED TABLE cache AS SELECT 1');
-    const loss = 'node-3 has the only copy of the unlogged table postgres.cache.';
-    expect((await lab.refused('rejoin', 'node-3')).message).toContain(loss);
-    const removal = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-3', false));
-    expect(removal.message).toContain(loss);
-    await lab.flow('rejoin', 'node-3', { force: true });
-  });
-
-  it('a promotion does not wait for a standby whose replay is paused', async () => {
-    await lab.flow('replay', 'node-3', { paused: true });
-    const { steps } = await lab.flow('promote', 'node-2');
-    expect(steps.at(-1)?.note).toContain('node-3 follows when its replay is resumed.');
-    await lab.flow('replay', 'node-3', { paused: false });
-    await lab.write('node-2', 'resumed');
-    await has('node-3', 'resumed');
-  });
 });

@@ -70,6 +70,17 @@ export const replayAction = nodeAction({
       commandsStep('replay', `${paused ? 'Pause' : 'Resume'} replay on ${node}`, [
         [sql(node, `SELECT pg_wal_replay_${paused ? 'pause' : 'resume'}()`, 'SELECT pg_get_wal_replay_pause_state()')],
       ]),
+      {
+        kind: 'wait',
+        id: 'seen',
+        title: `Wait until ${node} reports it`,
+        timeout: 20_000,
+        unmet: ({ databases: [database] }) =>
+          (replicaOn(database, node)?.sync?.paused === true) === paused
+            ? null
+            : `its replay is ${paused ? 'not' : 'still'} paused`,
+        script: [],
+      },
     ];
   },
 });
