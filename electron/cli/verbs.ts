@@ -19,6 +19,7 @@ export { list } from './labs/labs.ts';
 export { heal, link, partition } from './labs/link.ts';
 export { logs } from './nodes/logs.ts';
 export { graph, trace } from './labs/network.ts';
+export { newRecipe } from './recipes/new.ts';
 export { prove } from './labs/prove.ts';
 export { removeRecipe } from './recipes/remove.ts';
 export { report } from './labs/report.ts';

@@ -17,13 +17,13 @@ export function mistake(at: TextPosition, field: string, message: string, fix?: 
 }
 
 /** The mistakes with their lines, in the order of the file. */
-export function problemsOf(mistakes: readonly Mistake[]): readonly Problem[] {
+export function problemsOf(mistakes: readonly Mistake[], kind: 'mistake' | 'warning' = 'mistake'): readonly Problem[] {
   const all = inOrder(mistakes).map(({ at, message, fix }) => ({
     ...(at ?? { line: 1, column: 1 }),
     message,
     ...(fix === undefined ? {} : { fix }),
   }));
-  return firstProblems(all, 'mistake');
+  return firstProblems(all, kind);
 }
 
 /** At most 50. If there are more, the last one says how many are left out. */

@@ -22,6 +22,7 @@ export function otherFile(text: string, yaml: YamlText): OtherFile | null {
     other(yaml.placeOf(yaml.map?.items.find((pair) => String(pair.key) === key)?.key), what, { recipe, nodes }, note);
 
   if (yaml.map === null) return otherText(text);
+  if (has('format') && (has('databases') || has('bootstrap'))) return recipeFile(yaml);
   if (has('topology')) return known('topology', 'a containerlab topology', count(['topology', 'nodes']));
   if (has('services')) return known('services', 'a Compose file', count(['services']));
   if (has('systems') && ['initiator', 'lookup_subnet', 'session_passphrase', 'initiator_address'].some(has))
@@ -39,6 +40,14 @@ function preseed(yaml: YamlText): OtherFile {
   const fix =
     'Pass it to a recipe: `quorate deploy lxd --set-file bootstrapPreseed=FILE`, or `joinPreseed=FILE` for the other nodes.';
   return { mistake: mistake(yaml.placeOf(yaml.map), '', 'This is a preseed, not a lab file.', fix), nearest: null };
+}
+
+function recipeFile(yaml: YamlText): OtherFile {
+  const fix = 'Use its folder instead. There it must be called `recipe.yaml`, and have a `Dockerfile` beside it.';
+  return {
+    mistake: mistake(yaml.placeOf(yaml.map), '', 'This is a part of a recipe, not a lab file.', fix),
+    nearest: null,
+  };
 }
 
 function otherText(text: string): OtherFile | null {

@@ -91,12 +91,17 @@ export class YamlText {
     return this.#place((part as Node | null | undefined)?.range?.[0] ?? 0);
   }
 
+  /** A part as it is written. */
+  sourceOf(part: unknown): string {
+    const [from = 0, to = 0] = (part as Node | null | undefined)?.range ?? [];
+    return this.#text.slice(from, to);
+  }
+
   /** The place in the file of something in a value of several lines (`|`). @param at its place in the value */
   placeWithin(value: unknown, at: TextPosition): TextPosition {
     const start = this.placeOf(value);
     if (!isScalar(value) || value.type !== 'BLOCK_LITERAL') return start;
-    const [from = 0, to = 0] = value.range ?? [];
-    const indent = /\n( *)[^ \n]/.exec(this.#text.slice(from, to))?.[1]?.length ?? 0;
+    const indent = /\n( *)[^ \n]/.exec(this.sourceOf(value))?.[1]?.length ?? 0;
     return { line: start.line + at.line, column: indent + at.column };
   }
 

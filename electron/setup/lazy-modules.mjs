@@ -5,6 +5,7 @@ import { builtinModules } from 'node:module';
  * @type {Readonly<Record<string, readonly string[]>>}
  */
 export const lazyPackages = {
+  bash: ['unbash'],
   markdown: [
     'mdast-util-from-markdown',
     'mdast-util-frontmatter',

@@ -5,6 +5,7 @@ import { commandsPage } from './commands-page.ts';
 import { exitCodesPage } from './exit-codes-page.ts';
 import { inspectPage } from './inspect-page.ts';
 import { readJsonTypes } from './json-type.ts';
+import { recipeFormatPage } from './recipe-format-page.ts';
 import { recipesPage } from './recipes-page.ts';
 import { warningsPage } from './warnings-page.ts';
 
@@ -16,6 +17,7 @@ const pages: Readonly<Record<string, () => string>> = {
   commands: () => commandsPage(idleProgram()),
   'exit-codes': () => exitCodesPage(types.WireError),
   recipes: () => recipesPage(infos),
+  'recipe-format': recipeFormatPage,
   inspect: () => inspectPage(types.Inspection),
   warnings: () => warningsPage(infos),
 };

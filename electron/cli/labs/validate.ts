@@ -9,12 +9,15 @@ import { checkFile } from '../../check-file.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';
 import { pathOf, shippedNames } from '../../walkthroughs/storage/shipped.ts';
 import { note, print, type Cli } from '../cli.ts';
+import { recipeFolderOf, validateFolder } from '../recipes/validate-folder.ts';
 
 /**
- * Checks a lab file, a preseed, a walkthrough or an experiment, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
- * @param name a file, or a walkthrough or experiment that is part of Quorate
+ * Checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
+ * @param name a file, the folder of a recipe, or a walkthrough or experiment that is part of Quorate
  */
 export async function validate(cli: Cli, name: string): Promise<number> {
+  const folder = existsSync(name) ? recipeFolderOf(name) : null;
+  if (folder !== null) return validateFolder(cli, folder);
   const path = existsSync(name) ? name : await shippedPath(name);
   const checked = checkFile(await readTextFile(path, 'the file'), path, recipes);
   const { kind, problems, warnings = [], notes } = checked;

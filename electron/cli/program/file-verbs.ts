@@ -11,7 +11,7 @@ export function addFileVerbs(program: Command, runner: Runner): void {
   addWalkthroughVerbs(program, runner);
   program
     .command('validate')
-    .description('check a lab file, a preseed or a walkthrough, and print every mistake with its line')
+    .description('check a lab file, preseed, walkthrough or recipe, and print every mistake with its line')
     .argument('<file>')
     .addOption(json())
     .action((file: string, options: Options<object>) =>

@@ -220,7 +220,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   validate: {
     notes: ['Creates nothing and needs no container engine. Exit codes: 0 no mistakes, 2 the file has some.'],
-    examples: { 'validate demo.quorate.yaml': 'before you deploy it' },
+    examples: { 'validate demo.quorate.yaml': 'before you deploy it', 'validate ./mine': 'the folder of a recipe' },
   },
   export: { examples: { 'export demo > demo.quorate.yaml': 'to share or to edit' } },
   apply: {

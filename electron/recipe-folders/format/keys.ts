@@ -6,7 +6,7 @@ import { settings, variableName } from './settings.ts';
 import { listOf, mapOf, mapped, optional, required, section, shortOrLong, type Shape } from './shape.ts';
 import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from './values.ts';
 
-const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
+export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
 
 /** Of a recipe, a database, a service, a log or an action. The names of labs begin with that of their recipe, and have 32 characters. */
 export const namePattern = /^[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
@@ -17,7 +17,7 @@ const sentence = line(300);
 const texts = listOf(line(200), 'a list of texts', { least: 1, most: 20 });
 const port = integer(1, 65535);
 const nodeCount = integer(nodeLimits.min, nodeLimits.usual);
-const userName = word('user name', /^[a-z_][a-z0-9_-]{0,31}$/, 'the name of a user in the image, e.g. `postgres`');
+const userName = word('user name', /^[a-z_][a-z0-9_-]{0,31}$/, 'the name of a user in the image, e.g. `nobody`');
 const user = (of: string) =>
   optional(
     mapped(userName, (one) => (one === 'root' ? null : one)),
@@ -113,7 +113,7 @@ const ports = section('the `ports` of a database', {
 const connection = section(
   'an entry of `connect`',
   {
-    title: required(line(40), 'What the client connects to, e.g. `etcd`.'),
+    title: required(line(40), 'What the client connects to.'),
     port: required(numberOr(port, variableName), 'Its port in the nodes, or the `integer` setting that has it.'),
     commands: required(
       listOf(line(400), 'a list of commands', { least: 1, most: 4 }),
@@ -124,7 +124,7 @@ const connection = section(
 );
 
 const promotedBy = section('`promotedBy`', {
-  title: required(line(40), 'The program that promotes a follower, e.g. `Sentinel`.'),
+  title: required(line(40), 'The program that promotes a follower.'),
   needs: optional(name, null, 'The `majority` database without whose quorum it promotes nothing.'),
 });
 
@@ -139,7 +139,11 @@ const database = section(
     title: optional(line(40), null, 'Its name on the screen. Default: its id.'),
     short: optional(line(16), null, 'Its name on the cards of nodes. Default: the title.'),
     label: optional(line(24), null, 'How it replicates, e.g. `Raft`. Default: its kind.'),
-    service: optional(name, null, 'The service that runs its server. Drills kill it, and tests stop it.'),
+    service: optional(
+      name,
+      null,
+      'The service that runs its server. Drills kill it, and tests stop it. Default: the one with the same name.',
+    ),
     kill: optional(script, null, 'Kills its server with SIGKILL, if that is not the process of `service`.'),
     user: user('`status` and `kill`'),
     words: optional(words, words.blank, 'What the product calls its roles.'),
@@ -240,8 +244,11 @@ const canary = section('the canary', {
     [],
     'Output of a failed write that proves that it was not stored, e.g. `READONLY`. After any other failure that is unknown.',
   ),
-  writeTo: optional(script, null, 'Like `write`, but only to the server at the address `$server`.'),
-  probe: optional(script, null, "Succeeds if a write on the clients' path would be accepted, and commits nothing."),
+  probe: optional(
+    script,
+    null,
+    'Succeeds if the server at the address `$server` would accept a write from this node. It must commit nothing.',
+  ),
   user: user('these scripts'),
 });
 
@@ -275,6 +282,7 @@ const test: Shape<FileTest> = section(
 
 const nodes = section('`nodes`', {
   default: optional(nodeCount, null, 'The size of a new lab. Default: 3.'),
+  min: optional(nodeCount, nodeLimits.min, 'The smallest cluster that the product can form.'),
   max: optional(nodeCount, nodeLimits.usual, 'The largest lab.'),
 });
 
@@ -378,14 +386,17 @@ const recipe = section(
 /** The whole file. The values under `set` and `with` of its tests are still texts. */
 export const recipeShape: Shape<RecipeFile> = mapped(recipe, (written): RecipeFile => {
   const title = written.title ?? written.name;
-  const databases = written.databases.map(databaseOf);
-  const { max } = written.nodes;
+  const serviceLike = (id: string) => (written.services.some(([name]) => name === id) ? id : null);
+  const databases = written.databases
+    .map(databaseOf)
+    .map((one) => ({ ...one, service: one.service ?? serviceLike(one.id) }));
+  const { min, max } = written.nodes;
   return {
     ...written,
     format: 1,
     title,
     summary: written.summary ?? `A cluster of ${title}.`,
-    nodes: { default: written.nodes.default ?? Math.min(3, max), max },
+    nodes: { default: written.nodes.default ?? Math.max(min, Math.min(3, max)), min, max },
     needs: written.needs.map(([need, reason]) => ({ need, reason })),
     services: written.services.map(([name, one]) => ({ name, ...one })),
     databases,

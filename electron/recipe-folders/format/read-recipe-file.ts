@@ -1,10 +1,14 @@
+import type { TextPosition } from '../../../shared/errors.ts';
 import type { Problem } from '../../../shared/walkthrough/walkthrough.ts';
 import { plainLines } from '../../files/decode-text.ts';
 import { mistake, problemsOf, type Mistake } from '../../files/mistakes.ts';
 import { YamlText } from '../../files/yaml-text.ts';
+import { Findings } from './findings.ts';
 import { recipeShape } from './keys.ts';
-import type { RecipeFile } from './recipe-file.ts';
-import { treeOf } from './tree.ts';
+import { largestRecipeFile, type RecipeFile } from './recipe-file.ts';
+import { checkReferences } from './references.ts';
+import { checkedTests } from './test-cases.ts';
+import { treeOf, type Path } from './tree.ts';
 
 /** What was found in a `recipe.yaml`. */
 export interface ReadRecipe {
@@ -14,27 +18,87 @@ export interface ReadRecipe {
   readonly problems: readonly Problem[];
   /** What may not be meant as it is read. The recipe can be used all the same. */
   readonly warnings: readonly Problem[];
+  /** The place in the file of a line of a script, counted from 1. @param path `RecipeScript.path` */
+  placeIn(path: Path, line: number): TextPosition;
 }
 
 export interface ReadOptions {
   /** Names that the recipe must not have, e.g. those of built-in recipes. */
   readonly reserved?: readonly string[];
+  /** Further checks. They also run if there are mistakes, on a recipe with stand-ins for the values that could not be read. */
+  readonly check?: (recipe: RecipeFile, found: Findings) => void;
 }
 
-/** Reads and checks the text of a `recipe.yaml`, and runs nothing. It does not throw. */
-export function readRecipeFile(text: string, { reserved = [] }: ReadOptions = {}): ReadRecipe {
-  const start = { line: 1, column: 1 };
-  const refused = (all: readonly Mistake[]) => ({ recipe: null, problems: problemsOf(all), warnings: [] });
-  const yaml = new YamlText(plainLines(text), { aliases: true });
+const start = { line: 1, column: 1 };
+
+/**
+ * Reads the text of a `recipe.yaml`, and checks its keys and what they refer to. It runs nothing, and does not throw.
+ * Labs carry such texts, so whatever this accepts has to stay accepted. Stricter checks belong in `check-recipe-file.ts`.
+ */
+export function readRecipeFile(given: string, { reserved = [], check }: ReadOptions = {}): ReadRecipe {
+  const text = plainLines(given);
+  const bytes = Buffer.byteLength(text);
+  if (bytes > largestRecipeFile) {
+    const message = `The file has ${Math.ceil(bytes / 1024)} KiB, but at most ${largestRecipeFile / 1024} are allowed.`;
+    return refused([mistake(start, '', message, 'Put long scripts into files that the Dockerfile copies.')]);
+  }
+  const yaml = new YamlText(text, { aliases: true });
   if (yaml.faults.length > 0) return refused(yaml.faults.map(({ at, message, fix }) => mistake(at, '', message, fix)));
-  const { tree, mistakes: ofAliases } = treeOf(yaml);
-  const mistakes = [...ofAliases];
-  const recipe = recipeShape.read(tree, {
+  const other = whyNoRecipe(yaml);
+  if (other !== null) return refused([other]);
+  const { tree, mistakes } = treeOf(yaml);
+  if (mistakes.length > 0) return refused(mistakes);
+
+  const found = new Findings(yaml, tree);
+  const written = recipeShape.read(tree, {
     path: [],
-    at: start,
-    refuse: (path, at, message, fix) => mistakes.push(mistake(at, path.join('.'), message, fix)),
+    at: tree.at,
+    refuse: (path, at, message, fix) => found.unreadable(path, at, [message, fix]),
   });
-  if (reserved.includes(recipe.name))
-    mistakes.push(mistake(start, 'name', `Quorate has a recipe "${recipe.name}" itself.`, 'Choose another name.'));
-  return mistakes.length > 0 ? refused(mistakes) : { recipe, problems: [], warnings: [] };
+  if (reserved.includes(written.name))
+    found.refuse(
+      ['name'],
+      [`Quorate has a recipe "${written.name}" itself.`, `Choose another name, e.g. \`my-${written.name}\`.`],
+      0,
+    );
+  checkReferences(written, found);
+  const recipe = { ...written, tests: checkedTests(written, found) };
+  check?.(recipe, found);
+  return {
+    recipe: found.mistakes.length === 0 ? recipe : null,
+    problems: problemsOf(found.mistakes),
+    warnings: problemsOf(found.warnings, 'warning'),
+    placeIn(path, line) {
+      const before =
+        found
+          .leafAt(path)
+          ?.text.split('\n')
+          .slice(0, line - 1) ?? [];
+      return found.placeOf(path, before.join('').length + before.length);
+    },
+  };
+}
+
+function refused(mistakes: readonly Mistake[]): ReadRecipe {
+  return { recipe: null, problems: problemsOf(mistakes), warnings: [], placeIn: () => start };
+}
+
+/** For a file in which every key would be a mistake. */
+function whyNoRecipe(yaml: YamlText): Mistake | null {
+  const example = '`quorate recipe new NAME` writes one to start from.';
+  const has = (key: string) => yaml.map?.has(key) === true;
+  const format: unknown = yaml.map?.get('format');
+  if (typeof format === 'number' && format >= 2)
+    return mistake(
+      yaml.placeOf(yaml.find(['format'])),
+      'format',
+      `This recipe has format ${format}, but this version of Quorate only reads format 1.`,
+      'Update Quorate.',
+    );
+  if (yaml.map === null) return mistake(start, '', 'A recipe consists of lines `key: value`.', example);
+  if (['format', 'databases', 'bootstrap'].some(has)) return null;
+  const what = has('recipe')
+    ? 'a lab file, not a recipe'
+    : 'not a recipe: it has no `format`, `databases` or `bootstrap`';
+  return mistake(yaml.placeOf(yaml.map), '', `This is ${what}.`, example);
 }

@@ -22,7 +22,8 @@ export interface RecipeFile {
   readonly title: string;
   readonly summary: string;
   readonly purpose: string | null;
-  readonly nodes: { readonly default: number; readonly max: number };
+  /** `min` only limits labs that form a cluster. */
+  readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
   readonly memoryMiB: number;
   readonly needs: readonly { readonly need: Need; readonly reason: string }[];
   readonly settings: readonly Parameter[];
@@ -158,8 +159,6 @@ export interface FileCanary {
   readonly prepare: Script | null;
   /** Stores `$n` for `$drill` as a client on this node would. It finds the server itself. */
   readonly write: Script;
-  /** Stores `$n` for `$drill` on the server at the address `$server`, and on no other. */
-  readonly writeTo: Script | null;
   /** Texts in the output of a failed write that prove that it was not stored. */
   readonly refused: readonly string[];
   /** Whether the copy on this node has `$n` for `$drill`. */
@@ -168,7 +167,7 @@ export interface FileCanary {
   readonly list: Script;
   /** Removes the writes of `$drill`. It also succeeds if there are none. */
   readonly remove: Script;
-  /** Whether a write on the clients' path would be accepted. It commits nothing. */
+  /** Whether the server at the address `$server` would accept a write from this node. It commits nothing. */
   readonly probe: Script | null;
 }
 

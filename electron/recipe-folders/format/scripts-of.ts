@@ -19,11 +19,10 @@ export const phases = ['prepare', 'bootstrap', 'join', 'leave', 'forget'] as con
 const canaryScripts = {
   prepare: 'client',
   write: 'write',
-  writeTo: 'writeTo',
   has: 'write',
   list: 'client',
   remove: 'series',
-  probe: 'client',
+  probe: 'probe',
 } as const;
 
 /** Everything of `recipe.yaml` that runs in nodes. */

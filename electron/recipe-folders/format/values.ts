@@ -41,7 +41,7 @@ export function line(most: number): Shape<string> {
   };
 }
 
-/** `scripts.ts` checks what is in it. */
+/** `check-recipe-file.ts` checks what is in it. */
 export const script: Shape<string> = {
   what: 'script',
   blank: '',

@@ -10,13 +10,14 @@ export const variablesOf = {
   node: ofNode,
   /** Steps, and `run` of a test. */
   step: [...ofClient, 'leader', 'leaderAddress'],
-  /** The canary's `prepare`, `list` and `probe`. A client has to find the leader itself. */
+  /** The canary's `prepare` and `list`. A client has to find the leader itself. */
   client: ofClient,
   /** The canary's `remove`. */
   series: [...ofClient, 'drill'],
   /** The canary's `write` and `has`. */
   write: [...ofClient, 'drill', 'n'],
-  writeTo: [...ofClient, 'drill', 'n', 'server'],
+  /** The canary's `probe`. */
+  probe: [...ofClient, 'server'],
 } as const;
 
 export type ScriptKind = keyof typeof variablesOf;

@@ -1,0 +1,27 @@
+import { isAbsolute, relative, sep } from 'node:path';
+import { shellLine } from '../../../shared/text/shell-line.ts';
+import { writeNewRecipe } from '../../recipe-folders/format/new-recipe.ts';
+import { print, table, type Cli } from '../cli.ts';
+
+/** Writes a recipe to start from. @param path of its folder @throws LabError 'input/invalid' */
+export async function newRecipe(cli: Cli, path: string): Promise<void> {
+  const cards = await cli.client.call('recipe.list', {});
+  const reserved = cards.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
+  const written = await writeNewRecipe(path, reserved);
+  const folder = shellLine([asTyped(written.folder)]);
+  print(cli, written, () => [
+    `Wrote ${written.files.join(' and ')} to ${folder}. The recipe works as it is: replace its commands with those of your product.`,
+    '',
+    ...table([
+      [`  quorate validate ${folder}`, 'find mistakes'],
+      [`  quorate deploy ${folder}`, 'deploy a lab'],
+      [`  quorate recipe test ${folder}`, 'check its verdict with real faults'],
+    ]),
+  ]);
+}
+
+/** Without `./`, `deploy` would take it for the name of a recipe. */
+function asTyped(folder: string): string {
+  const path = relative('', folder);
+  return isAbsolute(path) || path.startsWith('..') ? folder : `./${path.replaceAll(sep, '/')}`;
+}
