@@ -5,8 +5,8 @@ import type { NodeAction } from '../../shared/model/node-action.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import { refuseLacking } from '../engines/lacks.ts';
+import { inputOf } from '../steps/command-input.ts';
 import { commandLine } from '../steps/command-line.ts';
-import { ended } from '../steps/here-document.ts';
 import { known, type NodeCommand } from '../steps/step.ts';
 
 /**
@@ -92,8 +92,7 @@ export async function runIn(
   timeout: number = limits.typed,
 ): Promise<void> {
   const words = known(command.words, new Map());
-  const stdin = command.stdin === undefined ? {} : { stdin: ended(known(command.stdin, new Map()).join('')) };
-  const result = await engine.exec(node.id, words, { timeout, ...stdin });
+  const result = await engine.exec(node.id, words, { timeout, ...inputOf(command) });
   if (result.exitCode === 0) return;
   const how = result.timedOut
     ? `on ${node.node} timed out after ${timeout / 1000} s`

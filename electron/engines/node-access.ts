@@ -11,6 +11,8 @@ export interface ExecOptions {
   readonly timeout: number;
   readonly signal?: AbortSignal;
   readonly stdin?: string;
+  /** In addition to the variables of the node. */
+  readonly environment?: Readonly<Record<string, string>>;
   /** Called with each chunk of stdout and stderr as it arrives. */
   readonly onOutput?: (text: string) => void;
 }

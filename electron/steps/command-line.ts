@@ -13,9 +13,10 @@ export function commandParts(
   command: NodeCommand,
   captured?: ReadonlyMap<string, string>,
 ): { readonly open: string; readonly body: string | null } {
-  const line = command.words
-    .map((word) => (typeof word === 'string' ? shellLine([word]) : capturedWord(word, captured)))
-    .join(' ');
+  const typed = (word: Word) => (typeof word === 'string' ? shellLine([word]) : capturedWord(word, captured));
+  const variables = Object.entries(command.environment ?? {}).map(([name, word]) => `${name}=${typed(word)}`);
+  // With `env`, the same line also works after `docker exec NODE`.
+  const line = [...(variables.length === 0 ? [] : ['env']), ...variables, ...command.words.map(typed)].join(' ');
   if (command.stdin === undefined) return { open: line, body: null };
   const pieces = command.stdin.map((word) =>
     typeof word === 'string' ? word : (captured?.get(word.captured) ?? { variable: variableName(word.captured) }),

@@ -3,10 +3,11 @@ import { LabError } from '../../shared/errors.ts';
 import { ChainOutput, chainCommand } from './chain-script.ts';
 import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './execution-record.ts';
 import { allEnded } from '../lib/all-ended.ts';
+import { isSecret } from '../secrets/is-secret.ts';
 import { idOf, type Execution } from './execution.ts';
 import { commandFailure, isRefusal } from './command-failure.ts';
+import { inputOf } from './command-input.ts';
 import { commandLine } from './command-line.ts';
-import { ended } from './here-document.ts';
 import { known, type NodeCommand, type StepOf } from './step.ts';
 
 type CommandsStep = StepOf<'commands'>;
@@ -23,7 +24,10 @@ export async function runChains(step: CommandsStep, record: StepRecord, executio
   const chains = step.chains.map((chain) => {
     const links = chain.flatMap((nodeCommand) => {
       const command = record.commands[next++];
-      return command === undefined ? [] : [{ nodeCommand, command }];
+      if (command === undefined) return [];
+      const { nodeFrom } = nodeCommand;
+      if (nodeFrom !== undefined) command.on = execution.record.captured.get(nodeFrom) ?? command.on;
+      return [{ nodeCommand: nodeFrom === undefined ? nodeCommand : { ...nodeCommand, node: command.on }, command }];
     });
     return runChain(step, record, links, execution);
   });
@@ -121,7 +125,7 @@ function freshLink(nodeCommand: NodeCommand, { record }: Execution): Link {
 }
 
 /**
- * Groups consecutive commands on the same node into one exec. Commands with captured output or an expected failure run alone. An exec has
+ * Groups consecutive commands on the same node into one exec. Commands with captured output, variables or an expected failure run alone. An exec has
  * only one input, so only one command per group can read it. If the step has `again`, a command that reads input (a preseed) is the one
  * that can hang, and runs alone to have the full time limit for itself.
  */
@@ -138,7 +142,8 @@ function groups(links: readonly Link[], { again }: CommandsStep): readonly (read
   return all;
 }
 
-const isPlain = ({ nodeCommand: { capture, refused } }: Link) => capture === undefined && refused === undefined;
+const isPlain = ({ nodeCommand: { capture, refused, environment } }: Link) =>
+  capture === undefined && refused === undefined && environment === undefined;
 
 const reads = ({ nodeCommand }: Link) => nodeCommand.stdin !== undefined;
 
@@ -170,7 +175,6 @@ async function runGroup(step: CommandsStep, group: readonly Link[], execution: E
   });
   const { nodeCommand, command } = current;
   const reader = group.findIndex(reads);
-  const stdin = group[reader]?.nodeCommand.stdin;
   begin(command);
   execution.changed();
   try {
@@ -180,7 +184,7 @@ async function runGroup(step: CommandsStep, group: readonly Link[], execution: E
       {
         timeout: step.timeout,
         signal: execution.signal,
-        ...(stdin === undefined ? {} : { stdin: ended(known(stdin, captured).join('')) }),
+        ...inputOf(group[reader]?.nodeCommand ?? nodeCommand, captured),
         onOutput: (text) => {
           if (alone) addOutput(command, text);
           else output.feed(text);
@@ -190,7 +194,9 @@ async function runGroup(step: CommandsStep, group: readonly Link[], execution: E
     );
     const { capture } = nodeCommand;
     const printed = capture?.last === true ? lastLine(result.stdout) : result.stdout.trim();
-    if (capture?.secret === true && result.exitCode === 0) secrets.add(printed);
+    const isForeign = capture?.foreign === true;
+    if (capture !== undefined && result.exitCode === 0 && (capture.secret || (isForeign && isSecret('', printed))))
+      secrets.add(printed, isForeign);
     if (alone && !result.timedOut) command.exitCode = result.exitCode;
     if (result.timedOut || (nodeCommand.refused === true ? !isRefusal(result.exitCode) : result.exitCode !== 0))
       throw commandFailure(step, current.nodeCommand, current.command, result);

@@ -1,9 +1,9 @@
 import { LabError } from '../../shared/errors.ts';
 import { commandFailure } from './command-failure.ts';
+import { inputOf } from './command-input.ts';
 import { commandLine } from './command-line.ts';
 import { addOutput, begin, end, freshCommand, type StepRecord } from './execution-record.ts';
 import { idOf, type Execution } from './execution.ts';
-import { ended } from './here-document.ts';
 import { known, type NodeCommand, type Printed, type StepOf } from './step.ts';
 
 /** Runs the function of a step, and records each of its commands when it starts. @throws LabError */
@@ -12,7 +12,7 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
 
   async function execute(nodeCommand: NodeCommand, how: 'run' | 'read' | 'attempt'): Promise<Printed> {
     execution.signal.throwIfAborted();
-    const { node, words, stdin } = nodeCommand;
+    const { node, words } = nodeCommand;
     const command = freshCommand({ on: node, line: commandLine(nodeCommand, captured) }, false);
     record.commands.push(command);
     begin(command);
@@ -21,7 +21,7 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
       const result = await execution.engine.exec(idOf(execution, node), known(words, captured), {
         timeout: step.timeout,
         signal: execution.signal,
-        ...(stdin === undefined ? {} : { stdin: ended(known(stdin, captured).join('')) }),
+        ...inputOf(nodeCommand, captured),
         onOutput: (text) => {
           if (how === 'read') return;
           addOutput(command, text);

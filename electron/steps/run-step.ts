@@ -87,8 +87,10 @@ async function waitFor(step: StepOf<'wait'>, record: StepRecord, execution: Exec
   let result = '';
   const unmet: typeof step.unmet = (view) => {
     const words = step.unmet(view);
-    if (words === null) result = step.tells?.(view) ?? '';
-    return words;
+    if (words !== null) return words;
+    result = step.tells?.(view) ?? '';
+    for (const [name, value] of Object.entries(step.captures?.(view) ?? {})) execution.record.captured.set(name, value);
+    return null;
   };
   await execution.labs.waitFor(execution.lab, unmet, {
     timeout: step.timeout,

@@ -1,15 +1,21 @@
+const dots = '••••••';
+
 /** The secrets of one run, which must not appear on any screen or in any record, log or export. Commands add to them while they run. */
 export class Secrets {
-  readonly #values = new Set<string>();
+  readonly #masks = new Map<string, string>();
 
-  add(value: string): void {
-    if (value !== '') this.#values.add(value);
+  /** @param wholly shows nothing of it, because its first characters may be secret, too */
+  add(value: string, wholly = false): void {
+    if (value === '') return;
+    const mask = wholly ? dots : maskSecret(value);
+    // The second form is the one within a quoted word of a command line.
+    this.#masks.set(value, mask).set(value.replaceAll("'", `'\\''`), mask);
   }
 
   /** The text with each secret cut to its first characters, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
   mask(text: string): string {
     let masked = text;
-    for (const value of this.#values) masked = masked.replaceAll(value, maskSecret(value));
+    for (const [value, mask] of this.#masks) masked = masked.replaceAll(value, () => mask);
     return masked;
   }
 }
@@ -19,5 +25,5 @@ export class Secrets {
  * show what it is, but contain nothing secret.
  */
 function maskSecret(value: string): string {
-  return value.length >= 40 ? `${value.slice(0, 14)}…` : '••••••';
+  return value.length >= 40 ? `${value.slice(0, 14)}…` : dots;
 }

@@ -15,13 +15,19 @@ export function known(words: readonly Word[], captured: ReadonlyMap<string, stri
 /** A command in a node, as a user would type it. */
 export interface NodeCommand {
   readonly node: string;
+  /** Name of a captured value with the node, if that is only known while the plan runs. Until then, `node` is shown. */
+  readonly nodeFrom?: string;
   readonly words: readonly Word[];
+  /** Its variables, in addition to those of the node. */
+  readonly environment?: Readonly<Record<string, Word>>;
   /** Keeps the trimmed stdout under this name, for later commands. `secret` masks it everywhere. */
   readonly capture?: {
     readonly name: string;
     readonly secret: boolean;
     /** Keeps only the last line. */
     readonly last?: true;
+    /** Nothing is known about the value. It is also a secret if it looks like one, and no part of a secret is shown. */
+    readonly foreign?: true;
   };
   /** Its input: these words joined, with a newline at the end. An exported script uses a here-document. */
   readonly stdin?: readonly Word[];
@@ -93,7 +99,13 @@ export type Step =
    * started before the others; use it if the others connect to it as soon as they run, because the first packet to an address that does
    * not exist yet costs a second.
    */
-  | (StepBase & { readonly kind: 'nodes'; readonly nodes: readonly NodeSpec[]; readonly first?: string })
+  | (StepBase & {
+      readonly kind: 'nodes';
+      readonly nodes: readonly NodeSpec[];
+      readonly first?: string;
+      /** What the other nodes have to be told after an undo has removed these. */
+      readonly afterUndo?: readonly NodeCommand[];
+    })
   /**
    * Runs the chains in parallel, and the commands of each chain one after the other. A non-zero exit code fails the step. `undo` reverts
    * what the commands changed on other nodes; it is not needed if it is enough to remove the step's nodes.
@@ -155,6 +167,8 @@ export type Step =
       readonly script: readonly NodeCommand[];
       /** Describes the result, from the first view with nothing missing. It becomes the note of the step. */
       readonly tells?: (view: LabView) => string;
+      /** Values from that view, by the names under which later commands use them as captured words. */
+      readonly captures?: (view: LabView) => Readonly<Record<string, string>>;
     })
   /** Kills nodes without a clean shutdown, like a power failure. Undo starts them again. */
   | (StepBase & { readonly kind: 'power-cut'; readonly nodes: readonly string[] })

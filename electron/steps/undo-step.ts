@@ -1,8 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 import type { NodeSpec } from '../engines/specs.ts';
+import { inputOf } from './command-input.ts';
 import type { StepRecord } from './execution-record.ts';
 import { idOf, type Execution } from './execution.ts';
-import { ended } from './here-document.ts';
 import { known, type NodeCommand } from './step.ts';
 
 /** Milliseconds for one command of an undo. */
@@ -31,6 +31,10 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
     const stays = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
     const ours = found.nodes.filter(({ name }) => record.made.includes(name) && !stays.has(name));
     await Promise.all(ours.map(({ id }) => execution.engine.nodes.remove(id)));
+    if (step.afterUndo !== undefined) {
+      record.made = [];
+      await undoCommands(step.afterUndo, () => false, record, execution);
+    }
   }
   if (step.kind === 'networks') {
     const ours = found.networks.filter((network) => record.made.includes(network.name));
@@ -90,13 +94,21 @@ async function undoCommands(
     const id = execution.ids.get(command.node);
     if (id === undefined) continue;
     const words = known(command.words, execution.record.captured);
-    const result = await execution.engine.exec(id, words, {
-      timeout: timeoutIn(execution),
-      ...(command.stdin === undefined
-        ? {}
-        : { stdin: ended(known(command.stdin, execution.record.captured).join('')) }),
+    const options = { timeout: timeoutIn(execution), ...inputOf(command, execution.record.captured) };
+    const result = await execution.engine.exec(id, words, options).catch((error: unknown) => {
+      if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
+      // The commands for the other nodes are needed all the more.
+      failures.push(error.message);
+      real ??= error.message;
+      return null;
     });
-    if (result.exitCode === 0) continue;
+    if (result === null) continue;
+    if (result.exitCode === 0) {
+      const { capture } = command;
+      if (capture?.secret === true) execution.record.secrets.add(result.stdout.trim(), capture.foreign);
+      if (capture !== undefined) execution.record.captured.set(capture.name, result.stdout.trim());
+      continue;
+    }
     const reason = result.timedOut
       ? `did not end within ${timeoutIn(execution) / 1000} s`
       : (result.stderr || result.stdout).trim();
