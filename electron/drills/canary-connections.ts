@@ -61,7 +61,7 @@ export class CanaryConnections {
       const links = (this.#links.get(remote) ?? []).filter(({ ended }) => !ended);
       this.#links.set(remote, links);
       // A forwarder waits for its leader on any connection. More of them would only add reads to its queue.
-      if (links.some((link) => link.open && link.role === 'forwarder')) continue;
+      if (links.some((link) => link.open && (link.role === 'forwarder' || link.role === 'copy'))) continue;
       // After an address has moved, it responds to new connections, but old ones hang.
       if (links.some((link) => link.open && !this.#hangs(link))) continue;
       this.options.onSilent(remote);

@@ -195,11 +195,15 @@ export class Canary {
   }
 
   async #read(link: Link): Promise<void> {
-    const { drill, onChange } = this.options;
+    const { drill, onChange, client, now } = this.options;
     const last = this.#attempts.findLast(({ ok }) => ok === true);
     if (!link.open || link.reading || last === undefined) return;
+    const { readPace } = client;
+    // Such a client writes through another address than those of the copies.
+    if (readPace !== undefined && (link.role !== 'copy' || now() - link.readAt < readPace)) return;
     link.reading = true;
-    const silent = setTimeout(() => this.#setRead(link, 'silent'), canaryPace * 3);
+    link.readAt = now();
+    const silent = setTimeout(() => this.#setRead(link, 'silent'), readPace ?? canaryPace * 3);
     try {
       const { value: isThere } = await link.ask((connection) => connection.read(drill, last.n));
       this.#setRead(link, isThere ? 'current' : 'stale');

@@ -25,6 +25,8 @@ export class Link {
   silent = false;
   /** Whether a read is running. */
   reading = false;
+  /** When the last read began. */
+  readAt: Millis = 0;
 
   /** @param onChange called when the connection's state or the server's role changes */
   constructor(
@@ -62,7 +64,7 @@ export class Link {
 
   /** Since when writes can be sent to this server. It can still refuse them. */
   get writableSince(): Millis | null {
-    return this.open && this.role !== 'follower' ? this.#roleSince : null;
+    return this.open && this.role !== 'follower' && this.role !== 'copy' ? this.#roleSince : null;
   }
 
   /** When the oldest request without a response was sent. */

@@ -78,7 +78,14 @@ export function planDrill(
   const promoting: NodeCommand[] = [];
   const rejoining = (typed: readonly NodeCommand[]) => canary.rejoin?.(drillRequest, typed) ?? [];
   const clientOn = (node: string) =>
-    canary.client({ request, subnets: lab.subnets, nodes: drillRequest.nodes, node, sockets: sockets.of(node) });
+    canary.client({
+      request,
+      subnets: lab.subnets,
+      nodes: drillRequest.nodes,
+      node,
+      sockets: sockets.of(node),
+      exec: sockets.exec,
+    });
   const client = clientOn(from);
   const endpoints = workloads?.ping(view, target, from) ?? null;
   const moving = movingAddress(view, client.remotes);

@@ -5,7 +5,7 @@ import type { NodeAccess } from '../engines/node-access.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { NodeSockets } from '../nodes/node-sockets.ts';
 import type { LabNow } from '../recipes/recipe.ts';
-import type { Remote } from '../recipes/test-client.ts';
+import type { ClientNode, Remote } from '../recipes/test-client.ts';
 
 /** Finds a node's container. @throws LabError 'engine/not-found' */
 export function foundNode(lab: LabNow, node: string): FoundNode {
@@ -36,7 +36,12 @@ export function passOnViews(
 /** Opens one command per node, through which all connections from this node go. */
 export function openSockets(engine: NodeAccess, lab: LabNow) {
   const open = new Map<string, NodeSockets>();
+  const exec: ClientNode['exec'] = async (node, words, options) => {
+    const { id, timeoutFactor = 1 } = foundNode(lab, node);
+    return engine.exec(id, words, { ...options, timeout: options.timeout * timeoutFactor });
+  };
   return {
+    exec,
     of: (node: string): NodeSockets => {
       const sockets = open.get(node) ?? new NodeSockets(engine, foundNode(lab, node).id);
       open.set(node, sockets);

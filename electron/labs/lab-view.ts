@@ -156,6 +156,7 @@ function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeVi
     ...asideOf(node, parts.entryRole),
     ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
     ...(isOutside ? { outside: true as const } : {}),
+    ...(observations?.unfinished?.has(node.node) === true ? { unfinished: true as const } : {}),
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
     state: node.state,

@@ -17,7 +17,8 @@ const joinTime = 10_000;
  * The members according to the product or, if it has no list, according to its databases. Null while neither
  * responds.
  */
-export function memberNodes({ members = [], databases, clients = [] }: Observations): ReadonlySet<string> | null {
+export function memberNodes(observations: Observations): ReadonlySet<string> | null {
+  const { members = [], databases, clients = [], otherMembers = [] } = observations;
   if (members.some((member) => member.answers))
     return new Set(members.filter((member) => member.role !== noRole).map((member) => member.name));
   // If every server responds and none has a copy, there are no members.
@@ -25,7 +26,7 @@ export function memberNodes({ members = [], databases, clients = [] }: Observati
   if (copies.length > 0 && copies.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
   const quorums = databases.map(quorumOf);
   if (members.length > 0 || quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown')) return null;
-  return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients]);
+  return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients, ...otherMembers]);
 }
 
 /**

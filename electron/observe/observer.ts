@@ -31,6 +31,8 @@ export interface Observations {
   readonly answers: ReadonlyMap<string, Observed>;
   /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */
   readonly clients?: readonly string[];
+  /** Members that no list of voters has, e.g. a learner. */
+  readonly otherMembers?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinished?: ReadonlySet<string>;
   readonly warnings: readonly Warning[];

@@ -1,5 +1,6 @@
 import type { Millis } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
+import type { ExecOptions, ExecResult } from '../engines/node-access.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import type { NodeSockets } from '../nodes/node-sockets.ts';
 
@@ -23,6 +24,8 @@ export interface ClientNode {
   readonly node: string;
   /** Opens connections from this node. */
   readonly sockets: NodeSockets;
+  /** Runs a command in any node of the lab. Slow nodes get more time. @throws LabError 'node/not-running' | 'engine/*' */
+  readonly exec: (node: string, words: readonly string[], options: ExecOptions) => Promise<ExecResult>;
   /** How many times as long as usual it waits for a response. */
   readonly patience?: number;
 }
@@ -43,6 +46,8 @@ export interface TestClient {
    * still accept writes. Default: that of `remotes`.
    */
   readonly local?: Remote;
+  /** Set if reads cost much. A drill then only reads from the servers with the role `copy`, each once in so many milliseconds. */
+  readonly readPace?: number;
   /** Starts to connect. Reports no event before it has returned. */
   connect(remote: Remote, events: ConnectionEvents): Connection;
   /** Lets the node remove these series if Quorate is killed. Without it, the next drill removes them. */
@@ -52,9 +57,10 @@ export interface TestClient {
 /**
  * - `leader`, `follower`: a member of a cluster that reports whether it leads. Only the leader gets writes.
  * - `forwarder`: a member of a cluster that passes writes on to a leader, which it does not name.
+ * - `copy`: is only read, and says nothing about who leads.
  * - `standalone`: gets writes, and refuses them unless it is the active server.
  */
-export type ServerRole = 'leader' | 'follower' | 'forwarder' | 'standalone';
+export type ServerRole = 'leader' | 'follower' | 'forwarder' | 'copy' | 'standalone';
 
 export interface ConnectionEvents {
   /** The server has responded for the first time, or its role has changed. Null: it does not have the database. */

@@ -206,6 +206,8 @@ export interface Replica extends Observed {
   /** Ids of the servers that it has a working connection to. Missing if it does not report them. */
   readonly peers?: readonly string[];
   readonly servers: readonly KnownServer[];
+  /** What else the status script of a recipe folder reports, for the side panel. */
+  readonly facts?: readonly { readonly label: string; readonly value: string }[];
   /** Where a backup copies from. Missing for active copies, and in databases with votes. */
   readonly sync?: Sync;
 }
@@ -309,6 +311,8 @@ export interface DatabaseView extends DatabaseInfo {
   readonly withoutQuorum?: 'continues' | 'freezes';
   /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
   readonly promotedBy?: string;
+  /** Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes. */
+  readonly promotionNeeds?: readonly string[];
   /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /** What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was not asked. */

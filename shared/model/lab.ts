@@ -42,6 +42,8 @@ export interface NodeView {
   readonly client?: true;
   /** The product reports that this node is not a member: it has not joined yet, or was removed. */
   readonly outside?: true;
+  /** A step of its setup is known to be missing. `quorate finish` completes it. */
+  readonly unfinished?: true;
   /** Engine id of the container. */
   readonly id: string;
   /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */

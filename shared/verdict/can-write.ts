@@ -69,10 +69,13 @@ function stateNeeds({ database, tally }: Counted): readonly Need[] {
   return state === 'no-leader' ? now('electing', `${short} has no leader`) : [];
 }
 
+const managersOf = ({ promotionNeeds }: DatabaseView, all: readonly Counted[]): readonly Counted[] =>
+  all.filter(({ database }) => promotionNeeds?.includes(database.id) !== false);
+
 /** A manager that freezes without its quorum keeps the active copy running, but cannot replace it. */
 function managerNeeds({ database, tally: { leader } }: Counted, all: readonly Counted[]): readonly Need[] {
   if (database.promotedBy === undefined || leader === null) return [];
-  return all
+  return managersOf(database, all)
     .filter((manager) => manager.database.withoutQuorum === 'freezes' && manager.tally.state !== 'unknown')
     .map((manager) => {
       const votes = voteNeed(manager.database.short, manager.tally);
@@ -82,17 +85,22 @@ function managerNeeds({ database, tally: { leader } }: Counted, all: readonly Co
 
 /** Where links are cut, a manager only runs servers on the side that has its quorum. */
 function sideNeeds({ database, tally: { leader } }: Counted, all: readonly Counted[]): readonly Need[] {
-  const manager = all.find((one) => one.database.traits.manager !== undefined);
+  const manager = managersOf(database, all).find((one) => one.database.traits.manager !== undefined);
   if (database.promotedBy === undefined || leader === null || manager === undefined) return [];
-  const { replicas, withoutQuorum, short } = manager.database;
+  const { replicas, withoutQuorum, short, traits } = manager.database;
   const { state, voting } = manager.tally;
   if (state === 'unknown' || withoutQuorum === 'continues' || replicas.every(({ cutFrom }) => cutFrom === undefined))
     return [];
-  const isOut = !voting.includes(leader) && replicas.some((one) => one.node === leader && one.cutFrom !== undefined);
+  const cutFrom = (node: string) => replicas.find((one) => one.node === node)?.cutFrom;
+  // Unless the voters are the manager itself, it can use any of them.
+  const hasQuorum = (node: string) =>
+    voting.includes(node) ||
+    (traits.needsAllLinks !== true && voting.some((voter) => cutFrom(node)?.includes(voter) !== true));
+  const isOut = !hasQuorum(leader) && cutFrom(leader) !== undefined;
   if (isOut && withoutQuorum === undefined)
     return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...impossible }];
   const why = `No ${copyWords(database).backup} of ${database.short} is in the quorum of ${short}`;
-  const among = followers(database).filter((node) => voting.includes(node));
+  const among = followers(database).filter(hasQuorum);
   return [{ cause: 'no-successor', why, among, count: 1, when: [leader] }];
 }
 

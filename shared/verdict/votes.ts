@@ -71,9 +71,10 @@ function tooEarly(
   return responding.some((replica) => unasked.some(({ node }) => node === replica.leader));
 }
 
-/** The replica on a node whose server id is still unknown. */
+/** The replica on a node whose server id is still unknown. Not one that says itself that it has no vote yet. */
 function unknownServerOn(database: DatabaseView, node: string | null): readonly Replica[] {
-  return database.replicas.filter((replica) => replica.node === node && replica.serverId === null);
+  const isOut = ({ kind, votes }: Replica) => votes === false && (kind === 'none' || kind === 'joining');
+  return database.replicas.filter((replica) => replica.node === node && replica.serverId === null && !isOut(replica));
 }
 
 function stateOf(known: boolean, majority: boolean, led: boolean): QuorumState {

@@ -49,6 +49,7 @@ export class Stage {
       nodes: this.record.clients,
       node,
       sockets: this.#sockets.of(node),
+      exec: this.#sockets.exec,
       patience,
     });
   }

@@ -54,6 +54,7 @@ export class Writer {
       nodes: nodes.toSorted(),
       node,
       sockets: this.#sockets.of(node),
+      exec: this.#sockets.exec,
       patience,
     });
     this.#canary = new Canary({
@@ -176,9 +177,8 @@ export class Writer {
       },
     });
     return {
-      remotes: client.remotes,
+      ...client,
       connect: (remote, events) => noting(remote, client.connect(remote, events)),
-      cleanUpIfKilled: (series) => client.cleanUpIfKilled?.(series),
     };
   }
 }

@@ -1,0 +1,69 @@
+import { LabError } from '../../../shared/errors.ts';
+import { followers } from '../../../shared/verdict/activity.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { on } from '../../recipes/commands.ts';
+import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
+import type { NodeCommand } from '../../steps/step.ts';
+import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { actionSteps } from '../plans/actions.ts';
+import { mainIn } from '../plans/members.ts';
+import { scriptClient } from './script-client.ts';
+
+/** What drills, proofs and experiments need. Null if the recipe has no canary. */
+export function canaryOf(file: RecipeFile): Canary | null {
+  const { canary } = file;
+  if (canary === null) return null;
+  const database = mainDatabase(file);
+  const promote = file.actions.find(({ id }) => id === database.promote);
+  return {
+    database: database.id,
+    client: (from) => scriptClient(canary, from),
+    killServer: (node) => killCommand(database, node),
+    ...(promote === undefined ? {} : byHand(file, promote)),
+  };
+}
+
+function killCommand({ kill, user, service }: FileDatabase, node: string): NodeCommand {
+  if (kill === null) return on(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
+  return { ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])), stdin: [kill] };
+}
+
+/** Where a person promotes, drills and experiments use the recipe's actions for it. */
+function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'promote' | 'rejoin' | 'byHand'> {
+  const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
+  const commandsOf = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
+    const settings = Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value]));
+    return actionSteps(file, action, { ...drill, node, settings }, leader).flatMap(({ chains }) => chains.flat());
+  };
+  const drills: Pick<Canary, 'promote' | 'rejoin'> = {
+    promote: (drill) => {
+      const heir = heirOf(file, drill);
+      // The view is from before the fault.
+      return heir === null
+        ? []
+        : commandsOf(promote, drill, heir, drill.target).filter(({ node }) => node !== drill.target);
+    },
+    rejoin: (drill, typed) => {
+      const heir = heirOf(file, drill);
+      return follow === undefined || heir === null || typed.length === 0
+        ? []
+        : commandsOf(follow, drill, drill.target, heir);
+    },
+  };
+  if (follow === undefined) return drills;
+  const digest = () =>
+    Promise.reject(new LabError('source/unreadable', 'The copies of this recipe cannot be compared.'));
+  return {
+    ...drills,
+    byHand: { promote: promote.id, follow: (node) => ({ flow: follow.id, node }), replaceCopies: [follow.id], digest },
+  };
+}
+
+/** The follower with the newest copy. Null if the broken node is not the primary, or comes back by itself. */
+function heirOf(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
+  const database = mainIn(file, view);
+  if (database === undefined || fault === 'process' || tallyOf(database).leader !== target) return null;
+  const indexOf = (node: string) => replicaOn(database, node)?.index ?? 0;
+  return followers(database).toSorted((a, b) => indexOf(b) - indexOf(a))[0] ?? null;
+}

@@ -1,0 +1,108 @@
+import { LabError } from '../../../shared/errors.ts';
+import { hasMachines } from '../../../shared/model/request.ts';
+import type { ExecResult } from '../../engines/node-access.ts';
+import {
+  timeoutsOf,
+  type ClientNode,
+  type Connection,
+  type Remote,
+  type TestClient,
+} from '../../recipes/test-client.ts';
+import type { FileCanary, Script } from '../format/recipe-file.ts';
+import { foreignText } from '../foreign-text.ts';
+import { addressOf, lastLine, scriptWords, valuesOfNodes } from '../run-script.ts';
+
+/** The number that stands for the mark of a series. Writes begin with 1. */
+const markNumber = '0';
+
+/** How many times as long as a write the other scripts may take. They run rarely, and read or remove many rows. */
+const slower = 3;
+
+/**
+ * A test client that runs the scripts of a recipe's canary. It keeps no connection: each write is a process on the client's node, which finds the
+ * server itself. The servers of all nodes are only read, each on its own node.
+ */
+export function scriptClient(canary: FileCanary, from: ClientNode): TestClient {
+  const entry: Remote = { address: `the recipe's client on ${from.node}`, node: null };
+  const copies = from.nodes.map((node): Remote => ({ address: addressOf(node, from.subnets), node }));
+  return {
+    remotes: [entry, ...copies],
+    local: entry,
+    readPace: 1000,
+    connect: ({ node }, events) => {
+      queueMicrotask(() => events.serves(node === null ? 'forwarder' : 'copy'));
+      return connectionOn(node ?? from.node, canary, from);
+    },
+  };
+}
+
+function connectionOn(node: string, canary: FileCanary, from: ClientNode): Connection {
+  const limit = timeoutsOf(from).request;
+  const run = async (script: Script, values: Record<string, string>, timeout: number): Promise<ExecResult> => {
+    const environment = { ...valuesOfNodes(from.nodes, from.subnets), ...values };
+    // Emulated machines get more time than this.
+    const words = scriptWords(script, canary.user, timeout * (hasMachines(from.request) ? 10 : 1));
+    const result = await from.exec(node, words, { timeout, environment }).catch((error: unknown) => {
+      if (!(error instanceof LabError)) throw error;
+      throw new LabError(error.code === 'node/not-running' ? 'source/unreadable' : 'source/silent', error.message, {
+        cause: error,
+      });
+    });
+    if (result.timedOut) throw new LabError('source/silent', `No response within ${timeout / 1000} s.`);
+    return result;
+  };
+  const succeed = async (script: Script, values: Record<string, string>, timeout = slower * limit) => {
+    const result = await run(script, values, timeout);
+    if (result.exitCode !== 0) throw failureOf(result, canary.refused);
+    return result.stdout;
+  };
+  return {
+    mark: async (drill) => {
+      if (canary.prepare !== null) await succeed(canary.prepare, {});
+      await succeed(canary.write, { drill, n: markNumber });
+    },
+    write: async (drill, n) => {
+      await succeed(canary.write, { drill, n: String(n) }, limit);
+      return true;
+    },
+    read: async (drill, n) => {
+      const result = await run(canary.has, { drill, n: String(n) }, limit);
+      // `grep` says no without a word. A client that cannot connect has something to say.
+      if (result.exitCode !== 0 && result.stderr.trim() !== '') throw failureOf(result, []);
+      return result.exitCode === 0;
+    },
+    list: async () => readList(await succeed(canary.list, {})),
+    cleanUp: async (all) => {
+      for (const drill of all) await succeed(canary.remove, { drill });
+    },
+    close: () => {},
+  };
+}
+
+/** A client that fails may have reached the server before. Only the recipe knows the words that prove a refusal. */
+function failureOf({ exitCode, stdout, stderr }: ExecResult, refusals: readonly string[]): LabError {
+  const refusal = `${stdout}\n${stderr}`.split('\n').findLast((line) => refusals.some((text) => line.includes(text)));
+  const said = foreignText(refusal ?? (lastLine(stderr) || lastLine(stdout)));
+  const message = said || `The client ended with exit code ${exitCode}.`;
+  return new LabError(refusal === undefined ? 'source/silent' : 'source/unreadable', message);
+}
+
+/**
+ * Parses what the canary's `list` has printed, e.g. `3fa2b1c0.1/17`.
+ * @throws LabError 'source/unreadable' for another line: a write that is overlooked would count as lost
+ */
+export function readList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
+  const found = new Map<string, Set<number>>();
+  for (const line of output.split('\n').map((one) => one.trim())) {
+    if (line === '') continue;
+    const [, drill, n] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
+    if (drill === undefined)
+      throw new LabError(
+        'source/unreadable',
+        `The canary's list printed "${foreignText(line, 80)}" instead of a drill and a number.`,
+      );
+    const numbers = found.get(drill) ?? new Set();
+    found.set(drill, n === markNumber ? numbers : numbers.add(Number(n)));
+  }
+  return found;
+}

@@ -1,0 +1,39 @@
+import type { LogFile, LogFormat } from '../recipes/log-file.ts';
+import type { RecipeFile } from './format/recipe-file.ts';
+
+const levelWords = 'debug|info|notice|log|warn|warning|error|fatal|panic|critical';
+
+/** The usual ways to write a level: `"level":"warn"`, `level=warn`, `[warn]`, and a word in capitals. */
+const levels: LogFormat = {
+  level: new RegExp(`(?:"level": ?"|\\blevel=|\\[|\\b(?=[A-Z]{3}))(${levelWords}|${levelWords.toUpperCase()})\\b`),
+  levels: {
+    debug: 'debug',
+    warn: 'warning',
+    warning: 'warning',
+    error: 'error',
+    fatal: 'error',
+    panic: 'error',
+    critical: 'error',
+  },
+};
+
+/** The output of a service. `svlogd -ttt` of runit writes `2026-12-26T16:20:08.12345 ` before each line. */
+export const serviceLog = (name: string): LogFile => ({
+  name,
+  path: `/var/log/services/${name}/current`,
+  format: { ...levels, time: /^([\d-]{10}T[\d:]{8}\.\d{3})\d* / },
+});
+
+/** The output of each service, then the recipe's other logs. Their lines have a time if they begin with one in ISO 8601. */
+export function logsOf({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
+  const time = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
+  return [
+    ...services.map(({ name }) => serviceLog(name)),
+    ...logs.map(({ name, path, user }) => ({
+      name,
+      path,
+      ...(user === null ? {} : { owner: user }),
+      format: { ...levels, time },
+    })),
+  ];
+}

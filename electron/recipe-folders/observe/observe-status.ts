@@ -1,0 +1,169 @@
+import type { Quote } from '../../../shared/model/quote.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
+import { addressOn } from '../../nodes/addresses.ts';
+import type { Lasts } from '../../observe/lasting.ts';
+import { Leaderless } from '../../observe/leaderless.ts';
+import type { WatchedNode } from '../../observe/node-sources.ts';
+import { observeWith, type ObservedLab, type Watch } from '../../observe/observed-lab.ts';
+import type { Observations, ObserveContext, Observer } from '../../observe/observer.ts';
+import { observedBy } from '../../observe/poll-nodes.ts';
+import { quoteOf } from '../../recipes/causes.ts';
+import { readLines } from '../../recipes/log-file.ts';
+import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
+import { serviceLog } from '../logs.ts';
+import { forms } from '../plans/nodes.ts';
+import { network } from '../run-script.ts';
+import { askStatus } from './ask-status.ts';
+import { databaseView, type NodeReport } from './database-view.ts';
+import { probeWith } from './probe.ts';
+import { StatusSource } from './status-source.ts';
+import { databaseWarnings, nodeWarnings } from './warnings.ts';
+
+/** Milliseconds that a change of roles waits for the answers of the other nodes. With their old ones, a handover would look like a split. */
+const roundLimit = 300;
+
+/** Observes a lab by running the status scripts of its recipe in each node. */
+export const observeStatus = (file: RecipeFile): ((context: ObserveContext) => Observer) =>
+  observeWith((lab) => new StatusWatch(file, lab));
+
+class StatusWatch implements Watch {
+  readonly #databases;
+  readonly #probed;
+  #nodes: string | null = null;
+  #endRound: (() => void) | null = null;
+
+  constructor(
+    private readonly file: RecipeFile,
+    private readonly lab: ObservedLab,
+  ) {
+    this.#databases = file.databases.map((database) => ({
+      database,
+      sources: lab.sources((_options, node) => this.#open(database, node)),
+      leaderless: new Leaderless(),
+    }));
+    this.#probed = probeWith(file, lab);
+  }
+
+  follow(nodes: readonly WatchedNode[]): void {
+    const before = this.#nodes;
+    this.#nodes = JSON.stringify([nodes, this.lab.links.all]);
+    if (before !== null && before !== this.#nodes) for (const source of this.#sources()) source.wake();
+  }
+
+  close(): void {
+    this.#endRound?.();
+  }
+
+  current(lasts: Lasts): Observations {
+    const { file, lab } = this;
+    const seen = this.#databases.map(({ database, sources, leaderless }) => {
+      const reports = sources.nodes.map((node): NodeReport => {
+        const source = sources.of(node.name);
+        const runs = node.state === 'running';
+        return {
+          ...node,
+          address: addressOn(lab.nodes.named(node.name), network.role) ?? '',
+          answers: runs && source?.answers === true,
+          asking: sources.asking(node.name),
+          lastAnswerAt: source?.lastAnswerAt ?? null,
+          report: source?.status ?? null,
+          failure: runs ? (source?.failure ?? null) : null,
+          logged: runs ? (source?.logged ?? null) : null,
+          isMarked: source?.isMarked ?? null,
+          hasWorked: source?.hasWorked === true && source.isMarked !== false,
+        };
+      });
+      const plain = databaseView(file, database, reports);
+      leaderless.see(database.leaderless || tallyOf(plain).leaders.length > 0, lab.now());
+      const { since } = leaderless;
+      const { database: view, warnings } = this.#probed(since === null ? plain : { ...plain, leaderlessSince: since });
+      const facts = { lab: lab.request.name, file, view, reports };
+      return { database, view, reports, warnings: [...databaseWarnings(facts, lasts), ...warnings] };
+    });
+    const names = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
+    const reportsOf = (node: string) => seen.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
+    const isUnmarked = (node: string) =>
+      reportsOf(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
+    const unfinished = new Set(forms(lab.request) ? names.filter(isUnmarked) : []);
+    const servicesOn = (node: string) =>
+      seen.flatMap(({ database, view }) =>
+        view.replicas.some((one) => one.node === node && one.answers && one.kind !== 'none')
+          ? [database.service ?? database.id]
+          : [],
+      );
+    // A group without a leader may only list those that are in it now.
+    const otherMembers = seen.flatMap(({ database, view }) =>
+      view.replicas.flatMap(({ node, kind }) =>
+        kind === 'joining' || (database.leaderless && kind !== 'none') ? [node] : [],
+      ),
+    );
+    return {
+      databases: seen.map(({ view }) => view),
+      services: new Map(names.map((node) => [node, [...new Set(servicesOn(node))]])),
+      answers: new Map(names.map((node) => [node, answersOf(reportsOf(node))])),
+      otherMembers,
+      unfinished,
+      warnings: [...nodeWarnings(lab.request.name, unfinished), ...seen.flatMap(({ warnings }) => warnings)],
+    };
+  }
+
+  #sources(): readonly StatusSource[] {
+    return this.#databases.flatMap(({ sources }) => sources.all);
+  }
+
+  #open(database: FileDatabase, { id, name }: WatchedNode): StatusSource {
+    const { lab } = this;
+    const timeoutFactor = lab.nodes.named(name)?.timeoutFactor ?? 1;
+    const source: StatusSource = new StatusSource({
+      now: lab.now,
+      ask: () => askStatus(lab.engine, { id, timeoutFactor }, database),
+      readLog: () =>
+        database.service === null
+          ? Promise.resolve(null)
+          : lastError(lab, { id, name, timeoutFactor }, database.service),
+      onAnswer: (news) => this.#answered(source, news),
+    });
+    return source;
+  }
+
+  #answered(source: StatusSource, news: 'roles' | 'details' | null): void {
+    const publish = () => {
+      this.#endRound?.();
+      this.#endRound = null;
+      this.lab.changed();
+    };
+    if (news === 'roles' && this.#endRound === null) {
+      this.#endRound = nodeTimers.after(roundLimit, publish);
+      for (const other of this.#sources()) if (other !== source) other.wake();
+    }
+    if (this.#endRound !== null) {
+      if (!this.#sources().some(({ isBusy }) => isBusy)) publish();
+    } else if (news === null) this.lab.confirmed();
+    else publish();
+  }
+}
+
+/** A node responds if any of its status scripts does. */
+function answersOf(reports: readonly NodeReport[]) {
+  const times = reports.flatMap(({ lastAnswerAt }) => lastAnswerAt ?? []);
+  const answers = reports.some((one) => one.answers);
+  return observedBy('status script', {
+    answers,
+    asking: !answers && reports.some(({ asking }) => asking),
+    lastAnswerAt: times.length === 0 ? null : Math.max(...times),
+  });
+}
+
+/** The last error among the last lines of a service's output, or else its last line. */
+async function lastError(
+  { engine, now }: ObservedLab,
+  { id, name, timeoutFactor }: { readonly id: string; readonly name: string; readonly timeoutFactor: number },
+  service: string,
+): Promise<Quote | null> {
+  const log = serviceLog(service);
+  const { stdout } = await engine.exec(id, ['tail', '-n', '5', log.path], { timeout: 2000 * timeoutFactor });
+  const lines = readLines(stdout, log, { node: name, before: null, changedAt: now() });
+  const line = lines.findLast(({ level }) => level === 'error') ?? lines.at(-1);
+  return line === undefined ? null : quoteOf(line);
+}

@@ -1,0 +1,89 @@
+import * as v from 'valibot';
+import { foreignText } from '../foreign-text.ts';
+
+/** Most characters that a status script may print. */
+export const longestStatus = 64 * 1024;
+
+export const statusRoles = ['none', 'stopped', 'joining', 'learner', 'candidate', 'follower', 'leader'] as const;
+
+const text = (longest: number) =>
+  v.pipe(
+    v.string('must be a string'),
+    v.transform((value) => foreignText(value, longest)),
+  );
+/** JSON numbers lose digits above 2^53, so that two ids could become the same. */
+const id = v.pipe(v.string('must be a string; use `tostring` in jq'), text(80));
+const sentence = v.pipe(
+  text(300),
+  v.transform((value) => value.replace(/\.$/, '')),
+);
+const flag = v.boolean('must be true or false');
+const whole = (least: number) => {
+  const message = `must be a whole number from ${least} on`;
+  return v.pipe(v.number(message), v.integer(message), v.minValue(least, message));
+};
+
+const member = v.strictObject({
+  address: text(200),
+  id: v.optional(id),
+  votes: v.optional(flag),
+  reachable: v.optional(flag),
+});
+
+const schema = v.strictObject({
+  role: v.picklist(statusRoles, `must be one of ${statusRoles.join(', ')}`),
+  word: v.optional(text(30)),
+  id: v.optional(id),
+  cluster: v.optional(id),
+  term: v.optional(whole(0)),
+  index: v.optional(whole(-1)),
+  leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), text(200))),
+  members: v.optional(v.pipe(v.array(member, 'must be a list'), v.maxLength(64, 'must have at most 64 entries'))),
+  needed: v.optional(whole(1)),
+  connected: v.optional(flag),
+  passedOver: v.optional(sentence),
+  needsFollowers: v.optional(whole(0)),
+  outage: v.optional(sentence),
+  warning: v.optional(sentence),
+  repair: v.optional(text(80)),
+  facts: v.optional(
+    v.pipe(
+      v.record(text(40), v.union([text(200), v.number(), v.boolean()], 'must be a string, a number, true or false')),
+      v.maxEntries(20, 'must have at most 20 entries'),
+    ),
+  ),
+});
+
+/** What the status script of a database has printed. Its texts are safe to show, and its sentences have no full stop. */
+export type Status = v.InferOutput<typeof schema>;
+
+/**
+ * Parses the output of a status script: one JSON object, after any other lines. Null and an empty string count as missing.
+ * @returns `problem` continues "The status script…", and has no full stop
+ */
+export function readStatusLine(output: string): { readonly status: Status } | { readonly problem: string } {
+  if (output.length > longestStatus) return { problem: 'printed more than 64 KiB' };
+  const start = output.search(/^[ \t]*\{/m);
+  if (start < 0)
+    return {
+      problem: output.trim() === '' ? 'printed nothing' : `printed no JSON object: ${foreignText(output, 100)}`,
+    };
+  let value: unknown;
+  try {
+    value = JSON.parse(output.slice(start), (_key, one: unknown) => (one === null || one === '' ? undefined : one));
+  } catch {
+    return { problem: `printed something else than one JSON object: ${foreignText(output.slice(start), 100)}` };
+  }
+  const result = v.safeParse(schema, value, { abortEarly: true });
+  return result.success
+    ? { status: result.output }
+    : { problem: `printed an invalid line: ${explain(result.issues[0])}` };
+}
+
+function explain(issue: v.BaseIssue<unknown>): string {
+  const path = `"${foreignText(v.getDotPath(issue) ?? '', 60)}"`;
+  if (issue.type === 'record') return `${path} must be an object`;
+  if (issue.type !== 'strict_object') return `${path} ${issue.message}`;
+  if (issue.expected === 'never') return `there is no field ${path}`;
+  return `${path} ${issue.expected === 'Object' ? 'must be an object' : 'is missing'}`;
+}

@@ -1,0 +1,116 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
+import type { Quote } from '../../../shared/model/quote.ts';
+import { PolledSource } from '../../observe/polled-source.ts';
+import type { Answer, StatusFailure } from './ask-status.ts';
+import type { Status } from './status-line.ts';
+
+/** In ms. `quick` is for a while after something has happened: `afterChange`, or `whileOpen` if the server neither leads nor follows yet. */
+const paces = { usual: 1000, quick: 200, afterChange: 3000, whileOpen: 20_000, log: 2000 } as const;
+
+export interface StatusOptions {
+  readonly now: () => Millis;
+  /** @throws LabError if the node cannot be asked */
+  readonly ask: () => Promise<Answer>;
+  /** The line in the log of its service that says best why it does not run. */
+  readonly readLog: () => Promise<Quote | null>;
+  /**
+   * Called after each question. `roles`: what the others report has probably changed, too. `details`: only the rest is new.
+   */
+  readonly onAnswer: (news: 'roles' | 'details' | null) => void;
+}
+
+const isWorking = (status: Status | null): boolean =>
+  status?.role === 'leader' || (status?.role === 'follower' && status.connected !== false);
+
+/** The status script of one database in one node. */
+export class StatusSource extends PolledSource {
+  /** The last valid one. It is only the current one while the source `answers`. */
+  status: Status | null = null;
+  /** Set while the script fails. */
+  failure: StatusFailure | null = null;
+  isMarked: boolean | null = null;
+  /** Set while the server is stopped or silent, if its log has a line. */
+  logged: Quote | null = null;
+  /** It has led or followed. */
+  hasWorked = false;
+  #roles: string | null = null;
+  #changedAt: Millis;
+  #isHurried = false;
+  #took = 0;
+  #loggedAt: Millis = 0;
+
+  constructor(private readonly options: StatusOptions) {
+    super(options.now);
+    this.#changedAt = options.now();
+    void this.poll();
+  }
+
+  get isBusy(): boolean {
+    return this.underWay;
+  }
+
+  /** Asks at once, and more often for a while, because something has happened elsewhere. */
+  wake(): void {
+    this.#hurry();
+    void this.poll();
+  }
+
+  protected async ask(): Promise<void> {
+    const { now, ask } = this.options;
+    const startedAt = now();
+    try {
+      const answer = await ask();
+      // A script that was ended or frozen with its node has not failed.
+      if (!this.open) return;
+      this.isMarked = answer.isMarked ?? this.isMarked;
+      this.failure = 'failure' in answer ? answer.failure : null;
+      if ('status' in answer) {
+        this.status = answer.status;
+        this.hasWorked ||= isWorking(answer.status);
+        this.heard();
+      } else this.silent();
+      await this.#readLog();
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      this.failure = null;
+      this.silent();
+    } finally {
+      this.#took = now() - startedAt;
+    }
+  }
+
+  protected asked(): void {
+    const { answers, status, isMarked } = this;
+    const roles = JSON.stringify([answers, isMarked, status?.role, status?.leader, status?.connected, status?.members]);
+    const haveChanged = this.#roles !== null && this.#roles !== roles;
+    this.#roles = roles;
+    if (haveChanged) this.#hurry();
+    const isNews = this.isNews(roles, status, this.failure, this.logged);
+    this.options.onAnswer(haveChanged ? 'roles' : isNews ? 'details' : null);
+  }
+
+  protected pause(): number {
+    const since = this.options.now() - this.#changedAt;
+    const isOpen = !this.answers || !isWorking(this.status);
+    const isQuick = (this.#isHurried && since < paces.afterChange) || (isOpen && since < paces.whileOpen);
+    // On a busy machine, quick questions would slow down what they ask about.
+    return isQuick ? Math.min(paces.usual, Math.max(paces.quick, 4 * this.#took)) : paces.usual;
+  }
+
+  #hurry(): void {
+    this.#isHurried = true;
+    this.#changedAt = this.options.now();
+  }
+
+  async #readLog(): Promise<void> {
+    const { now, readLog } = this.options;
+    if (this.answers && this.status?.role !== 'stopped') {
+      this.logged = null;
+      this.#loggedAt = 0;
+    } else if (now() - this.#loggedAt >= paces.log) {
+      this.#loggedAt = now();
+      this.logged = await readLog();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { quoted } from '../../../shared/verdict/remedy.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
+import { viewOf } from '../../recipes/lab-objects.ts';
+import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import { nodeAction, type ActionRequest, type RecipeAction } from '../../recipes/recipe.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
+import type { FileAction, RecipeFile } from '../format/recipe-file.ts';
+import { FileSteps } from './file-steps.ts';
+import { mainIn, membersIn, withMember, type Members } from './members.ts';
+
+/** The recipe's own actions, and one that starts the services of a node. */
+export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
+  return [
+    ...file.actions.map((action) => actionOf(file, action)),
+    ...(file.services.length === 0 ? [] : [startServices(file)]),
+  ];
+}
+
+function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
+  const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
+  return {
+    info: {
+      id,
+      title,
+      help,
+      group,
+      on: action.on,
+      parameters: settings,
+      ...(whichNode === null ? {} : { whichNode }),
+      ...(loses === null ? {} : { loses }),
+      ...(repairs === null ? {} : { repairs }),
+    },
+    ...(needs === null ? {} : { needs }),
+    ...(action.onlyReads ? { onlyReads: true } : {}),
+    plan: (asked) => actionSteps(file, action, asked),
+  };
+}
+
+/** @param leader instead of the one that is observed @throws LabError 'input/invalid' if a node that it needs does not run */
+export function actionSteps(
+  file: RecipeFile,
+  action: FileAction,
+  asked: ActionRequest,
+  leader?: string,
+): readonly StepOf<'commands'>[] {
+  const view = viewOf(asked);
+  const present = membersIn(file, view);
+  const node = asked.node ?? present.usable[0] ?? view.nodes.find(({ state }) => state === 'running')?.name;
+  if (node === undefined) throw new LabError('input/invalid', 'No node is running.', { field: 'lab' });
+  const isAway = view.nodes.every(({ name, state }) => name !== node || state !== 'running');
+  if (isAway && action.steps.some((step) => step.on === 'node')) refuseAway(view, node);
+  const members: Members = {
+    ...(isAway ? present : withMember(present, node)),
+    leader: leader ?? (action.repairs === 'old primary' ? rivalOf(file, view, node) : present.leader),
+  };
+  const { id, steps } = action;
+  return new FileSteps(asked).of({ id, steps, nodes: [node], members, settings: asked.settings, isAway });
+}
+
+/** The primary that an old one is to follow. In a split, the lab has no single leader. */
+function rivalOf(file: RecipeFile, view: LabView, node: string): string {
+  const main = mainIn(file, view);
+  const [rival, another] = (main === undefined ? [] : tallyOf(main).leaders).filter((one) => one !== node);
+  if (rival !== undefined && another === undefined) return rival;
+  const why = rival === undefined ? 'no other node takes writes' : `both ${rival} and ${another} take writes`;
+  throw new LabError('input/invalid', `${node} cannot follow, because ${why}.`, { field: 'node' });
+}
+
+function refuseAway({ name, nodes }: LabView, node: string): never {
+  const isPaused = nodes.some((one) => one.name === node && one.state === 'paused');
+  throw new LabError('input/invalid', `${node} is not running.`, {
+    field: 'node',
+    fix: quoted(name, { do: isPaused ? 'resume' : 'start', nodes: [node] }),
+  });
+}
+
+/** Id of the action that every recipe with services has. */
+export const startServicesId = 'start-services';
+
+function startServices(file: RecipeFile): RecipeAction {
+  const inState = (view: LabView | null, node: string, kind: 'stopped' | 'unknown') =>
+    file.databases.filter(
+      ({ id }) =>
+        replicaOn(
+          view?.databases.find((one) => one.id === id),
+          node,
+        )?.kind === kind,
+    );
+  return nodeAction({
+    info: {
+      id: startServicesId,
+      title: 'Start the services',
+      help: 'Starts the stopped services of this node, and restarts one whose server does not respond.',
+      group: 'Services',
+      parameters: [],
+      ...(file.actions.some(({ repairs }) => repairs === 'server') ? {} : { repairs: 'server' }),
+    },
+    hasNothingToDo: ({ view, node }) =>
+      inState(view, node, 'stopped').length + inState(view, node, 'unknown').length === 0,
+    plan: (asked): readonly Step[] => {
+      const { node } = asked;
+      const view = viewOf(asked);
+      if (view.nodes.every(({ name, state }) => name !== node || state !== 'running')) refuseAway(view, node);
+      const [stopped, silent] = [inState(view, node, 'stopped'), inState(view, node, 'unknown')];
+      const commands = [
+        ...silent.flatMap(({ service }) => (service === null ? [] : [on(node, 'systemctl', 'restart', service)])),
+        ...stopped.flatMap(({ service }) =>
+          service === null ? [] : [on(node, 'systemctl', 'enable', '--now', service)],
+        ),
+        on(node, 'systemctl', 'default'),
+      ];
+      const ids = [...stopped, ...silent].map(({ id }) => id);
+      const unmet = ({ databases }: LabView) => {
+        const down = databases.find((one) => ids.includes(one.id) && replicaOn(one, node)?.answers !== true);
+        return down === undefined ? null : `${down.short}: ${replicaOn(down, node)?.status ?? 'no response yet'}`;
+      };
+      return [
+        commandsStep('start', `Start the services of ${node}`, [commands]),
+        { kind: 'wait', id: 'responds', title: 'Wait until its servers respond', timeout: 60_000, unmet, script: [] },
+      ];
+    },
+  });
+}

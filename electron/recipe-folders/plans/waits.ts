@@ -1,0 +1,84 @@
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { listed } from '../../../shared/text/sentences.ts';
+import { followingOf } from '../../../shared/verdict/activity.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { on } from '../../recipes/commands.ts';
+import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import type { StepOf } from '../../steps/step.ts';
+import { works } from './members.ts';
+
+/** Milliseconds for a cluster to form. Some copy all data to a new member first. */
+export const formTimeout = 180_000;
+
+/**
+ * What is missing until a database takes writes, each of these nodes leads or follows in it, and their lists of members agree. Null if nothing is.
+ * @param gone nodes that none of them may list
+ */
+export function missingIn(
+  database: DatabaseView,
+  nodes: readonly string[],
+  gone: readonly string[] = [],
+): string | null {
+  const { short, traits } = database;
+  for (const node of nodes) {
+    const why = whyNotWorking(database, node);
+    if (why !== null) return `${short} on ${node}: ${why}`;
+  }
+  const { state, leaders, disagreement } = tallyOf(database);
+  if (state === 'split') return `${short} is split: ${listed(leaders)} take writes`;
+  if (state !== 'quorum') return `${short} has no ${state === 'lost' ? 'quorum' : traits.words.leader} yet`;
+  if (!hasVotes(database)) return null;
+  for (const node of nodes) {
+    const servers = replicaOn(database, node)?.servers ?? [];
+    const lacking = nodes.filter((one) => !servers.some((server) => server.node === one && server.role === 'voter'));
+    if (servers.length > 0 && lacking.length > 0)
+      return `${short} on ${node} does not list ${listed(lacking)} as a voter`;
+    const left = gone.filter((one) => servers.some((server) => server.node === one));
+    if (left.length > 0) return `${short} on ${node} still lists ${listed(left)}`;
+  }
+  return disagreement;
+}
+
+function whyNotWorking(database: DatabaseView, node: string): string | null {
+  const replica = replicaOn(database, node);
+  if (replica?.answers !== true) return replica?.status ?? 'no response yet';
+  if (replica.kind === 'none') return 'not set up';
+  const following = followingOf(replica, database);
+  if (following === null) return works(replica) ? null : (replica.role ?? replica.kind);
+  if (replica.connected === null) return 'its status does not say whether it is `connected`';
+  return following.state === 'follows' ? null : following.why;
+}
+
+/** The nodes that work in a database now. A change waits for these, and not for members that were broken before. */
+export const workingIn = (view: LabView | null, id: string): readonly string[] =>
+  view?.databases.find((one) => one.id === id)?.replicas.flatMap((one) => (works(one) ? [one.node] : [])) ?? [];
+
+/**
+ * Waits until these nodes work in every database.
+ * @param before the members that work in it are waited for, too
+ * @param size of the cluster, for an exported script
+ */
+export function joinedStep(
+  id: string,
+  nodes: readonly string[],
+  { before, size }: { readonly before: LabView | null; readonly size: number },
+): StepOf<'wait'> {
+  const [one, other] = nodes;
+  return {
+    kind: 'wait',
+    id,
+    title: other === undefined ? `Wait until ${one} is a working member` : 'Wait until all members work',
+    timeout: formTimeout,
+    unmet: (view) => {
+      if (view.databases.length === 0) return 'no response yet';
+      for (const database of view.databases) {
+        const missing = missingIn(database, [...new Set([...nodes, ...workingIn(before, database.id)])]);
+        if (missing !== null) return missing;
+      }
+      const unmarked = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
+      return unmarked === undefined ? null : `${unmarked.name} is not marked as a member yet`;
+    },
+    script: nodes.map((node) => on(node, 'timeout', String(formTimeout / 1000), 'node-status', '--wait', String(size))),
+  };
+}

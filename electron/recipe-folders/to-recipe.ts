@@ -1,0 +1,66 @@
+import type { KnownPort } from '../recipes/known-port.ts';
+import { untilEnded } from '../recipes/commands.ts';
+import { defineRecipe, type Recipe } from '../recipes/recipe.ts';
+import { canaryOf } from './client/canary.ts';
+import { databaseInfo } from './database-info.ts';
+import type { RecipeFile } from './format/recipe-file.ts';
+import { logsOf } from './logs.ts';
+import { observeStatus } from './observe/observe-status.ts';
+import { folderWarnings } from './observe/warnings.ts';
+import { actionsOf } from './plans/actions.ts';
+import { addSteps, deploySteps } from './plans/deploy.ts';
+import { formParameter, forms } from './plans/nodes.ts';
+import { removeSteps } from './plans/remove.ts';
+import { privilegesOf } from './privileges.ts';
+import { network } from './run-script.ts';
+
+/** Makes an ordinary recipe of a checked file. Nothing runs or is read for that. @param image see `Recipe.image` */
+export function toRecipe(file: RecipeFile, { image }: { readonly image: string }): Recipe {
+  const canResize = file.join.length > 0;
+  const canary = canaryOf(file);
+  return defineRecipe({
+    info: {
+      kind: file.name,
+      title: file.title,
+      summary: file.summary,
+      ...(file.purpose === null ? {} : { purpose: file.purpose }),
+      defaultNodes: file.nodes.default,
+      maxNodes: file.nodes.max,
+      memoryMiB: file.memoryMiB,
+      databases: file.databases.map((database) => databaseInfo(database, file)),
+      warnings: folderWarnings,
+      parameters: [...file.settings, formParameter],
+      console: file.console,
+      ...(file.connect.length === 0 ? {} : { connections: file.connect }),
+      privileges: privilegesOf(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
+      canResize,
+    },
+    image,
+    networks: () => [network],
+    deploy: (lab) => deploySteps(file, lab, image),
+    ...(canResize ? { addMember: (lab) => addSteps(file, lab), removeMember: (lab) => removeSteps(file, lab) } : {}),
+    actions: actionsOf(file),
+    ...(canary === null ? {} : { canary }),
+    observe: observeStatus(file),
+    logs: logsOf(file),
+    ports: () => portsOf(file),
+    programs: new RegExp(`^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`),
+    waitUntilIdle: untilEnded('run-script', 180),
+    respondsUnformed: true,
+    formsCluster: forms,
+  });
+}
+
+/** The names that the recipe gives come first. */
+function portsOf({ ports, databases }: RecipeFile): readonly KnownPort[] {
+  const ofDatabases = databases.flatMap(({ short, ports: own }) => {
+    if (own === null) return [];
+    if (own.clients === null || own.clients === own.peers) return [{ port: own.peers, name: short }];
+    return [
+      { port: own.peers, name: `${short} peers` },
+      { port: own.clients, name: `${short} clients` },
+    ];
+  });
+  const unnamed = ofDatabases.filter(({ port }) => !ports.some((one) => one.port === port && one.transport === 'TCP'));
+  return [...ports, ...unnamed.map((one): KnownPort => ({ ...one, transport: 'TCP' }))];
+}

@@ -1,0 +1,175 @@
+format: 1
+name: etcd
+title: etcd
+purpose: A key-value store for the configuration of clusters, e.g. of Kubernetes.
+summary: A Raft cluster. New members join as learners, and get their vote when they have caught up.
+nodes: { default: 3, max: 7 }
+programs: [etcd, etcdctl, etcdutl]
+
+settings:
+  electionTimeout:
+    title: Election timeout
+    help: A follower starts an election after this time without its leader.
+    type: integer
+    default: 1000
+    min: 500
+    max: 50000
+    unit: ms
+  quota:
+    title: Space quota
+    help: Above it, etcd raises the alarm NOSPACE and refuses writes. etcd itself uses 2048 MiB.
+    type: integer
+    default: 16
+    min: 1
+    max: 2048
+    unit: MiB
+
+services:
+  etcd: { run: exec etcd --config-file /etc/etcd.yaml }
+
+databases:
+  etcd:
+    kind: majority
+    label: Raft
+    service: etcd
+    ports: { peers: 2380, clients: 2379 }
+    forwardsWrites: true
+    words: { id: Member ID }
+    status: |
+      [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
+      systemctl -q is-active etcd || exec echo '{"role":"stopped"}'
+      # The peer port always responds. After a start, the client port waits for a quorum.
+      json=$(ask-http 2380 /members)$(ask-http 2379 /v3/maintenance/status '{}' || echo '{}')
+      # Ids are decimal numbers here, and hexadecimal in etcdctl.
+      while [[ $json =~ (id|leader)\":\"?([0-9]{17,})\"? ]]; do
+        printf -v hex '%s":"%x"' "${BASH_REMATCH[@]:1}"
+        json=${json//"${BASH_REMATCH[0]}"/$hex}
+      done
+      jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
+        | ($s.errors // [] | any(contains("NOSPACE"))) as $full | {
+        role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
+               elif $s.leader == $s.header.member_id then "leader" else "follower" end),
+        id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader,
+        term: ($s.raftTerm | tonumber? // null), index: ($s.raftAppliedIndex | tonumber? // null),
+        members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
+        outage: (if $full then "etcd has raised the alarm NOSPACE" else null end), repair: "free-space",
+        facts: {Revision: $s.header.revision, Size: ($s.dbSize | if . then "\(tonumber / 1024) KiB" end)}}' <<<"$json"
+
+prepare:
+  - title: Configure etcd
+    run: |
+      cat >/etc/etcd.yaml <<EOF
+      name: $node
+      data-dir: /var/lib/etcd
+      listen-peer-urls: http://0.0.0.0:2380
+      listen-client-urls: http://0.0.0.0:2379
+      initial-advertise-peer-urls: http://$address:2380
+      advertise-client-urls: http://$address:2379
+      initial-cluster-token: $lab
+      election-timeout: $electionTimeout
+      quota-backend-bytes: $((quota * 1024 * 1024))
+      enable-grpc-gateway: true
+      EOF
+
+bootstrap:
+  - title: Start a cluster of one member
+    run: |
+      echo "initial-cluster: $node=http://$address:2380" >>/etc/etcd.yaml
+      systemctl enable --now etcd
+
+join:
+  # etcd refuses this until all members have been connected for 5 s.
+  - title: Add a learner
+    on: peer
+    run: etcdctl member add "$node" --learner --peer-urls="http://$address:2380" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
+    save: cluster
+    retry: [unhealthy cluster]
+    timeout: 30
+  - title: Start etcd
+    run: |
+      printf 'initial-cluster: %s\ninitial-cluster-state: existing\n' "$cluster" >>/etc/etcd.yaml
+      systemctl enable --now etcd
+  - &promote
+    title: Promote the learner
+    on: peer
+    run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:2380" | cut -d, -f1)"
+    retry: [in sync with leader]
+
+leave:
+  - title: Remove the member
+    on: peer
+    run: |
+      list=$(etcdctl member list)
+      for id in $(awk -F, -v url="//$address:2380" 'index($4, url) { print $1 }' <<<"$list"); do
+        etcdctl member remove "$id"
+      done
+    # If the leader is removed, it can stop before it has responded.
+    retry: [unhealthy cluster, deadline exceeded, leader changed, server stopped, timed out]
+
+actions:
+  move-leader:
+    title: Make this node the leader
+    help: The leader hands over without an election timeout.
+    on: node
+    needs: etcd
+    steps:
+      - title: Move the leader
+        on: leader
+        run: etcdctl move-leader "$(etcdctl member list | grep -F "//$address:2380" | cut -d, -f1)"
+  promote:
+    title: Promote this learner
+    help: Gives a learner its vote, as soon as it has caught up.
+    on: node
+    needs: etcd
+    steps: [*promote]
+  fill:
+    title: Fill the database
+    help: Overwrites one key until etcd raises the alarm NOSPACE.
+    group: Space
+    on: lab
+    needs: etcd
+    steps:
+      - title: Write until the quota is used up
+        timeout: 300
+        run: |
+          while head -c 750000 /dev/zero | base64 -w0 | etcdctl put ballast >/dev/null; do :; done
+          etcdctl alarm list | grep NOSPACE
+  free-space:
+    title: Free space
+    help: Drops the old revisions of all keys, shrinks the files, and clears the alarm.
+    group: Space
+    on: lab
+    needs: etcd
+    steps:
+      - title: Drop old revisions
+        run: |
+          revision=$(etcdctl endpoint status -w json | jq '.[0].Status.header.revision')
+          # The revision is still the same if nothing was written since the last time.
+          said=$(etcdctl compact --physical "$revision" 2>&1 | tail -n 1 || :)
+          echo "$said"
+          [[ $said == *compacted* ]]
+      - { title: Shrink the files, on: all, run: etcdctl --command-timeout=50s defrag }
+      - { title: Clear the alarm, run: etcdctl alarm disarm }
+
+canary:
+  failover: 15
+  write: etcdctl put "quorate/$drill/$n" ''
+  refused: [database space exceeded, not supported for learner]
+  has: etcdctl get --consistency=s --keys-only "quorate/$drill/$n" | grep .
+  list: etcdctl get --prefix --keys-only quorate/ | sed -n 's|^quorate/||p'
+  remove: etcdctl del --prefix "quorate/$drill/"
+  # A read that needs the quorum, as a write does.
+  probe: |
+    said=$(curl -sS "$server:2379/v3/kv/range" -d '{"key":"AA==","count_only":true}')
+    [[ $said == '{"header"'* ]] || { echo "$said" >&2; exit 1; }
+
+console:
+  - etcdctl endpoint status --cluster -w table
+  - etcdctl member list -w table
+  - etcdctl alarm list
+
+connect:
+  - { title: etcd, port: 2379, commands: ['etcdctl --endpoints 127.0.0.1:$port endpoint status'] }
+
+tests:
+  - { title: The quota is used up, set: { quota: 4 }, do: fill, expect: no-writes, repair: free-space }
