@@ -65,7 +65,10 @@ function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit
 }
 
 function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInput | null {
-  for (const [recipe, { settingsFrom }] of recipes) {
+  for (const {
+    info: { kind: recipe },
+    settingsFrom,
+  } of recipes.values()) {
     const settings = settingsFrom?.(text) ?? null;
     if (settings !== null) return { recipe, settings };
   }

@@ -1,9 +1,7 @@
-import { LabError } from '../shared/errors.ts';
-import { requestOf } from './labs/request-of.ts';
 import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
-import type { RecipeCard, TopicValue } from '../shared/rpc/rpc.ts';
+import type { TopicValue } from '../shared/rpc/rpc.ts';
 import type { Captures } from './captures/captures.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './drills/drill-history.ts';
@@ -21,7 +19,8 @@ import { previewLinks } from './links/change-links.ts';
 import { checkKernel } from './links/check-kernel.ts';
 import { watchLogs } from './logs/watch-logs.ts';
 import { Uploads } from './nodes/uploads.ts';
-import type { Recipe } from './recipes/recipe.ts';
+import { RecipeCards } from './recipe-cards.ts';
+import type { RecipeStore } from './recipe-folders/recipe-store.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
 import type { History } from './runs/history/history.ts';
@@ -43,7 +42,7 @@ export interface HandlerParts {
   };
   readonly places: Pick<EnginePlaces, 'list' | 'forgetRemoved'>;
   readonly images: Images;
-  readonly recipes: ReadonlyMap<string, Recipe>;
+  readonly recipes: RecipeStore;
   readonly labs: Labs;
   readonly runs: Runs;
   readonly terminals: Terminals;
@@ -61,29 +60,28 @@ export function createHandlers(parts: HandlerParts): Handlers {
   const actions = new KeptActions(parts, parts.history, (lab) => runs.refuseDuringExperiment(lab));
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
+  const cards = new RecipeCards(parts);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
   const validated = (input: RequestInput): RequestInput => {
     readRequest(input, { recipes, taken: [] });
     return input;
   };
-  const cards = () => Promise.all([...recipes.values()].map((recipe) => cardOf(recipe, images.state(recipe.image))));
-  const labRecipe = async (lab: string) => {
-    const { recipe } = requestOf(lab, await labs.find(lab));
-    return { card: (await cards()).find(({ kind }) => kind === recipe) ?? null };
+  const onEngineOrRecipes = (listener: () => void) => {
+    const stops = [health.watch(listener), recipes.onChange(listener)];
+    return () => stops.forEach((stop) => stop());
   };
-  const noFolders = () => Promise.reject(new LabError('input/unknown', 'There are no recipes that are folders.'));
   return {
     calls: {
       'engine.look': () => health.look(),
       'engine.places': ({ check }) => places.list(check === true),
       'engine.forget': () => places.forgetRemoved(),
       'damaged.remove': ({ path }) => parts.damaged.remove(path),
-      'recipe.list': cards,
-      'recipe.look': noFolders,
-      'recipe.approve': noFolders,
-      'recipe.remove': noFolders,
-      'recipe.keepTest': noFolders,
-      'lab.recipe': ({ lab }) => labRecipe(lab),
+      'recipe.list': () => cards.list(),
+      'recipe.look': async (source) => recipes.look(source),
+      'recipe.approve': (approval) => recipes.approve(approval),
+      'recipe.remove': ({ name }) => recipes.remove(name),
+      'recipe.keepTest': ({ hash, result }) => recipes.keepTest(hash, result),
+      'lab.recipe': ({ lab }) => cards.ofLab(lab),
       'image.old': () => images.old(),
       'image.removeOld': () => images.removeOld(),
       'lab.check': (input) =>
@@ -175,9 +173,9 @@ export function createHandlers(parts: HandlerParts): Handlers {
     },
     topics: {
       engine: (_input, push) => health.watch(push),
-      recipes: (_input, push) => (void cards().then(push), () => {}),
-      labRecipe: ({ lab }, push, end) => (void labRecipe(lab).then(push, () => end(null)), () => {}),
-      images: (_input, push) => watchImages(images, recipes, (listener) => health.watch(listener), push),
+      recipes: (_input, push, end) => cards.watchList(push, end),
+      labRecipe: ({ lab }, push, end) => cards.watchLab(lab, push, end),
+      images: (_input, push) => watchImages(images, recipes, onEngineOrRecipes, push),
       netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly }, push, end) =>
@@ -204,10 +202,4 @@ export function createHandlers(parts: HandlerParts): Handlers {
     },
     attach: (terminalId, sink) => terminals.attach(terminalId, sink),
   };
-}
-
-/** The card of a recipe. The state of its image is `unknown` while there is no engine. */
-export async function cardOf({ info, canary }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
-  const drills = canary === undefined ? {} : { drills: { database: canary.database } };
-  return { ...info, ...drills, image: await state.catch(() => 'unknown' as const) };
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { toWireError } from '../shared/errors.ts';
+import { allRecipes } from './all-recipes.ts';
 import { exitCodeOf } from './cli/process/exit-code.ts';
 import { ConnectedEngine } from './engines/routing/connected-engine.ts';
 import { EngineWatch } from './engines/routing/engine-watch.ts';
@@ -8,7 +9,6 @@ import { Images } from './images/images.ts';
 import { slimBase } from './images/mmdebstrap.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
 import { packageRoot } from './package-root.ts';
-import { recipes } from './products/index.ts';
 
 /**
  * The last step of the setup: builds the missing node images, or those that are named, so that the first deploy does not have to. In a terminal,
@@ -20,7 +20,8 @@ const watch = new EngineWatch();
 const stop = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
 const engine = new ConnectedEngine(watch).engine;
-const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
+const recipes = allRecipes();
+const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images'), others: recipes.images });
 
 async function getBase(isOnStdin: boolean): Promise<string> {
   if (isOnStdin)
@@ -58,6 +59,12 @@ async function prepareNodeImages(names: readonly string[]): Promise<void> {
   if (code !== undefined) process.exitCode = exitCodeOf(code);
 }
 
+/** A recipe that is a folder names its own image. */
+function imageNamed(name: string): string {
+  const recipe = recipes.get(name);
+  return recipe?.version === undefined ? name : recipe.image;
+}
+
 /** Replaces the progress line. Prints nothing if stderr is not a terminal, since a log only needs the results. */
 function progress(line: string): void {
   if (process.stderr.isTTY)
@@ -69,7 +76,7 @@ function progress(line: string): void {
 try {
   const options = { base: { type: 'boolean' }, stdin: { type: 'boolean' }, next: { type: 'boolean' } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const names = positionals.length > 0 ? positionals : nodeImages(recipes, values.next === true);
+  const names = positionals.length > 0 ? positionals.map(imageNamed) : nodeImages(recipes, values.next === true);
   await watch.look();
   await (values.base === true ? prepareBase(values.stdin === true) : prepareNodeImages(names));
 } finally {

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { allRecipes } from './all-recipes.ts';
 import { Captures } from './captures/captures.ts';
 import { openCapture, type OpenCapture } from './captures/open-capture.ts';
 import { drillsFile, DrillHistory } from './drills/drill-history.ts';
@@ -14,7 +15,7 @@ import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
 import { Labs } from './labs/labs.ts';
 import { packageRoot } from './package-root.ts';
-import { recipes as allRecipes } from './products/index.ts';
+import type { Catalogue } from './recipes/catalogue.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { directClient } from './rpc/direct-client.ts';
 import type { Handlers } from './rpc/door.ts';
@@ -33,7 +34,7 @@ import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
 export interface WorkbenchOptions {
   /** Finds the engine. Tests pass their own. */
   readonly watch?: EngineWatch;
-  /** By kind. Default: those of `products/`. */
+  /** By kind. Default: those of `products/`, and the shipped folders. */
   readonly recipes?: ReadonlyMap<string, Recipe>;
   /** Folder with `images/`, absolute. */
   readonly resources?: string;
@@ -49,6 +50,8 @@ export interface Workbench {
   readonly handlers: Handlers;
   /** The engines that are available now; calls throw `engine/unreachable` while there is none. */
   readonly engine: Engines;
+  /** For reading the user's files in this process. */
+  readonly recipes: Catalogue;
   /** For a capture whose packets are passed on as they come. */
   readonly openCapture: OpenCapture;
   /** Ends shells, captures, observers and the search for an engine. Labs stay as they are. */
@@ -60,7 +63,7 @@ export interface Workbench {
  * until one responds. Topics then update automatically.
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
-  const { recipes = allRecipes } = options;
+  const recipes = allRecipes(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
   // If the caller passes an engine, no others are used.
   const kept = options.watch === undefined ? new KeptLabs(join(stateFolder(thisHost()), 'engines')) : undefined;
   const places = new EnginePlaces({ main: options.watch, kept });
@@ -68,6 +71,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const images = new Images({
     engine: places.main,
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
+    others: recipes.images,
   });
   const experiments = new KeptExperiments(drillsFile(thisHost()));
   const labs = new Labs({ engine, recipes, openRun: (lab) => openRunOf(engine, experiments.open, lab) });
@@ -138,6 +142,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   return {
     handlers,
     engine,
+    recipes,
     openCapture: open,
     close: async () => {
       closing.abort();

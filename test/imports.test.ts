@@ -52,6 +52,6 @@ it('no source files import each other in a circle', () => {
   };
   for (const file of imports.keys()) visit(file, []);
 
-  expect(imports.get(inElectron('workbench.ts'))).toContain(inElectron('products/index.ts'));
+  expect(imports.get(inElectron('all-recipes.ts'))).toContain(inElectron('products/index.ts'));
   expect(circles).toEqual([]);
 });

@@ -12,12 +12,13 @@ import { placesOf, type Place } from './places.ts';
 import { switchSource } from './taps/switch-source.ts';
 import { Tap, type TapSource } from './taps/tap.ts';
 import { tcpdumpCommand } from './taps/tcpdump.ts';
+import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 export interface CaptureDeps {
   readonly engine: Pick<Engines, 'of'>;
   readonly labs: Pick<Labs, 'find'>;
   readonly images: Pick<Images, 'ensure'>;
-  readonly recipes: ReadonlyMap<string, Pick<Recipe, 'ports'>>;
+  readonly recipes: Catalogue<Pick<Recipe, 'ports' | 'version'>>;
   /** Milliseconds between two looks at the lab. Default 1000. */
   readonly lookPause?: number;
 }
@@ -46,7 +47,7 @@ export async function openCapture(
   const found = await find();
   const { places, notes } = placesOf(lab, found, request);
   const deployed = requestOf(lab, found);
-  const ports = deps.recipes.get(deployed.recipe)?.ports?.(deployed) ?? [];
+  const ports = knownRecipeOf(deps.recipes, deployed, found)?.ports?.(deployed) ?? [];
   const open = await sourcesOn(await deps.engine.of(lab), deps, request, work);
   let wake = () => {};
   const started = await Promise.allSettled(

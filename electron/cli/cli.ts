@@ -4,6 +4,7 @@ import type { Client } from '../../shared/rpc/rpc.ts';
 import type { OpenCapture } from '../captures/open-capture.ts';
 import type { LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 
 /** What every command of the command line can use. */
@@ -13,6 +14,8 @@ export interface Cli {
   readonly engine: LabListing & NodeAccess;
   /** The same for `capture`, whose reader can be slow. */
   readonly openCapture: OpenCapture;
+  /** The same recipes as the backend has, for reading the user's files. */
+  readonly recipes: Catalogue;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   /** For progress, questions and errors. Only results go to stdout. */
@@ -106,6 +109,9 @@ export async function requireConsent(
 ): Promise<void> {
   if (options.yes !== true && !(await confirm(cli, question))) throw new LabError('cancelled', refused);
 }
+
+/** Whether somebody can answer {@link confirm}. */
+export const canAsk = ({ stdin, stderr }: Cli): boolean => (stdin.isTTY ? stderr.isTTY : isInWindowsConsole());
 
 /** Asks a yes-or-no question. Without a terminal nobody can answer, so the result is yes. */
 export async function confirm(cli: Cli, question: string): Promise<boolean> {

@@ -21,6 +21,7 @@ export { logs } from './nodes/logs.ts';
 export { graph, trace } from './labs/network.ts';
 export { newRecipe } from './recipes/new.ts';
 export { prove } from './labs/prove.ts';
+export { addRecipe, showRecipe } from './recipes/add.ts';
 export { removeRecipe } from './recipes/remove.ts';
 export { report } from './labs/report.ts';
 export { shell } from './nodes/shell.ts';

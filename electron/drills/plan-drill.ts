@@ -16,11 +16,12 @@ import { Drill } from './drill.ts';
 import { passOnViews, foundNode, movingAddress, openSockets } from './reach.ts';
 import { leaderOf } from './roles.ts';
 import { chooseTarget, chooseWriter, runningAmong } from './targets.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
 
 export interface DrillPlanDeps {
   readonly engine: Engine;
   readonly labs: ExecutionDeps['labs'] & NodeActionDeps['labs'];
-  readonly recipes: ReadonlyMap<string, Recipe>;
+  readonly recipes: Catalogue;
   /** Saves the result of a drill in the shared history. Missing if there is none. */
   readonly saveDrill?: (drill: DrillView) => Promise<void>;
 }

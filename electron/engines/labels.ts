@@ -9,6 +9,8 @@ export const label = {
   role: 'io.quorate.role',
   /** The LabRequest as JSON. */
   spec: 'io.quorate.spec',
+  /** Of a network, if the recipe is a folder: JSON with the `text` of its recipe.yaml, and the digests that make its hash with it. */
+  recipeFile: 'io.quorate.recipe-file',
   /** Of a network: who deployed the lab, e.g. `anna@laptop`. Missing on labs of earlier versions. */
   owner: 'io.quorate.owner',
   /** Addresses by network name as JSON, e.g. `{"a-mgmt":"172.28.0.11"}`. Reconnecting a node restores them. */

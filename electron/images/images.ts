@@ -1,6 +1,5 @@
 import { readdir } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import { join } from 'node:path';
 import { fromWireError, LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { ImageState, RemovedImage } from '../../shared/model/recipe.ts';
 import type { Engine } from '../engines/engine.ts';
@@ -9,11 +8,11 @@ import { ensureBaseImage, findBaseImage, type BaseImageOptions } from './base-im
 import { suiteOf, type Suite } from '../lib/debian-suites.ts';
 import { withBuildFix } from './build-fix.ts';
 import { BuildOrder } from './build-order.ts';
-import { hashContext, packContext, readContext } from '../lib/build-context.ts';
+import { readImageFolder, type BuildSource, type OtherImages } from './build-source.ts';
 import { SharedWork } from '../lib/shared-work.ts';
 
 /** Tags of images that this class builds. */
-const builtTag = /^quorate\/[a-z0-9-]+:[0-9a-f]{8}$/;
+const builtTag = /^quorate\/[a-z0-9-]+:([0-9a-f]{8}|[0-9a-f]{32})$/;
 
 /** The image of sidecars, with nftables, iproute2, tcpdump and Perl. It is built when it is first needed. */
 export const netImage = 'net';
@@ -22,17 +21,19 @@ export interface ImagesOptions {
   readonly engine: Engine;
   /** Folder with a build context for each image: `resources/images`. */
   readonly resources: string;
+  readonly others?: OtherImages;
   readonly platform?: NodeJS.Platform;
   readonly isRoot?: boolean;
 }
 
 /**
  * The node images. Tags contain a hash of the content, so an image that exists is up to date. `base` is Debian,
- * and each of the others is built from a folder of `resources/images`.
+ * and each of the others is built from a folder of `resources/images`, or from that of a recipe.
  */
 export class Images {
   private readonly engine: Engine;
   private readonly resources: string;
+  private readonly others: OtherImages | undefined;
   private readonly host: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
   private readonly order = new BuildOrder();
   private readonly work = new Map<Engine, SharedWork<string>>();
@@ -48,6 +49,7 @@ export class Images {
   constructor(options: ImagesOptions) {
     this.engine = options.engine;
     this.resources = options.resources;
+    this.others = options.others;
     this.host = { canBootstrap: (options.platform ?? process.platform) === 'linux', isRoot: options.isRoot };
   }
 
@@ -60,8 +62,8 @@ export class Images {
   async tag(name: string): Promise<string> {
     const base = baseOf(name);
     if (base !== null) return `quorate/base:${base.suite ?? 'trixie'}`;
-    const context = await readContext(this.folder(name), name);
-    return `quorate/${name}:${hashContext(context, await this.tag(context.parent))}`;
+    const source = await this.source(name);
+    return source.tag(await this.tag(source.parent));
   }
 
   /**
@@ -157,13 +159,14 @@ export class Images {
   }
 
   /**
-   * Images built from other versions of the files in `resources/images`, by this Quorate or another one.
+   * Images built from other versions of the files in `resources/images` or of recipes, by this Quorate or another one.
    * @throws LabError 'engine/*'
    */
   async old(): Promise<readonly FoundImage[]> {
     const folders = await readdir(this.resources, { withFileTypes: true });
     const names = folders.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
-    const present = new Set(await Promise.all(names.map((name) => this.tag(name))));
+    const wanted = [...names, ...(this.others?.wanted() ?? [])];
+    const present = new Set(await Promise.all(wanted.map((name) => this.tag(name))));
     return (await this.engine.images.list()).filter(({ tag }) => builtTag.test(tag) && !present.has(tag));
   }
 
@@ -193,7 +196,7 @@ export class Images {
   /** The image and those that it is based on, the base first. */
   private async lineage(name: string): Promise<readonly string[]> {
     if (baseOf(name) !== null) return [name];
-    return [...(await this.lineage((await readContext(this.folder(name), name)).parent)), name];
+    return [...(await this.lineage((await this.source(name)).parent)), name];
   }
 
   private async join(
@@ -227,9 +230,9 @@ export class Images {
     const tag = await this.tag(name);
     if (await engine.images.has(tag)) return tag;
     const build = async () => {
-      const context = await readContext(this.folder(name), name);
-      const parent = await this.join(context.parent, engine, onLine, signal);
-      const tar = Readable.from([await packContext(context, parent)]);
+      const source = await this.source(name);
+      const parent = await this.join(source.parent, engine, onLine, signal);
+      const tar = Readable.from([await source.pack(parent)]);
       onLine(`Build ${tag}`);
       await this.attempt(name, engine, signal, () => engine.images.build({ tag, tar }, onLine, signal));
       return tag;
@@ -271,9 +274,8 @@ export class Images {
     for (const listener of this.listeners) listener();
   }
 
-  private folder(name: string): string {
-    if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw new LabError('input/unknown', `There is no image "${name}".`);
-    return join(this.resources, name);
+  private async source(name: string): Promise<BuildSource> {
+    return this.others?.find(name) ?? readImageFolder(this.resources, name);
   }
 }
 

@@ -1,10 +1,9 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabDocuments } from '../../shared/rpc/rpc.ts';
 import type { Labs } from './labs.ts';
-import type { Recipe } from '../recipes/recipe.ts';
-import { recipeOf } from '../recipes/recipe-of.ts';
 import { requestOf } from './request-of.ts';
 import { subnetsOf } from '../engines/subnets.ts';
+import { recipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 /**
  * The files a lab was deployed with, e.g. preseeds. They are derived from its labels, so this also works for labs of another backend, and
@@ -13,12 +12,12 @@ import { subnetsOf } from '../engines/subnets.ts';
  * are gone
  */
 export async function labDocuments(
-  { labs, recipes }: { readonly labs: Pick<Labs, 'find'>; readonly recipes: ReadonlyMap<string, Recipe> },
+  { labs, recipes }: { readonly labs: Pick<Labs, 'find'>; readonly recipes: Catalogue },
   lab: string,
 ): Promise<LabDocuments> {
   const found = await labs.find(lab);
   const request = requestOf(lab, found);
-  const recipe = recipeOf(recipes, request.recipe);
+  const recipe = recipeOf(recipes, request, found);
   if (recipe.documents === undefined) {
     throw new LabError(
       'input/invalid',

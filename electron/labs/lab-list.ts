@@ -4,32 +4,32 @@ import type { Found } from '../engines/found.ts';
 import { ownerOf } from '../engines/owner.ts';
 import { asideOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, placeOf } from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';
-import type { Recipe } from '../recipes/recipe.ts';
+import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 /** A lab as shown in lists, from its labels and its last observation. */
 export function labSummary(
   name: string,
   found: Found,
   watch: Pick<LabWatch, 'runId' | 'lastSeen'> | null,
-  recipes: ReadonlyMap<string, Recipe>,
+  recipes: Catalogue,
   endings: Endings,
 ): LabSummary {
   const request = labelledRequest(name, found);
-  const { recipe } = request;
+  const recipe = knownRecipeOf(recipes, request, found);
   const place = placeOf(found);
   const runId = watch?.runId ?? null;
   const lastSeen = watch?.lastSeen ?? null;
-  const fromLabels = labState(found.nodes, null, runId, recipes.get(recipe)?.formsCluster?.(request) ?? true);
+  const fromLabels = labState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);
   return {
     name,
-    recipe,
-    recipeTitle: recipes.get(recipe)?.info.title ?? recipe,
+    recipe: request.recipe,
+    recipeTitle: recipe?.info.title ?? request.recipe,
     createdAt: createdAt(found),
     nodes: found.nodes.map((node) => ({
       name: node.node,
       state: node.state,
       cut: isCut(node),
-      ...asideOf(node, recipes.get(recipe)?.info.entryRole),
+      ...asideOf(node, recipe?.info.entryRole),
       ...(lastSeen?.outside?.includes(node.node) === true ? { outside: true as const } : {}),
       ...(node.host === undefined ? {} : { host: node.host }),
     })),

@@ -21,6 +21,7 @@ import { auxiliaryRole, label } from '../engines/labels.ts';
 import { detachedAddresses, labelledAddresses } from '../nodes/addresses.ts';
 import type { Observations } from '../observe/observer.ts';
 import { memberNodes, nonMemberWarnings, outsideNodes } from './member-nodes.ts';
+import { labelledSpec } from './request-of.ts';
 
 export interface ViewParts {
   readonly lab: string;
@@ -208,12 +209,8 @@ export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
 /** The request of a lab, from the labels of any of its objects. If no label is readable, it is derived from the objects themselves. */
 export function labelledRequest(lab: string, found: Found): LabRequest {
   for (const { labels } of [...found.nodes, ...found.networks]) {
-    try {
-      const value = JSON.parse(labels[label.spec] ?? 'null') as LabRequest | null;
-      if (value !== null && typeof value === 'object' && value.name === lab) return value;
-    } catch {
-      // Another object of the lab may have a readable label.
-    }
+    const request = labelledSpec(labels);
+    if (request?.name === lab) return request;
   }
   const recipe = [...found.nodes, ...found.networks][0]?.labels[label.recipe] ?? '';
   return { name: lab, recipe, nodes: found.nodes.length, memoryMiB: found.nodes[0]?.memoryMiB ?? 0, settings: {} };

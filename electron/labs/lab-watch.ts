@@ -19,6 +19,7 @@ import type { Recorder } from './recorder.ts';
 import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../engines/subnets.ts';
 import { UsagePoll } from './usage-poll.ts';
+import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 export interface Watcher {
   readonly onView: (view: LabView) => void;
@@ -30,7 +31,7 @@ export interface Watcher {
 export interface LabWatchParts {
   readonly lab: string;
   readonly engine: NodeAccess;
-  readonly recipes: ReadonlyMap<string, Recipe>;
+  readonly recipes: Catalogue;
   readonly endings: Endings;
   readonly recorder: Recorder;
   readonly now: () => Millis;
@@ -62,7 +63,9 @@ export class LabWatch {
   #lostNodes: readonly FoundNode[] = [];
   #links = noLinks;
   #runId: string | null = null;
+  #recipe: Recipe | undefined;
   #observer: Observer | null = null;
+  #observedWith: Recipe | undefined;
   #usage: UsagePoll | null = null;
   /** Null during a run, which knows about proofs and experiments itself. */
   #openRuns: OpenRunWatch | null = null;
@@ -119,7 +122,11 @@ export class LabWatch {
     this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
     this.#found = found;
     const { lab, recipes } = this.parts;
-    this.#links = linksOf(found, recipes.get(labelledRequest(lab, found).recipe)?.info.entryRole);
+    const recipe = knownRecipeOf(recipes, labelledRequest(lab, found), found);
+    // A restore can bring back another recipe, or another version of it.
+    if (this.#observer !== null && found.nodes.length > 0 && recipe !== this.#observedWith) this.#closeObservers();
+    this.#recipe = recipe;
+    this.#links = linksOf(found, recipe?.info.entryRole);
     this.#openRuns?.look();
     if (this.watched || this.#observer !== null) this.#observe();
     this.#changed();
@@ -141,10 +148,10 @@ export class LabWatch {
 
   /** Null if the lab has no containers or networks. */
   view(): LabView | null {
-    const { lab, recipes, endings, now } = this.parts;
+    const { lab, endings, now } = this.parts;
     if (this.#found.nodes.length + this.#found.networks.length === 0) return null;
     const request = labelledRequest(lab, this.#found);
-    const recipe = recipes.get(request.recipe);
+    const recipe = this.#recipe;
     const networks = recipe?.networks(request) ?? [];
     const observations = this.#observations();
     const seen = labView({
@@ -199,14 +206,15 @@ export class LabWatch {
   }
 
   #observe(): void {
-    const { lab, engine, recipes, recorder, now } = this.parts;
+    const { lab, engine, recorder, now } = this.parts;
     if (this.#found.nodes.length === 0) return;
     const request = labelledRequest(lab, this.#found);
     const onChange = () => this.#changed();
     if (this.#observer === null) {
-      const recipe = recipes.get(request.recipe);
+      const recipe = this.#recipe;
       if (recipe === undefined) return;
       recorder.observing(lab, true);
+      this.#observedWith = recipe;
       this.#observer = recipe.observe({ request, engine, now, onChange, links: () => this.#links });
       this.#followOpenRuns();
     }

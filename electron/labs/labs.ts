@@ -12,9 +12,9 @@ import { linksOf, withPatience } from './found-links.ts';
 import { Inventory } from './inventory.ts';
 import { labSummary } from './lab-list.ts';
 import { LabWatch, type Watcher } from './lab-watch.ts';
-import type { Recipe } from '../recipes/recipe.ts';
 import { Recorder } from './recorder.ts';
 import { settledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
 
 /** Milliseconds. While a lab is deployed, many changes come together and are sent as one. */
 const listFrame = 33;
@@ -22,7 +22,7 @@ const listFrame = 33;
 /** The labs of one engine: their list, their views while they are watched, and their event history. */
 export class Labs {
   readonly #engine: LabListing & NodeAccess;
-  readonly #recipes: ReadonlyMap<string, Recipe>;
+  readonly #recipes: Catalogue;
   readonly #now: () => Millis;
   readonly #openRun: ((lab: string) => Promise<Warning | null>) | undefined;
   readonly #endings = new Endings();
@@ -34,7 +34,7 @@ export class Labs {
 
   constructor(deps: {
     engine: LabListing & NodeAccess;
-    recipes: ReadonlyMap<string, Recipe>;
+    recipes: Catalogue;
     now?: () => number;
     /** The warning about a proof or an experiment of a lab that has not ended. */
     openRun?: (lab: string) => Promise<Warning | null>;

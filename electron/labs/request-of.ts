@@ -2,6 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
+import { parsed } from '../state/state-file.ts';
 
 /** The request that a lab was deployed with, from its labels. @throws LabError 'source/unreadable' */
 export function requestOf(lab: string, found: Found | null): LabRequest {
@@ -16,4 +17,10 @@ export function requestOf(lab: string, found: Found | null): LabRequest {
       fix: `Destroy ${lab}. This still works.`,
     });
   }
+}
+
+/** The request in the labels of one object. Null if it cannot be read. */
+export function labelledSpec(labels: Readonly<Record<string, string>>): LabRequest | null {
+  const value = parsed(labels[label.spec] ?? '');
+  return typeof value === 'object' ? (value as LabRequest | null) : null;
 }

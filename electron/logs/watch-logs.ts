@@ -7,15 +7,14 @@ import type { Engine } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import type { Labs } from '../labs/labs.ts';
 import { requestOf } from '../labs/request-of.ts';
-import { recipeOf } from '../recipes/recipe-of.ts';
-import type { Recipe } from '../recipes/recipe.ts';
 import { unknownNode } from '../lib/unknown.ts';
 import { NodeLogs, type NewLines } from './node-logs.ts';
+import { recipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 export interface LogDeps {
   readonly engine: Pick<Engine, 'exec' | 'copyFrom'>;
   readonly labs: Pick<Labs, 'find'>;
-  readonly recipes: ReadonlyMap<string, Recipe>;
+  readonly recipes: Catalogue;
 }
 
 /** Milliseconds between two looks. After a look that took longer, e.g. at a large lab, the pause is as long as the look. */
@@ -77,7 +76,7 @@ export class LabLogs {
   async look(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
     const { lab, node: only, long } = this.input;
     const found = await this.deps.labs.find(lab);
-    const { logs = [] } = recipeOf(this.deps.recipes, requestOf(lab, found).recipe);
+    const { logs = [] } = recipeOf(this.deps.recipes, requestOf(lab, found), found);
     const all = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
     const nodes = all.filter(({ node }) => node === (only ?? node));
     // A node that was there can be missing for a moment, while it is restored.

@@ -1,16 +1,15 @@
 import type { WireError } from '../../shared/errors.ts';
 import type { ImageState } from '../../shared/model/recipe.ts';
-import type { Recipe } from './recipe.ts';
 import type { Images } from '../images/images.ts';
-
-type Recipes = ReadonlyMap<string, Recipe>;
+import type { Catalogue } from './catalogue.ts';
 
 /**
- * Names of the images that the recipes need, without duplicates and in their order.
+ * Names of the images that are built in advance, without duplicates and in the order of their recipes. Those of folders never are.
  * @param withUpgrades also the images to which nodes can be upgraded
  */
-export function nodeImages(recipes: Recipes, withUpgrades = false): readonly string[] {
-  const names = [...recipes.values()].flatMap(({ image, upgrade, otherImages = [] }) => [
+export function nodeImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
+  const compiled = [...recipes.values()].filter(({ version }) => version === undefined);
+  const names = compiled.flatMap(({ image, upgrade, otherImages = [] }) => [
     ...[image, ...otherImages],
     ...(withUpgrades && upgrade !== undefined ? [upgrade.image] : []),
   ]);
@@ -40,18 +39,18 @@ export async function makeImages(
 
 /**
  * Calls `push` with the image state of each recipe, or why one of its images could not be built: at once and after each possible change. Returns a function that stops this.
- * @param onEngine calls its listener at once and after each change of the engine, and returns a function that stops this
+ * @param onEngine calls its listener at once and after each change of the engine or the recipes, and returns a function that stops this
  */
 export function watchImages(
   images: Images,
-  recipes: Recipes,
+  recipes: Catalogue,
   onEngine: (listener: () => void) => () => void,
   push: (states: Readonly<Record<string, ImageState | WireError>>) => void,
 ): () => void {
   let latest = 0;
   const update = async () => {
     const request = ++latest;
-    const states = [...recipes].map(async ([kind, { image, otherImages = [] }]) => {
+    const states = [...recipes.values()].map(async ({ info: { kind }, image, otherImages = [] }) => {
       const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
       return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
     });

@@ -21,7 +21,9 @@ import type { SqlClient } from './sql-client.ts';
 export interface Recipe {
   /** What Home, the command line and lab files show. */
   readonly info: RecipeInfo;
-  /** Folder in `resources/images/` with the node image. */
+  /** If the recipe is a folder: the hash of its files. Its image is only built when a lab needs it, and a lab keeps that image. */
+  readonly version?: string;
+  /** The name of its node image for `Images`: a folder in `resources/images/`, unless it has a `version`. */
   readonly image: string;
   /** Folders of the images of nodes that are not members, e.g. a load balancer. */
   readonly otherImages?: readonly string[];

@@ -17,8 +17,11 @@ export function labFileSchema(recipes: readonly RecipeInfo[]): object {
     type: 'object',
     properties: {
       recipe: {
-        description: 'The kind of lab.',
-        enum: recipes.map((recipe) => recipe.kind),
+        description: 'The kind of lab: the name of a recipe, or the path of its folder, e.g. `./my-recipe`.',
+        anyOf: [
+          { enum: recipes.map((recipe) => recipe.kind) },
+          { type: 'string', pattern: '^([a-z][a-z0-9-]*$|\\.\\.?([/\\\\]|$)|/|[A-Za-z]:[/\\\\])' },
+        ],
       },
       name: {
         description: 'Name of the lab. Default: the next free name.',

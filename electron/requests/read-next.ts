@@ -80,7 +80,7 @@ function unknownAction(recipe: RecipeInfo, asked: string, field: string): LabErr
 }
 
 /** The parts of a recipe that are needed to validate a request or a walkthrough before there is a lab. */
-export interface RecipeRules extends Pick<Recipe, 'info' | 'check' | 'settingsFrom' | 'programs' | 'sql'> {
+export interface RecipeRules extends Pick<Recipe, 'info' | 'version' | 'check' | 'settingsFrom' | 'programs' | 'sql'> {
   readonly actions?: readonly Pick<RecipeAction, 'info' | 'check'>[];
 }
 

@@ -1,3 +1,4 @@
+import { isAbsolute, resolve } from 'node:path';
 import * as v from 'valibot';
 import { fromWireError, LabError } from '../../shared/errors.ts';
 import {
@@ -13,10 +14,11 @@ import { AllErrors, joinErrors } from '../lib/all-errors.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
 import { collectSettings, readInteger, shorten } from './read-settings.ts';
 import { readFollowUps, type RecipeRules } from './read-next.ts';
+import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 /** What is needed to validate a request. */
 export interface RequestContext {
-  readonly recipes: ReadonlyMap<string, RecipeRules>;
+  readonly recipes: Catalogue<RecipeRules>;
   /** Names of existing labs. */
   readonly taken: readonly string[];
 }
@@ -29,8 +31,8 @@ export interface RequestContext {
 export function readRequest(input: RequestInput, context: RequestContext): LabRequest {
   const parsed = v.safeParse(requestInput, input);
   if (!parsed.success) throw parsed.issues.map(wrongType).reduce(joinErrors);
-  const { recipe: asked, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
-  const recipe = findRecipe(asked, context);
+  const { recipe: asked, recipeVersion, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
+  const recipe = recipeFor({ recipe: asked, recipeVersion }, context);
   const { info } = recipe;
   const { kind } = info;
   const errors = new AllErrors();
@@ -39,6 +41,7 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const request = {
     name: errors.of(() => (name === undefined ? freeName(kind, context.taken) : readName(name, context.taken)), ''),
     recipe: kind,
+    ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version }),
     // With the most nodes, no action after the deploy is refused only because this number is.
     nodes: errors.of(() => readInteger(nodes ?? info.defaultNodes, nodeBounds), nodeBounds.max),
     memoryMiB: errors.of(() => readInteger(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryBounds), 0),
@@ -75,13 +78,45 @@ function wrongType(issue: v.BaseIssue<unknown>): LabError {
 }
 
 /** Also finds it in capitals, and as Asian keyboards type it. */
-export const recipeNamed = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
+const recipeNamed = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
   recipes.get(name.normalize('NFKC').toLowerCase());
 
-/** @throws LabError 'input/unknown' with the most similar name */
+/** The recipe that the input of a deploy names. @throws LabError 'input/*' */
+export function recipeFor(
+  { recipe, recipeVersion }: Pick<RequestInput, 'recipe' | 'recipeVersion'>,
+  context: Pick<RequestContext, 'recipes'>,
+): RecipeRules {
+  if (recipeVersion === undefined) return findRecipe(recipe, context);
+  const version = knownRecipeOf(context.recipes, { recipe, recipeVersion });
+  if (version !== undefined) return version;
+  throw new LabError('input/unknown', `This version of the recipe "${shorten(recipe)}" is not on this machine.`, {
+    field: 'recipe',
+    fix: 'Deploy it from its folder.',
+  });
+}
+
+/** Whether a recipe is named by its folder. Not by `//host/share`: Windows would log in there because a file or a link says so. */
+export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/\\])|[a-z]:[/\\])/i.test(name);
+
+function recipeInFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
+  if (folders !== undefined && (base !== undefined || isAbsolute(path)))
+    return folders.inFolder(resolve(base ?? '', path));
+  throw new LabError('input/unknown', `It is not known in which folder "${shorten(path)}" begins.`, {
+    field: 'recipe',
+    fix: 'Add the recipe, and write its name here. Or pass this file to the command line, which knows its path.',
+  });
+}
+
+/** @param name or a path @throws LabError 'input/unknown' with the most similar name, 'input/invalid' with the mistakes of a folder */
 export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'recipes'>): RecipeRules {
+  if (isRecipePath(name)) return recipeInFolder(name, recipes);
   const recipe = recipeNamed(name, recipes);
   if (recipe !== undefined) return recipe;
+  if ([...recipes.keys()].includes(name))
+    throw new LabError('input/invalid', `Quorate's copy of the recipe "${name}" cannot be read.`, {
+      field: 'recipe',
+      fix: 'Add its folder again.',
+    });
   const near = didYouMean(name, [...recipes.keys()]);
   const all = `Available recipes: ${[...recipes.keys()].join(', ')}.`;
   throw new LabError('input/unknown', `There is no recipe "${shorten(name)}".`, {

@@ -4,7 +4,7 @@ import type { KeptExperiments } from '../experiments/kept-experiments.ts';
 import type { OpenExperiments } from '../experiments/open-experiments.ts';
 import type { Images } from '../images/images.ts';
 import type { Labs } from '../labs/labs.ts';
-import type { Recipe } from '../recipes/recipe.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
 
 /** The parts of the backend that a run uses. */
 export interface RunsDeps {
@@ -12,7 +12,7 @@ export interface RunsDeps {
   readonly engine: Engine;
   readonly labs: Pick<Labs, 'find' | 'inspect' | 'hold' | 'waitFor' | 'setRun' | 'record'>;
   readonly images: Pick<Images, 'tag' | 'ensure'>;
-  readonly recipes: ReadonlyMap<string, Recipe>;
+  readonly recipes: Catalogue;
   /** Stores the result of a drill in the drill history. */
   readonly saveDrill?: (drill: DrillView) => Promise<void>;
   /** Stores the reports of experiments, and what `finish` needs after one was interrupted. */

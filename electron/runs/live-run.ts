@@ -5,12 +5,11 @@ import type { Receipt, RunKind, RunState, RunView } from '../../shared/model/run
 import { deferred } from '../lib/deferred.ts';
 import { ExecutionRecord } from '../steps/execution-record.ts';
 import { undoExecution } from '../steps/execute.ts';
-import type { ExecutionDeps } from '../steps/execution.ts';
 import { compare, takeInventory, type Inventory } from './lab-inventory.ts';
-import { PlannedSteps } from './planned-steps.ts';
+import { PlannedSteps, type StepDeps } from './planned-steps.ts';
 import type { Conducted, RunPlan } from './run-plan.ts';
 
-export interface RunDeps extends ExecutionDeps {
+export interface RunDeps extends StepDeps {
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
 }
 

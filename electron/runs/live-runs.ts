@@ -11,6 +11,8 @@ import { Plans } from './plans.ts';
 import type { RunPlan } from './run-plan.ts';
 import { refuseDuringProof } from './snapshots/of-proofs.ts';
 import { SubnetChoice } from './subnet-choice.ts';
+import { refuseUnapproved } from './approval.ts';
+import type { Step } from '../steps/step.ts';
 
 /** How many ended runs are kept in memory. */
 const remembered = 50;
@@ -100,11 +102,14 @@ export class LiveRuns {
       const deps = { ...this.deps, engine: await (at ?? this.deps.engine.of(lab)) };
       unlock = await this.#lock(deps, lab, always);
       const plan = await prepare(new Plans(deps, this.subnets), deps);
+      const approve = (steps: readonly Step[]) => refuseUnapproved(deps.recipes, steps, () => deps.engine.list(lab));
+      // The run checks its steps itself. This way a refusal leaves no failed run behind.
+      await approve(plan.steps);
       // After another run has changed the lab, an earlier failed one can no longer be retried or undone.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
       const { engine, images, labs } = deps;
       const record = labs.record.bind(labs);
-      const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, { engine, images, labs, record });
+      const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, { engine, images, labs, record, approve });
       this.#runs.set(run.id, run);
       this.#forgetOld();
       run.watch(() => this.#changed());

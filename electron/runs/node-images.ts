@@ -72,3 +72,18 @@ export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
   tag,
   vm,
 });
+
+/**
+ * The tag of the image that the nodes of a lab have, if its recipe is a folder. New nodes get the same: the folder may be gone, and an update of
+ * Quorate changes the parent image. Null if there is none.
+ * @param lab `image`: the tag for a new lab
+ */
+export async function keptImage(
+  engine: Pick<Engine, 'images'>,
+  { version }: Pick<Recipe, 'version'>,
+  lab: { readonly found: Pick<Found, 'nodes'>; readonly image: string },
+): Promise<string | null> {
+  if (version === undefined) return null;
+  const builds = (await engine.images.list()).filter(({ tag }) => repository(tag) === repository(lab.image));
+  return builds.find(({ usedBy }) => lab.found.nodes.some(({ name }) => usedBy.includes(name)))?.tag ?? null;
+}

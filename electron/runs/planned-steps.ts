@@ -9,6 +9,11 @@ import type { RunPlan } from './run-plan.ts';
 /** How many subnets a run tries if they turn out to be in use. */
 const mostSubnets = 8;
 
+export interface StepDeps extends ExecutionDeps {
+  /** Gets the steps that are about to run, however they were planned. @throws LabError if they must not */
+  readonly approve?: (steps: readonly Step[]) => Promise<void>;
+}
+
 /** Runs the steps of a plan, and then the actions after the deploy, each of which is planned when the previous one is done. */
 export class PlannedSteps {
   /** What the engine has of the lab, if that is known. The first step changes it. */
@@ -22,7 +27,7 @@ export class PlannedSteps {
   constructor(
     private readonly plan: RunPlan,
     private readonly record: ExecutionRecord,
-    private readonly deps: ExecutionDeps,
+    private readonly deps: StepDeps,
     private readonly hooks: { readonly changed: () => void; readonly onStep: (step: StepRecord) => void },
   ) {
     this.#found = plan.found;
@@ -94,7 +99,8 @@ export class PlannedSteps {
     }
   }
 
-  #runOpen(signal: AbortSignal): Promise<void> {
+  async #runOpen(signal: AbortSignal): Promise<void> {
+    await this.deps.approve?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
     const found = this.#found;
     this.#found = undefined;
     return execute(this.record, this.deps, {

@@ -22,7 +22,7 @@ import {
   type FollowUpList,
 } from './recovery/follow-up-states.ts';
 import { readAction } from './read-action.ts';
-import { imageForNewNode, imagesOf, imageStep } from './node-images.ts';
+import { imageForNewNode, imagesOf, imageStep, keptImage } from './node-images.ts';
 import { isPossible, planAction } from './possible-action.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
@@ -30,10 +30,10 @@ import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from '
 import { clearInterrupted } from './snapshots/kept.ts';
 import { planWayBack } from './recovery/way-back.ts';
 import type { ActionRequest } from '../recipes/recipe.ts';
-import { recipeOf } from '../recipes/recipe-of.ts';
 import { requestOf } from '../labs/request-of.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
 import { refuseAnyCut, removalWithinCuts } from './refuse-cuts.ts';
+import { recipeOf } from '../recipes/catalogue.ts';
 
 /** Plans each kind of run, from what the engine has now and, if needed, from a fresh view of the lab. */
 export class Plans {
@@ -45,7 +45,7 @@ export class Plans {
   /** A new lab, and the actions after its deploy. If it is planned again, it chooses other subnets, or completes what exists. */
   async deploy(request: LabRequest): Promise<RunPlan> {
     const lab = request.name;
-    const recipe = recipeOf(this.deps.recipes, request.recipe);
+    const recipe = recipeOf(this.deps.recipes, request);
     const avoid: string[] = [];
     const roles = networkRoles(recipe, request);
     const waited = new Set<string>();
@@ -141,6 +141,8 @@ export class Plans {
   async #addSteps(lab: string, node: string): Promise<readonly Step[]> {
     const { recipe, ...present } = await readLab(this.deps, lab);
     refuseAnyCut(lab, present.found, 'A node cannot be added');
+    const kept = await keptImage(this.deps.engine, recipe, present);
+    if (kept !== null) return recipe.addMember({ ...present, image: kept, node });
     const images = await imagesOf(this.deps, recipe, present.found);
     const image = imageForNewNode(present.found.nodes, images);
     const added = recipe.addMember({ ...present, image: image.tag, node });
@@ -252,7 +254,7 @@ export class Plans {
   ): Promise<ReturnType<typeof readAction> & { readonly title: string }> {
     const there = await this.deps.labs.find(lab);
     const request = requestOf(lab, there);
-    const read = readAction(recipeOf(this.deps.recipes, request.recipe), there, asked);
+    const read = readAction(recipeOf(this.deps.recipes, request, there), there, asked);
     const { action, node, settings } = read;
     action.check?.({ request, settings });
     return { ...read, title: actionTitle(action.info, node) };

@@ -7,9 +7,9 @@ import { labelledRequest } from '../labs/lab-view.ts';
 import { withNodeNames } from '../labs/left-behind.ts';
 import { requestOf } from '../labs/request-of.ts';
 import { subnetsOf } from '../engines/subnets.ts';
-import { recipeOf } from '../recipes/recipe-of.ts';
 import type { Lab, LabNow, Recipe } from '../recipes/recipe.ts';
 import type { RunsDeps } from './deps.ts';
+import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
 
 /** Milliseconds for the nodes of a lab to respond before a plan is made. 10 s were not enough on a busy machine, and a plan needs the whole view. */
 export const inspectTimeout = 30_000;
@@ -28,7 +28,7 @@ export interface LabWithRecipe extends Lab {
 export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecipe> {
   const { found, view } = await inspectLab(deps, lab);
   const request = requestOf(lab, found);
-  const recipe = recipeOf(deps.recipes, request.recipe);
+  const recipe = recipeOf(deps.recipes, request, found);
   const subnets = subnetsOf(found, networkRoles(recipe, request));
   if (subnets === null) {
     throw new LabError('engine/not-found', `The networks of ${lab} are missing.`, {
@@ -46,7 +46,7 @@ export async function inspectLab(
   const view = await deps.labs.inspect(lab, { timeout: inspectTimeout });
   const found = await deps.labs.find(lab);
   const request = labelledRequest(lab, found);
-  const recipe = deps.recipes.get(request.recipe);
+  const recipe = knownRecipeOf(deps.recipes, request, found);
   const subnets = recipe === undefined ? null : subnetsOf(found, networkRoles(recipe, request));
   return { found, view: subnets === null ? view : withNodeNames(view, subnets) };
 }

@@ -30,8 +30,10 @@ import { LiveRuns, type Prepare } from './live-runs.ts';
 import { Plans } from './plans.ts';
 import { planProof } from './proofs/plan-proof.ts';
 import { previewProof } from './proofs/preview.ts';
-import { inspectLab } from './read-lab.ts';
+import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
+import { refuseUnapproved } from './approval.ts';
+import { knownRecipeOf } from '../recipes/catalogue.ts';
 
 /** Everything that users can ask to be changed in a lab. */
 export class Runs extends LiveRuns {
@@ -39,7 +41,8 @@ export class Runs extends LiveRuns {
   async check(input: RequestInput): Promise<LabRequest> {
     const request = this.#read(input, await takenNames(this.deps.engine, input.name));
     await engineFor(this.deps.engine, request);
-    await planDeploy(this.deps, this.subnets, request);
+    const steps = await planDeploy(this.deps, this.subnets, request);
+    await refuseUnapproved(this.deps.recipes, steps, () => Promise.resolve(emptyLab.found));
     return request;
   }
 
@@ -78,7 +81,7 @@ export class Runs extends LiveRuns {
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.refuseBusy(lab);
     const { found, view } = await inspectLab(this.deps, lab);
-    const max = this.deps.recipes.get(labelledRequest(lab, found).recipe)?.info.maxNodes;
+    const max = knownRecipeOf(this.deps.recipes, labelledRequest(lab, found), found)?.info.maxNodes;
     const node = freeNode(found, membersWithoutContainer(found, view), max);
     const runId = await this.#change('add-node', lab, `Add ${node} to ${lab}`, (plans) => plans.addMember(lab, node));
     return { runId, node };
@@ -191,7 +194,7 @@ export class Runs extends LiveRuns {
   }
 
   /** The plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
-  async script(target: { readonly lab: string } | { readonly recipe: string }): Promise<string> {
+  async script(target: Parameters<typeof labScript>[2]): Promise<string> {
     return labScript(this.deps, this.subnets, target);
   }
 

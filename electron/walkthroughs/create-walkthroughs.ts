@@ -7,19 +7,19 @@ import type { NodeAccess } from '../engines/node-access.ts';
 import { thisHost } from '../lib/host.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import type { Labs } from '../labs/labs.ts';
-import type { Recipe } from '../recipes/recipe.ts';
 import type { LabShells } from '../terminals/lab-shells.ts';
 import { KeptFiles } from './storage/kept-files.ts';
 import { KeptProgress } from './storage/kept-progress.ts';
 import { WalkthroughFiles } from './storage/walkthrough-files.ts';
 import { Walkthroughs } from './walkthroughs.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
 
 /** The walkthroughs of a workbench. Their progress is stored beside the history of drills. */
 export function createWalkthroughs(parts: {
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   readonly engine: LabListing & NodeAccess;
   readonly labs: Labs;
-  readonly recipes: ReadonlyMap<string, Recipe>;
+  readonly recipes: Catalogue;
   readonly terminals: LabShells;
 }): Walkthroughs {
   const { labs, recipes } = parts;

@@ -1,10 +1,11 @@
-import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { SessionDeps } from './session/session.ts';
 import type { KeptFiles } from './storage/kept-files.ts';
 import type { KeptProgress } from './storage/kept-progress.ts';
 import type { WalkthroughFiles } from './storage/walkthrough-files.ts';
+import type { Recipe } from '../recipes/recipe.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
 
 export interface WalkthroughsDeps extends Omit<SessionDeps, 'keep'> {
   readonly engine: Pick<Engine, 'exec' | 'list' | 'copyFrom'>;
@@ -12,7 +13,7 @@ export interface WalkthroughsDeps extends Omit<SessionDeps, 'keep'> {
   /** Files that are kept for the user. */
   readonly kept: KeptFiles;
   readonly progress: KeptProgress;
-  readonly recipes: ReadonlyMap<string, { readonly info: RecipeInfo }>;
+  readonly recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>;
   /** What a lab was deployed with; null if there is no such lab. */
   readonly requestOf: (lab: string) => Promise<LabRequest | null>;
 }

@@ -5,6 +5,7 @@ import { currentProgress } from './storage/shipped-progress.ts';
 import { isFile } from './storage/shipped.ts';
 import type { WalkthroughsDeps } from './deps.ts';
 import { course } from './storage/course.ts';
+import { neededRecipe } from './needed-recipe.ts';
 
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;
 
@@ -72,7 +73,7 @@ export function cardOf(
   recipes: CardDeps['recipes'],
   shipped: boolean,
 ): Omit<WalkthroughCard, 'progress'> {
-  const recipeTitle = recipes.get(needs.recipe)?.info.title ?? needs.recipe;
+  const recipeTitle = neededRecipe(recipes, needs)?.title ?? needs.recipe;
   const group = course.find((part) => part.names.includes(name))?.title;
   const card = { name, title, summary, minutes, needs, recipeTitle, steps: steps.map((step) => step.title), shipped };
   return group === undefined ? card : { ...card, group };

@@ -112,7 +112,7 @@ export const callSchemas = {
   /** The lab as it was at a moment, in milliseconds of the backend's clock. */
   'lab.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
   /** The commands that deploy a lab, or a recipe's default lab, as a POSIX shell script. */
-  'lab.script': v.union([labName, v.strictObject({ recipe: v.string() })]),
+  'lab.script': v.union([labName, v.pick(requestInput, ['recipe', 'recipeVersion'])]),
   /** The files that the lab was deployed with, e.g. preseeds. */
   'lab.documents': labName,
   /** What a user would type for actions on its nodes. */

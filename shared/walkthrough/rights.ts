@@ -17,10 +17,10 @@ export interface Rights {
 /** The first lab of a walkthrough, and those that its commands deploy. */
 export function askedLabs(
   walkthrough: Walkthrough,
-  recipes: ReadonlyMap<string, { readonly info: RecipeInfo }>,
+  infoOf: (needs: LabNeeds) => RecipeInfo | undefined,
 ): readonly AskedLab[] {
   return labsOf(walkthrough).map((needs) => {
-    const info = recipes.get(needs.recipe)?.info;
+    const info = infoOf(needs);
     return { title: info?.title ?? needs.recipe, needs, privileges: info?.privileges ?? [] };
   });
 }

@@ -26,6 +26,8 @@ export interface Walkthrough {
 
 /** The lab that a walkthrough needs. The keys are those of lab files; settings that are not named can have any value. */
 export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then' | 'on'> & {
+  /** Only if the walkthrough names the folder of its recipe. */
+  readonly recipeVersion?: string | undefined;
   readonly nodes: number;
 };
 
@@ -222,6 +224,8 @@ export function replacementsIn({ blocks }: Pick<WalkthroughStep, 'blocks'>): rea
 /** Why a lab cannot be used for a walkthrough, e.g. `it has 3 nodes instead of 2`; null if it can. */
 export function whyUnfit(needs: LabNeeds, request: LabRequest): string | null {
   if (request.recipe !== needs.recipe) return `its recipe is ${request.recipe} instead of ${needs.recipe}`;
+  if (needs.recipeVersion !== undefined && request.recipeVersion !== needs.recipeVersion)
+    return `it has another version of the recipe ${needs.recipe}`;
   if (request.nodes !== needs.nodes)
     return `it was deployed with ${request.nodes} ${plural(request.nodes, 'node', 'nodes')} instead of ${needs.nodes}`;
   const different = Object.entries(needs.settings ?? {}).find(

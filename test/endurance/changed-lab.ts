@@ -1,7 +1,7 @@
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { setLinks } from '../../electron/links/change-links.ts';
 import { recipes } from '../../electron/products/index.ts';
-import { recipeOf } from '../../electron/recipes/recipe-of.ts';
+import { recipeOf } from '../../electron/recipes/catalogue.ts';
 import { readWritable } from '../../electron/runs/proofs/preview.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
@@ -23,7 +23,7 @@ export async function whenHealthy(open: OpenLab, database: string, servers = 3):
     if (leader === null || first === undefined || second === undefined || voting.length !== servers)
       return `${voting.length} of ${servers} servers take part`;
     roles = { leader, followers: [first, second] };
-    return missingByRecipe(recipeOf(recipes, view.request.recipe), found, view);
+    return missingByRecipe(recipeOf(recipes, view.request, found), found, view);
   };
   await labs.waitFor(name, missing, { timeout: 300_000, signal: new AbortController().signal });
   if (roles === undefined) throw new Error('The lab is not healthy.');

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
-import { recipeOf } from '../../electron/recipes/recipe-of.ts';
+import { recipeOf } from '../../electron/recipes/catalogue.ts';
 import { worstOf } from '../../shared/model/proof.ts';
 import { trialCells } from '../../shared/text/proof-words.ts';
 import { openLab, type OpenLab } from '../engine/recipe-suite-lab.ts';
@@ -59,7 +59,7 @@ describe.each(hunts)('the headline of $name promises no more than the lab does',
   let release = () => {};
 
   beforeAll(async () => {
-    open = await openLab(name, recipeOf(recipes, hunt.recipe).image);
+    open = await openLab(name, recipeOf(recipes, { recipe: hunt.recipe }).image);
     await open.done(open.runs.deploy({ recipe: hunt.recipe, name, settings: hunt.settings }));
     await open.done(open.runs.takeSnapshot(name, 'healthy'));
     // As in the app, the lab is watched while it is changed.

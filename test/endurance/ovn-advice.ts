@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
-import { recipeOf } from '../../electron/recipes/recipe-of.ts';
+import { recipeOf } from '../../electron/recipes/catalogue.ts';
 import type { LabView, Warning } from '../../shared/model/lab.ts';
 import type { Setting } from '../../shared/model/request.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
@@ -52,7 +52,7 @@ export function adviceSuite({ recipe, settings, end, cases }: AdviceSuite): void
   };
 
   beforeAll(async () => {
-    open = await openLab(name, recipeOf(recipes, recipe).image);
+    open = await openLab(name, recipeOf(recipes, { recipe }).image);
     const { runId } = await open.runs.deploy({ recipe, name, settings });
     await until(() => open.labs.find(name).catch(() => null), undefined, 60_000);
     const note = (view: LabView) => (latest = view).warnings.forEach(({ message }) => warned.add(message));

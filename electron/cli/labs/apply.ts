@@ -4,15 +4,16 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { NextAction, Setting } from '../../../shared/model/request.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
-import { recipes } from '../../products/index.ts';
 import { actionLine, growthBy, labChanges, type LabChanges } from '../../requests/lab-changes.ts';
 import { shorten } from '../../requests/read-settings.ts';
-import { findRecipe, readRequest } from '../../requests/request.ts';
+import { readRequest, recipeFor } from '../../requests/request.ts';
 import { writeApplied, type Applied } from '../../runs/recovery/applied-actions.ts';
 import { note, print, requireConsent, type Cli } from '../cli.ts';
 import { readDeployInput } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { readPresentLab, type ReadLab } from './present-lab.ts';
+import { withApproval } from '../recipes/approve.ts';
+import { withLabVersion } from './lab-version.ts';
 
 export interface ApplyOptions {
   readonly name?: string;
@@ -29,7 +30,13 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
   const named = options.name === undefined ? [] : ['--name', options.name];
   const line = (verb: string, ...more: readonly string[]) =>
     `\`${shellLine(['quorate', verb, path, ...named, ...more])}\``;
-  const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] });
+  let otherVersion: string | undefined;
+  const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (given) => {
+    const pinned = await withLabVersion(cli, given, path);
+    otherVersion = pinned.otherVersion;
+    return pinned.input;
+  });
+  const { recipes } = cli;
   if (input.name === undefined)
     throw new LabError('input/invalid', `${path} does not say which lab it is for.`, {
       field: 'name',
@@ -41,14 +48,20 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
   // The default number would remove nodes that nobody has asked to remove.
   const nodes = input.nodes ?? present.members.length - growthBy(present.actions);
   const wanted = readRequest({ ...input, nodes }, { recipes, taken: [] });
-  const { info } = findRecipe(wanted.recipe, { recipes });
+  const { info } = recipeFor(wanted, { recipes });
   const on =
     present.request.on ??
     present.found.nodes[0]?.place?.name ??
     (await cli.client.call('engine.look', {})).engine ??
     '';
   const changes = labChanges({ ...present, request: { ...present.request, on } }, wanted, info);
-  print(cli, { lab, ...changes }, () => changeLines(lab, changes));
+  const apart = otherVersion === undefined ? '' : ', apart from the version of its recipe';
+  print(cli, { lab, ...changes, otherVersion }, () => changeLines(lab, changes, apart));
+  if (otherVersion !== undefined)
+    note(
+      cli,
+      `${lab} keeps its version of the recipe. For the one that the file names now: ${line('deploy', '--replace')}`,
+    );
   if (changes.needsReplace.length > 0)
     throw new LabError('input/invalid', `${lab} cannot be changed in this way. Nothing was changed.`, {
       fix: `To delete it with its data, and deploy it again: ${line('deploy', '--replace')}`,
@@ -62,11 +75,15 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
     });
   const losses = lossesOf(changes, info);
   if (losses.length > 0) await requireConsent(cli, options, `${losses.join(' ')} Go on?`, 'Nothing was changed.');
-  await change(cli, present, changes, present.applied.interrupted === true && options.interrupted === 'skip');
-  note(cli, `${lab} is as ${path} describes it.`);
+  await change(cli, present, changes, options);
+  note(cli, `${lab} is as ${path} describes it${apart}.`);
 }
 
-function changeLines(lab: string, { needsReplace, add, remove, actions }: LabChanges): readonly string[] {
+function changeLines(
+  lab: string,
+  { needsReplace, add, remove, actions }: LabChanges,
+  apart: string,
+): readonly string[] {
   const value = (one: Setting | null) => (one === null ? 'nothing' : shorten(JSON.stringify(one)));
   const lines = [
     ...needsReplace.map((one) => `! ${one.key}: ${value(one.lab)} in the lab, ${value(one.file)} in the file`),
@@ -74,7 +91,7 @@ function changeLines(lab: string, { needsReplace, add, remove, actions }: LabCha
     ...remove.map((node) => `- remove ${node}`),
     ...actions.map((action) => `+ run ${actionLine(action).replaceAll(/\s+/g, ' ')}`),
   ];
-  return lines.length === 0 ? [`${lab} does not differ from the file.`] : lines;
+  return lines.length === 0 ? [`${lab} does not differ from the file${apart}.`] : lines;
 }
 
 const lossesOf = ({ remove, actions }: LabChanges, info: RecipeInfo): readonly string[] => [
@@ -97,20 +114,21 @@ async function change(
   cli: Cli,
   { request, applied }: ReadLab,
   changes: LabChanges,
-  skipsFirst: boolean,
+  options: ApplyOptions,
 ): Promise<void> {
+  const skipsFirst = applied.interrupted === true && options.interrupted === 'skip';
   const lab = request.name;
   let { seq } = applied;
   const store = (next: Omit<Applied, 'seq'>) => writeApplied(cli.engine, lab, { ...next, seq: ++seq });
   for (let added = 0; added < changes.add; added++)
-    await follow(cli, await start(cli, lab, { do: memberActions.add.id, with: {} }));
+    await follow(cli, await start(cli, lab, { do: memberActions.add.id, with: {} }, options));
   for (const on of changes.remove)
-    await follow(cli, await start(cli, lab, { do: memberActions.remove.id, on, with: {} }));
+    await follow(cli, await start(cli, lab, { do: memberActions.remove.id, on, with: {} }, options));
   let { actions } = applied;
   for (const [index, action] of changes.actions.entries()) {
     if (index > 0 || !skipsFirst) {
       await store({ actions, interrupted: true });
-      const run = await start(cli, lab, action).catch(async (error: unknown) => {
+      const run = await start(cli, lab, action, options).catch(async (error: unknown) => {
         // It was refused before its first command.
         await store({ actions });
         throw error;
@@ -124,8 +142,14 @@ async function change(
 
 type Started = { readonly runId: string };
 
-function start({ client }: Cli, lab: string, { do: flow, on: node, with: settings }: NextAction): Promise<Started> {
-  if (flow === memberActions.add.id) return client.call('member.add', { lab });
+function start(
+  cli: Cli,
+  lab: string,
+  { do: flow, on: node, with: settings }: NextAction,
+  options: ApplyOptions,
+): Promise<Started> {
+  const { client } = cli;
+  if (flow === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
   if (flow === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });
   return client.call('lab.flow', { lab, flow, ...(node === undefined ? {} : { node }), settings });

@@ -6,6 +6,7 @@ import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
 import { unknownLab } from '../../lib/unknown.ts';
+import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /** What is printed after each action. */
 const done: Readonly<Record<NodeAction, string>> = {
@@ -59,9 +60,13 @@ function withSnapshotHint(error: unknown, lab: string, word: string): unknown {
 }
 
 /** Adds a node to a lab with the product's own commands. */
-export async function addMember(cli: Cli, lab: string, options: { readonly keep?: true }): Promise<void> {
+export async function addMember(
+  cli: Cli,
+  lab: string,
+  options: ApprovalOptions & { readonly keep?: true },
+): Promise<void> {
   await needEngine(cli);
-  const { runId, node } = await cli.client.call('member.add', { lab });
+  const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
   await followRun(cli, runId, { keep: options.keep === true, lines: false });
   print(cli, { lab, node }, () => [`${lab} ${node}: added`]);
 }
@@ -87,10 +92,14 @@ export async function removeMember(
  * Completes a lab that is only partly deployed, and runs the remaining actions of its `then:` list.
  * @throws LabError 'input/invalid' with field `from` if the user has to say where to continue
  */
-export async function finish(cli: Cli, lab: string, options: { readonly from?: string } = {}): Promise<void> {
+export async function finish(
+  cli: Cli,
+  lab: string,
+  options: ApprovalOptions & { readonly from?: string } = {},
+): Promise<void> {
   await needEngine(cli);
   const from = options.from === undefined ? {} : { from: readFrom(options.from) };
-  const { runId } = await cli.client.call('lab.finish', { lab, ...from });
+  const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...from }));
   await followRun(cli, runId, { keep: true, lines: true });
   if (!cli.json) note(cli, `${lab} is complete.`);
 }

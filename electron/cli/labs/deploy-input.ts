@@ -1,11 +1,16 @@
+import { dirname, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import { errorOf, type Mistake } from '../../files/mistakes.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
-import { recipes } from '../../products/index.ts';
 import { allOf } from '../../lib/all-errors.ts';
 import { checkLabFile, readLabFile } from '../../requests/lab-file.ts';
 import { note, type Cli } from '../cli.ts';
+import { lookAt } from '../recipes/approve.ts';
+import { isFolder, isPath, isRecipeFolder } from '../recipes/recipe-path.ts';
+import { beside } from '../../recipes/catalogue.ts';
+import { isRecipePath } from '../../requests/request.ts';
+import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
 
 /** The options of `quorate deploy` that describe the lab. */
 export interface InputOptions {
@@ -22,20 +27,35 @@ export interface InputOptions {
 
 /** What `quorate deploy` was asked for. */
 export interface DeployInput {
+  /** A folder is named by the hash that it had when it was read. */
   readonly input: RequestInput;
+  /** Null unless the recipe was named by its folder. */
+  readonly review: RecipeReview | null;
   /** Adds the file and the line to an error of the backend, if its cause is in a file. */
   locate(error: unknown): unknown;
 }
 
 /**
  * Reads the recipe or lab file, the options, which override the file, and the files that they name.
- * @throws LabError 'input/*' with all mistakes of a lab file
+ * @param pin can choose a version of the recipe, before the input is checked
+ * @throws LabError 'input/*' with all mistakes of a lab file or of a recipe's folder
  */
-export async function readDeployInput(cli: Cli, target: string, options: InputOptions): Promise<DeployInput> {
-  const path = isFile(target) ? target : null;
+export async function readDeployInput(
+  cli: Cli,
+  target: string,
+  options: InputOptions,
+  pin = (input: RequestInput) => Promise.resolve(input),
+): Promise<DeployInput> {
+  const path = isPath(target) && !isRecipeFolder(target) ? target : null;
+  if (!isPath(target) && isFolder(target) && ![...cli.recipes.keys()].includes(target))
+    throw new LabError('input/unknown', `There is no recipe "${target}".`, {
+      field: 'recipe',
+      fix: `For the folder of this name: \`quorate deploy ./${target}\``,
+    });
   const file = path === null ? null : readLabFile(await readFile(cli, path, 'the lab file'));
   const texts = await readTexts(cli, options.setFile);
-  const input = withOptions(file?.input ?? { recipe: target }, options, texts);
+  const given = await pin(withOptions(file?.input ?? { recipe: target }, options, texts));
+  const base = resolve(path === null ? '' : dirname(path));
   const { settings = {}, ...own } = withOptions({ recipe: '' }, options, texts);
   /** The values that are not from the lab file. */
   const elsewhere = [
@@ -44,19 +64,21 @@ export async function readDeployInput(cli: Cli, target: string, options: InputOp
   ];
   const refusal = (mistakes: readonly Mistake[]) => errorOf(inFiles(mistakes, options.setFile), path);
   if (file !== null) {
-    const mistakes = checkLabFile(file, { recipes, taken: [] }, { input: file.input && input, elsewhere });
+    const mistakes = checkLabFile(
+      file,
+      { recipes: beside(cli.recipes, base), taken: [] },
+      { input: file.input && given, elsewhere },
+    );
     if (mistakes.length > 0) throw refusal(mistakes);
   }
+  const isInFolder = file === null ? isPath(target) : isRecipePath(given.recipe);
+  const review = isInFolder ? await lookAt(cli, resolve(base, given.recipe)) : null;
+  const input = review === null ? given : { ...given, recipe: review.name, recipeVersion: review.hash };
   const locate = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
     return refusal(file?.locate(allOf(error), elsewhere) ?? allOf(error));
   };
-  return { input, locate };
-}
-
-/** The names of recipes contain neither dots nor slashes. */
-export function isFile(target: string): boolean {
-  return /[./\\]/.test(target);
+  return { input, review, locate };
 }
 
 async function readFile(cli: Cli, path: string, what: string, field?: string): Promise<string> {

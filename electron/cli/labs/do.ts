@@ -6,9 +6,7 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
 import { requireConsent, needEngine, print, type Cli } from '../cli.ts';
 import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
-import { labSummaries } from './labs.ts';
 import { actionLines } from './show.ts';
-import { unknownLab } from '../../lib/unknown.ts';
 
 export interface DoOptions {
   /** `key=value` */
@@ -43,13 +41,11 @@ export async function doAction(
   print(cli, run, () => transcript(run));
 }
 
-/** The actions of a lab's recipe. @throws LabError 'input/unknown' */
+/** The actions of a lab's recipe. @throws LabError 'input/unknown' | 'source/unreadable' */
 export async function actionsOf(cli: Cli, lab: string): Promise<readonly ActionInfo[]> {
-  const labs = await labSummaries(cli);
-  const found = labs.find(({ name }) => name === lab);
-  if (found === undefined) throw unknownLab(lab);
-  const cards = await cli.client.call('recipe.list', {});
-  return cards.find(({ kind }) => kind === found.recipe)?.flows ?? [];
+  const { card, problem = '' } = await cli.client.call('lab.recipe', { lab });
+  if (card === null) throw new LabError('source/unreadable', problem);
+  return card.flows;
 }
 
 function unknownAction(lab: string, flow: string, flows: readonly ActionInfo[]): LabError {

@@ -1,19 +1,25 @@
 import { LabError } from '../../../shared/errors.ts';
 import { unknownLab } from '../../lib/unknown.ts';
-import { recipes } from '../../products/index.ts';
-import { findRecipe, readRequest } from '../../requests/request.ts';
+import { readRequest } from '../../requests/request.ts';
 import { labFileOf, labFileText } from '../../requests/write-lab-file.ts';
 import { note, print, type Cli } from '../cli.ts';
 import { readPresentLab } from './present-lab.ts';
+import { recipeOf } from '../../recipes/catalogue.ts';
 
 /** Prints the lab file of a lab. @throws LabError 'input/unknown' | 'engine/*' */
 export async function exportLab(cli: Cli, lab: string): Promise<void> {
   const present = await readPresentLab(cli, lab);
   if (present === null) throw unknownLab(lab);
-  const file = labFileOf(present, findRecipe(present.request.recipe, { recipes }).info);
+  const { recipes } = cli;
+  const own = labFileOf(present, recipeOf(recipes, present.request, present.found).info);
+  const { card, changed } = await cli.client.call('lab.recipe', { lab });
+  // Its name means nothing to a deploy, unless it is added.
+  const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
+  const file = { ...own, recipe: folder ?? own.recipe };
   print(cli, file, () => [labFileText(file).replace(/\n$/, '')]);
+  if (changed !== undefined) note(cli, `warning: ${changed} A lab from this file does not get it.`);
   try {
-    readRequest(file, { recipes, taken: [] });
+    readRequest({ ...own, recipeVersion: present.request.recipeVersion }, { recipes, taken: [] });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     note(cli, `warning: The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);

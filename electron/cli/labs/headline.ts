@@ -4,7 +4,7 @@ import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
 import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import type { Verdict } from '../../../shared/verdict/judged.ts';
-import { recipes } from '../../products/index.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 
 /** What the strip of the app shows. `inspect --json` prints these keys. */
 export interface Headline {
@@ -21,10 +21,10 @@ export interface Headline {
 }
 
 /** Says how many nodes a lab can lose now, and what repairs it. */
-export function headlineOf(view: LabView): Headline {
+export function headlineOf(view: LabView, recipe?: RecipeInfo): Headline {
   const verdict = verdictOf(view, Date.now());
   const { text, detail, mark } = verdict;
-  const remedies = stripRepairs(view, verdict, recipes.get(view.request.recipe)?.info);
+  const remedies = stripRepairs(view, verdict, recipe);
   const repairs = remedies.map((remedy) => ({ command: commandOf(view.name, remedy), remedy }));
   return { verdict: summaryOf(view), headline: { text, detail, mark }, repairs };
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
+import { recipes } from '../../products/index.ts';
 import type { Cli } from '../cli.ts';
 import { inspect } from './inspect.ts';
 
@@ -21,6 +22,7 @@ async function printed(entities: readonly EntityView[], more: Partial<LabView> =
   };
   const cli = {
     json: false,
+    recipes,
     write: (text: string) => (out += text),
     client: { call: (call: string) => Promise.resolve(call === 'engine.look' ? { state: 'ready' } : view) },
   } as unknown as Cli;

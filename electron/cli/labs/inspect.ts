@@ -17,13 +17,14 @@ import { headlineLines } from './headline.ts';
 import { inspectionOf, type Inspection } from './inspection.ts';
 import { linkLines } from './link-lines.ts';
 import { warningLines } from './warning-lines.ts';
+import { knownRecipeOf } from '../../recipes/catalogue.ts';
 
 /** Prints the state of a lab, once every source has responded or timed out. */
 export async function inspect(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
-  const inspection = inspectionOf(view, followUps);
+  const inspection = inspectionOf(view, followUps, knownRecipeOf(cli.recipes, view.request)?.info);
   print(cli, inspection, () => [...viewLines(inspection), ...followUpLines(lab, followUps)]);
 }
 

@@ -1,6 +1,7 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { FollowUp } from '../../../shared/model/request.ts';
 import { headlineOf, type Headline } from './headline.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 
 /** What `inspect --json` prints. Its comments, and those of its parts, are the text of `docs/reference/inspect.md`. */
 export interface Inspection extends LabView, Headline {
@@ -9,6 +10,6 @@ export interface Inspection extends LabView, Headline {
 }
 
 /** Adds to a view what the app shows around it. */
-export function inspectionOf(view: LabView, followUps: readonly FollowUp[] = []): Inspection {
-  return { ...view, ...headlineOf(view), ...(followUps.length === 0 ? {} : { followUps }) };
+export function inspectionOf(view: LabView, followUps: readonly FollowUp[] = [], recipe?: RecipeInfo): Inspection {
+  return { ...view, ...headlineOf(view, recipe), ...(followUps.length === 0 ? {} : { followUps }) };
 }

@@ -1,9 +1,11 @@
 import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import { recipes as known } from '../../products/index.ts';
 import { findRecipe } from '../../requests/request.ts';
-import { needEngine, print, type Cli } from '../cli.ts';
+import { needEngine, note, print, type Cli } from '../cli.ts';
+import { lookAt } from '../recipes/approve.ts';
+import { isPath } from '../recipes/recipe-path.ts';
+import { shortHash } from '../../../shared/model/recipe-folder.ts';
 
 const more = '`quorate recipes NAME` explains the settings and actions of a recipe.';
 
@@ -11,7 +13,7 @@ const more = '`quorate recipes NAME` explains the settings and actions of a reci
 export async function recipes(cli: Cli, name?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
   if (name === undefined) return print(cli, cards, () => [...cards.flatMap(recipeLines), '', more]);
-  const { kind } = findRecipe(name, { recipes: known }).info;
+  const { kind } = findRecipe(name, cli).info;
   for (const card of cards.filter((one) => one.kind === kind))
     print(cli, card, () => [
       ...recipeLines({ ...card, parameters: [], flows: [] }),
@@ -26,9 +28,14 @@ export async function recipes(cli: Cli, name?: string): Promise<void> {
 export async function script(cli: Cli, target: string): Promise<void> {
   // Also needed for a recipe, because the script contains the commands of the installed engine.
   await needEngine(cli);
-  const cards = await cli.client.call('recipe.list', {});
-  const isRecipe = cards.some((card) => card.kind === target);
-  const result = await cli.client.call('lab.script', isRecipe ? { recipe: target } : { lab: target });
+  const review = isPath(target) ? await lookAt(cli, target) : null;
+  const named = [...cli.recipes.keys()].includes(target) ? { recipe: target } : { lab: target };
+  const result = await cli.client.call(
+    'lab.script',
+    review ? { recipe: review.name, recipeVersion: review.hash } : named,
+  );
+  if (review?.approved === false)
+    note(cli, `warning: You have not approved ${review.name}. Read the script before you run it.`);
   print(cli, result, () => [result.script.trimEnd()]);
 }
 
@@ -36,6 +43,7 @@ function recipeLines(card: RecipeCard): string[] {
   return [
     `${card.kind}: ${card.title}, ${card.defaultNodes} nodes`,
     ...card.summary.split('\n').map((line) => `  ${line}`),
+    ...versionLines(card),
     ...parameterLines(card.parameters),
     ...(card.flows.length === 0
       ? []
@@ -43,6 +51,13 @@ function recipeLines(card: RecipeCard): string[] {
           '  Actions (`quorate do LAB ACTION`):',
           ...card.flows.map((action) => `    ${usageOf(action)}  ${action.title}`),
         ]),
+  ];
+}
+
+function versionLines({ version }: RecipeCard): string[] {
+  if (version === undefined || version.origin === 'shipped') return [];
+  return [
+    `  Added by you: version ${shortHash(version.hash)}${version.folder === undefined ? '' : `, from ${version.folder}`}`,
   ];
 }
 

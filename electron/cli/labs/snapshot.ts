@@ -3,6 +3,7 @@ import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import { requireConsent, needEngine, note, print, table, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
+import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 async function findSnapshot(cli: Cli, lab: string, name: string): Promise<Snapshot | undefined> {
   return (await cli.client.call('snapshot.list', { lab })).find((one) => one.name === name);
@@ -40,12 +41,7 @@ function remarkOf({ complete, proof }: Snapshot): string {
 }
 
 /** Says what will be lost, and asks first. */
-export async function restoreSnapshot(
-  cli: Cli,
-  lab: string,
-  name: string,
-  options: { readonly yes?: true },
-): Promise<void> {
+export async function restoreSnapshot(cli: Cli, lab: string, name: string, options: ApprovalOptions): Promise<void> {
   await needEngine(cli);
   const present = (await labSummaries(cli)).find((one) => one.name === lab);
   const snapshot = await findSnapshot(cli, lab, name);
@@ -56,7 +52,7 @@ export async function restoreSnapshot(
     const question = `Restore ${lab} to ${name}? This discards all changes since ${since}${gone}.`;
     await requireConsent(cli, options, question, 'Nothing was changed.');
   }
-  const { runId } = await cli.client.call('snapshot.restore', { lab, name });
+  const { runId } = await withApproval(cli, options, () => cli.client.call('snapshot.restore', { lab, name }));
   await followRun(cli, runId, { keep: true, lines: false });
   print(cli, { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
 }

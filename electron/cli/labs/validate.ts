@@ -1,15 +1,16 @@
 import { existsSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import type { CheckedFile } from '../../../shared/model/checked-file.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { shippedExperiments } from '../../experiments/sources.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
-import { recipes } from '../../products/index.ts';
 import { checkFile } from '../../check-file.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';
 import { pathOf, shippedNames } from '../../walkthroughs/storage/shipped.ts';
 import { note, print, type Cli } from '../cli.ts';
 import { recipeFolderOf, validateFolder } from '../recipes/validate-folder.ts';
+import { beside } from '../../recipes/catalogue.ts';
+import { neededRecipe } from '../../walkthroughs/needed-recipe.ts';
 
 /**
  * Checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
@@ -19,13 +20,13 @@ export async function validate(cli: Cli, name: string): Promise<number> {
   const folder = existsSync(name) ? recipeFolderOf(name) : null;
   if (folder !== null) return validateFolder(cli, folder);
   const path = existsSync(name) ? name : await shippedPath(name);
-  const checked = checkFile(await readTextFile(path, 'the file'), path, recipes);
+  const checked = checkFile(await readTextFile(path, 'the file'), path, beside(cli.recipes, resolve(dirname(path))));
   const { kind, problems, warnings = [], notes } = checked;
   const file = basename(path);
   if (!cli.json) for (const one of notes) note(cli, `${file}: ${one}`);
   print(cli, { file: path, kind, problems, warnings, notes }, () => [
     ...problemLines(file, problems, warnings),
-    ...(problems.length > 0 ? [] : [`${file}: ${summaryOf(checked)}`]),
+    ...(problems.length > 0 ? [] : [`${file}: ${summaryOf(cli, checked)}`]),
   ]);
   return problems.length > 0 ? 2 : 0;
 }
@@ -34,8 +35,8 @@ async function shippedPath(name: string): Promise<string> {
   return (await shippedNames()).includes(name) ? pathOf(name) : (shippedExperiments().get(name) ?? name);
 }
 
-function summaryOf({ kind, lab, size, warnings = [] }: CheckedFile): string {
-  const what = lab === null ? '' : ` for ${recipes.get(lab.recipe)?.info.title ?? lab.recipe}`;
+function summaryOf({ recipes }: Cli, { kind, lab, size, warnings = [] }: CheckedFile): string {
+  const what = lab === null ? '' : ` for ${neededRecipe(recipes, lab)?.title ?? lab.recipe}`;
   const all = `${kind}${what}${size === undefined ? '' : ` with ${size}`}.`;
   if (warnings.length === 0) return `${all} No mistakes.`;
   return `${all} It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;

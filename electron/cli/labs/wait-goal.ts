@@ -3,7 +3,6 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { whyUnhealthy } from '../../../shared/verdict/health.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { recipes } from '../../products/index.ts';
 import { askView } from '../../walkthroughs/checks/ask-view.ts';
 import { readCondition, type Condition } from '../../walkthroughs/checks/conditions.ts';
 import { whyNoField } from '../../walkthroughs/parsing/check-fields.ts';
@@ -12,6 +11,7 @@ import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from '../../walkthroughs/par
 import { whyNoNode } from '../../walkthroughs/parsing/node-names.ts';
 import type { Why } from '../../walkthroughs/parsing/problems.ts';
 import { headlineText } from './headline.ts';
+import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
 
 /** What `--for` asks for, with its text. */
 export type Goal = (Condition | { readonly kind: 'healthy' }) & { readonly text: string };
@@ -31,7 +31,7 @@ const refusal = (message: string, fix?: string) =>
   new LabError('input/invalid', message, { field: 'for', ...(fix === undefined ? {} : { fix }) });
 
 /** Reads `--for`, as far as that is possible without the lab. @throws LabError 'input/invalid' */
-export function readGoal([given = 'healthy', ...more]: readonly string[]): Goal {
+export function readGoal([given = 'healthy', ...more]: readonly string[], recipes: Catalogue): Goal {
   if (more.length > 0) throw refusal('`--for` takes one condition.', 'Wait for each with a command of its own.');
   const text = given.trim();
   if (text === 'healthy') return { kind: 'healthy', text };
@@ -52,13 +52,13 @@ export function readGoal([given = 'healthy', ...more]: readonly string[]): Goal 
  * @returns why it is probably not meant as it is written, or null
  * @throws LabError 'input/invalid'
  */
-export function checkGoal(goal: Goal, view: LabView): string | null {
+export function checkGoal(goal: Goal, view: LabView, recipes: Catalogue): string | null {
   if (goal.kind === 'healthy') return null;
   // A node that was removed already is a fine answer to `not nodes.node-3`.
   const absent =
     goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name).filter((name) => /^node-\d+$/.test(name)) : [];
   const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...absent])];
-  const lab = { nodes, recipe: recipes.get(view.request.recipe)?.info ?? null, recipes };
+  const lab = { nodes, recipe: knownRecipeOf(recipes, view.request)?.info ?? null, recipes };
   refuseFor(
     goal.kind === 'command'
       ? whyNoNode(goal.node, lab)

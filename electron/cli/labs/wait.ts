@@ -16,11 +16,11 @@ export interface WaitOptions {
  * @throws LabError 'step/timeout' with what was last seen, 'input/*', 'engine/*', 'cancelled'
  */
 export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise<void> {
-  const goal = readGoal(options.for ?? []);
+  const goal = readGoal(options.for ?? [], cli.recipes);
   const timeout = readTimeout(options.timeout);
   await needEngine(cli);
   const began = performance.now();
-  const doubt = checkGoal(goal, await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` }));
+  const doubt = checkGoal(goal, await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` }), cli.recipes);
   if (doubt !== null) note(cli, `warning: ${doubt}`);
 
   let lastSeen = 'Nothing has responded yet.';

@@ -38,7 +38,11 @@ export async function candidates(
   const at = verb.variadic ? Math.min(given.length, verb.arguments.length - 1) : given.length;
   const argument = verb.arguments[at];
   const kind = at > 0 && ['link', 'partition'].includes(verb.name) && argument !== undefined ? 'node' : argument;
-  if (kind === 'recipe') return (await cli.client.call('recipe.list', {})).map((card) => card.kind);
+  if (kind === 'recipe') {
+    const cards = await cli.client.call('recipe.list', {});
+    const origins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[verb.name];
+    return cards.filter(({ version }) => origins?.includes(version?.origin ?? '') ?? true).map((card) => card.kind);
+  }
   if (verb.name === 'experiment' && at === 1) {
     // Without candidates, the shell completes the names of files.
     const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);

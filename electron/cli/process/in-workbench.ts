@@ -16,9 +16,9 @@ export async function inWorkbench(
   serveClient(far, workbench.handlers);
   const client = new RpcClient(near);
   const { stdin, stdout, stderr } = process;
-  const { engine, openCapture } = workbench;
+  const { engine, recipes, openCapture } = workbench;
   try {
-    return await verb({ ...given, client, engine, openCapture, stdin, stdout, stderr }, verbs);
+    return await verb({ ...given, client, engine, recipes, openCapture, stdin, stdout, stderr }, verbs);
   } finally {
     client.close();
     await workbench.close();

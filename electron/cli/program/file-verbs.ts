@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import type { ApplyOptions } from '../labs/apply.ts';
 import type { FilesOptions } from '../labs/files.ts';
 import { addRecipeVerbs } from './recipe-verbs.ts';
-import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { allow, json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
 /** Adds the commands that check, play and print files. */
@@ -35,6 +35,7 @@ export function addFileVerbs(program: Command, runner: Runner): void {
       new Option('--interrupted <what>', 'what to do with an action that has not ended').choices(['repeat', 'skip']),
     )
     .addOption(yes())
+    .addOption(allow())
     .addOption(json())
     .action((file: string, options: Options<ApplyOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.apply(cli, file, options)),
@@ -42,7 +43,7 @@ export function addFileVerbs(program: Command, runner: Runner): void {
   program
     .command('script')
     .description('print the commands that deploy a lab, as a shell script')
-    .argument('<lab>', 'a lab or a recipe')
+    .argument('<lab>', "a lab, a recipe, or a recipe's folder")
     .addOption(json())
     .action((target: string, options: Options<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.script(cli, target)),

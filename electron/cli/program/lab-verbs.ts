@@ -3,7 +3,17 @@ import type { DeployOptions } from '../labs/deploy.ts';
 import type { DestroyOptions } from '../labs/destroy.ts';
 import type { WaitOptions } from '../labs/wait.ts';
 import { addSnapshotVerbs } from './snapshot-verbs.ts';
-import { json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import {
+  allow,
+  approvalOptions,
+  json,
+  keep,
+  repeated,
+  wantsJson,
+  yes,
+  type Options,
+  type Runner,
+} from './verb-parts.ts';
 
 /** Adds the commands that create, show and remove labs. */
 export function addLabVerbs(program: Command, runner: Runner): void {
@@ -15,10 +25,10 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .action((name: string | undefined, options: Options<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.recipes(cli, name)),
     );
-  program
+  const deploy = program
     .command('deploy')
     .description('deploy a lab, wait until it is healthy, and print its name')
-    .argument('<recipe>', 'a recipe, or a lab file (*.quorate.yaml)')
+    .argument('<recipe>', 'a recipe, its folder (./NAME), or a lab file (*.quorate.yaml)')
     .option('--name <name>', 'name of the lab')
     .option('--nodes <count>', 'number of nodes: up to 9, with ovn-raft up to 50')
     .option('--memory <MiB>', 'memory limit of each node')
@@ -26,8 +36,8 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .option('--vm', 'with --on incus:NAME: virtual machines instead of containers')
     .addOption(repeated('--set <key=value>', 'a setting of the recipe'))
     .addOption(repeated('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed'))
-    .option('--replace', 'replace an existing lab with this name; asks first')
-    .addOption(yes())
+    .option('--replace', 'replace an existing lab with this name; asks first');
+  approvalOptions(deploy)
     .addOption(keep())
     .addOption(json())
     .action((target: string, options: Options<DeployOptions>) =>
@@ -77,6 +87,8 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .description('complete a deploy or restore that was interrupted, including the actions in `then:` of its lab file')
     .argument('<lab>')
     .option('--from <number>', 'continue with this action of `then:` (1 is the first), and skip the ones before it')
+    .addOption(yes())
+    .addOption(allow())
     .addOption(json())
     .action((lab: string, options: Options<{ from?: string }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.finish(cli, lab, options)),

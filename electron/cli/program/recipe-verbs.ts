@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+import type { ApprovalOptions } from '../recipes/approve.ts';
+import { approvalOptions, json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 
 /** Adds `quorate recipe` with its subcommands. */
 export function addRecipeVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
@@ -13,8 +14,23 @@ export function addRecipeVerbs(program: Command, runner: Pick<Runner, 'withWorkb
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.newRecipe(cli, name)),
     );
   recipe
+    .command('show')
+    .description('print all files and privileges of a recipe that is a folder; runs nothing')
+    .argument('<recipe>', 'its folder, or its name')
+    .addOption(json())
+    .action((target: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.showRecipe(cli, target)),
+    );
+  approvalOptions(recipe.command('add'))
+    .description('approve a recipe, and list it under its name; shows it and asks first')
+    .argument('<folder>')
+    .addOption(json())
+    .action((folder: string, options: Options<ApprovalOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addRecipe(cli, folder, options)),
+    );
+  recipe
     .command('remove')
-    .description('remove an added recipe from the list; its labs keep working')
+    .description('remove a recipe of your own, with its approvals; its labs keep working')
     .argument('<recipe>')
     .addOption(json())
     .action((name: string, options: Options<object>) =>

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { allow, json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
 /** Adds `quorate snapshot` with its subcommands. */
 export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
@@ -30,10 +30,11 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
       .addOption(yes())
       .addOption(json());
   type Given = Options<{ yes?: true }>;
-  ofOne('restore', 'restore a lab to a snapshot; also works for destroyed labs').action(
-    (lab: string, name: string, options: Given) =>
+  ofOne('restore', 'restore a lab to a snapshot; also works for destroyed labs')
+    .addOption(allow())
+    .action((lab: string, name: string, options: Given) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.restoreSnapshot(cli, lab, name, options)),
-  );
+    );
   ofOne('remove', 'remove a snapshot; the lab does not change').action((lab: string, name: string, options: Given) =>
     runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeSnapshot(cli, lab, name, options)),
   );

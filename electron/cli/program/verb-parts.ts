@@ -1,4 +1,4 @@
-import { Option } from 'commander';
+import { Option, type Command } from 'commander';
 import type { Cli, EngineCli } from '../cli.ts';
 import type * as verbs from '../verbs.ts';
 
@@ -31,6 +31,17 @@ export const repeated = (flags: string, description: string) =>
   new Option(flags, `${description}; can be repeated`)
     .argParser((text, all: readonly string[]) => [...all, text])
     .default([], 'none');
+
+/** The option `--allow`. */
+export const allow = () =>
+  repeated('--allow <need>', 'grant a recipe of your own this need, although it reaches beyond its containers');
+
+/** Adds the options with which a recipe that is a folder is approved: `ApprovalOptions`. */
+export const approvalOptions = (command: Command): Command =>
+  command
+    .addOption(yes())
+    .addOption(allow())
+    .option('--trust', "also approve later versions in the recipe's folder, until they need more privileges");
 
 /** Whether `--json` was passed. */
 export const wantsJson = (options: Options<object>) => options.json === true;

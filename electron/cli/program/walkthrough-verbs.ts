@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+import { allow, json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 import type { ImportOptions } from '../walkthroughs/import.ts';
 import type { RunOptions } from '../walkthroughs/run.ts';
 
@@ -21,6 +21,7 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .argument('<name>', 'its name, or a file')
     .option('--lab <lab>', 'use this lab instead of a new one')
     .addOption(new Option('-y, --yes', 'do not ask before starting a file'))
+    .addOption(allow())
     .addOption(json())
     .action((name: string, options: Options<{ lab?: string; yes?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.startWalkthrough(cli, name, options)),
@@ -39,7 +40,8 @@ export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'with
     .argument('<file>')
     .option('--name <name>', 'name of the lab')
     .option('--keep', 'keep the lab')
-    .addOption(new Option('-y, --yes', 'do not ask before a file gets rights over this machine'))
+    .addOption(new Option('-y, --yes', 'do not ask before a file gets rights over this machine, or a recipe runs'))
+    .addOption(allow())
     .addOption(json())
     .action((file: string, options: Options<RunOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runWalkthroughFile(cli, file, options)),

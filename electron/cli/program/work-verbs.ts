@@ -4,7 +4,7 @@ import type { DoOptions } from '../labs/do.ts';
 import type { CopyOptions } from '../nodes/copy.ts';
 import { exec } from '../nodes/exec.ts';
 import type { LogsOptions } from '../nodes/logs.ts';
-import { json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { allow, json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
 /** Adds the commands for the work in a running lab. */
 export function addWorkVerbs(program: Command, runner: Runner): void {
@@ -85,6 +85,8 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .command('add')
     .description("add a node with the product's own commands")
     .argument('<lab>')
+    .addOption(yes())
+    .addOption(allow())
     .addOption(keep())
     .addOption(json())
     .action((lab: string, options: Options<{ keep?: true }>) =>

@@ -1,6 +1,7 @@
 import { rightsOf, type ExistingLab } from '../../../shared/walkthrough/rights.ts';
 import type { WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 import { note, requireConsent, type Cli } from '../cli.ts';
+import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /**
  * Shows what the file of somebody else gets, and asks. Rights over the host have a question of their own. With `--yes` or without a terminal,
@@ -30,4 +31,15 @@ export async function consentToFile(
   if (question !== null) await requireConsent(cli, options, question, 'Nothing was started.');
   if (isOverHost) await requireConsent(cli, options, 'Give it rights over this machine?', 'Nothing was started.');
   return isOverHost;
+}
+
+/** Asks for the recipes of these labs that are folders, so that the walkthrough does not stop at one later. @throws LabError 'input/*' | 'cancelled' */
+export async function approveRecipes(
+  cli: Cli,
+  labs: WalkthroughFile['labs'] = [],
+  options: ApprovalOptions,
+): Promise<void> {
+  for (const { needs } of labs)
+    if ((needs.recipeVersion ?? cli.recipes.get(needs.recipe)?.version) !== undefined)
+      await withApproval(cli, options, () => cli.client.call('lab.check', needs));
 }

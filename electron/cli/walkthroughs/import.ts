@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises';
 import { LabError } from '../../../shared/errors.ts';
-import { recipes } from '../../products/index.ts';
 import { findRecipe } from '../../requests/request.ts';
 import { importKillercoda } from '../../walkthroughs/parsing/killercoda.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';
@@ -14,14 +13,14 @@ export interface ImportOptions {
 
 /** Converts a scenario of Killercoda, and says what is left to correct. Never replaces a file. @throws LabError 'input/*' */
 export async function importWalkthrough(cli: Cli, path: string, { recipe, out }: ImportOptions): Promise<void> {
-  const { text, notes } = await importKillercoda(path, findRecipe(recipe, { recipes }).info.kind);
+  const { text, notes } = await importKillercoda(path, findRecipe(recipe, cli).info.kind);
   if (out === undefined) cli.write(text);
   else
     await writeFile(out, text, { flag: 'wx' }).catch((error: NodeJS.ErrnoException) => {
       const why = error.code === 'EEXIST' ? 'it exists already' : error.message;
       throw new LabError('input/invalid', `Cannot write ${out}: ${why}.`, { field: 'out', cause: error });
     });
-  const { problems, warnings } = readWalkthrough(text, recipes);
+  const { problems, warnings } = readWalkthrough(text, cli.recipes);
   for (const line of [...notes, ...problemLines(out ?? 'output', problems, warnings)]) note(cli, line);
   note(
     cli,

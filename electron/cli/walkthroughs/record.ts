@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises';
 import { fromWireError, LabError, type WireError } from '../../../shared/errors.ts';
-import { recipes } from '../../products/index.ts';
 import { Recorder } from '../../walkthroughs/record/recorder.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
 
@@ -10,7 +9,7 @@ import { needEngine, note, type Cli } from '../cli.ts';
  */
 export async function recordWalkthrough(cli: Cli, lab: string, options: { readonly out?: string }): Promise<void> {
   await needEngine(cli);
-  const deps = { client: cli.client, engine: cli.engine, recipes };
+  const deps = { client: cli.client, engine: cli.engine, recipes: cli.recipes };
   const recorder = await new Promise<Recorder>((resolve, reject) => {
     const end = (error: WireError | null) => (error === null ? resolve(recording) : reject(fromWireError(error)));
     const begin = () =>

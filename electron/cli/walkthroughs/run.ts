@@ -1,19 +1,20 @@
-import { basename } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { plural } from '../../../shared/text/sentences.ts';
 import { askedLabs } from '../../../shared/walkthrough/rights.ts';
-import { recipes } from '../../products/index.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';
 import { notesOn, readWalkthrough } from '../../walkthroughs/parsing/read-walkthrough.ts';
 import { runWalkthrough, type StepReport } from '../../walkthroughs/run-walkthrough.ts';
 import { isFile, pathOf, textOf } from '../../walkthroughs/storage/shipped.ts';
 import { commandsIn } from '../../walkthroughs/storage/walkthrough-files.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
-import { consentToFile } from './consent.ts';
+import { approveRecipes, consentToFile } from './consent.ts';
+import { beside } from '../../recipes/catalogue.ts';
+import { neededRecipe } from '../../walkthroughs/needed-recipe.ts';
+import type { ApprovalOptions } from '../recipes/approve.ts';
 
-export interface RunOptions {
+export interface RunOptions extends ApprovalOptions {
   readonly name?: string;
   readonly keep?: true;
-  readonly yes?: true;
 }
 
 /**
@@ -23,6 +24,7 @@ export interface RunOptions {
 export async function runWalkthroughFile(cli: Cli, name: string, options: RunOptions): Promise<number> {
   const path = await pathOf(name);
   const file = basename(path);
+  const recipes = beside(cli.recipes, resolve(dirname(path)));
   const { walkthrough, problems, warnings } = readWalkthrough(await textOf(path), recipes);
   if (walkthrough === null) {
     print(cli, { file: path, problems, warnings }, () => problemLines(file, problems, warnings));
@@ -30,14 +32,10 @@ export async function runWalkthroughFile(cli: Cli, name: string, options: RunOpt
   }
   for (const line of problemLines(file, [], warnings)) note(cli, line);
   for (const line of notesOn(walkthrough)) note(cli, `${file}: ${line}`);
-  if (isFile(name))
-    await consentToFile(
-      cli,
-      { labs: askedLabs(walkthrough, recipes), commands: commandsIn(walkthrough) },
-      null,
-      options,
-    );
+  const labs = askedLabs(walkthrough, (needs) => neededRecipe(recipes, needs));
+  if (isFile(name)) await consentToFile(cli, { labs, commands: commandsIn(walkthrough) }, null, options);
   await needEngine(cli);
+  await approveRecipes(cli, labs, options);
   const steps = await runWalkthrough(walkthrough, {
     client: cli.client,
     engine: cli.engine,

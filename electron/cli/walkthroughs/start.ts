@@ -4,7 +4,8 @@ import { isFile } from '../../walkthroughs/storage/shipped.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
 import { followRun } from '../labs/follow-run.ts';
-import { consentToFile } from './consent.ts';
+import { approveRecipes, consentToFile } from './consent.ts';
+import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /** Prints the walkthroughs that are part of Quorate, with the user's progress. */
 export async function listWalkthroughs(cli: Cli): Promise<void> {
@@ -25,13 +26,13 @@ export async function listWalkthroughs(cli: Cli): Promise<void> {
 export async function startWalkthrough(
   cli: Cli,
   target: string,
-  options: { readonly lab?: string; readonly yes?: true },
+  options: ApprovalOptions & { readonly lab?: string },
 ): Promise<void> {
   const name = isFile(target) ? resolve(target) : target;
   const hostRights = isFile(name) && (await consent(cli, name, options));
   await needEngine(cli);
   const asked = { name, confirmed: true, hostRights, ...(options.lab === undefined ? {} : { lab: options.lab }) };
-  const { lab, runId } = await cli.client.call('walkthrough.start', asked);
+  const { lab, runId } = await withApproval(cli, options, () => cli.client.call('walkthrough.start', asked));
   if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
   // It saves the start of the first step, which must not end with this process.
   const view = await firstValue(
@@ -50,11 +51,14 @@ export async function startWalkthrough(
 }
 
 /** Returns whether the file gets rights over the host. One with mistakes is refused when it is started. */
-async function consent(cli: Cli, name: string, options: { readonly lab?: string; readonly yes?: true }) {
+async function consent(cli: Cli, name: string, options: ApprovalOptions & { readonly lab?: string }) {
   const file = await firstValue(cli, 'walkthroughFile', { name }, { what: name });
   if (file.walkthrough === null) return false;
   const { lab } = options;
   if (lab !== undefined) await needEngine(cli);
   const existing = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
-  return consentToFile(cli, file, 'Start it?', { ...options, existing });
+  const hostRights = await consentToFile(cli, file, 'Start it?', { ...options, existing });
+  // The first lab may exist already.
+  await approveRecipes(cli, file.labs?.slice(1), options);
+  return hostRights;
 }

@@ -6,14 +6,14 @@ import { countedNodes } from '../../labs/lost-containers.ts';
 import type { Labs } from '../../labs/labs.ts';
 import { requestOf } from '../../labs/request-of.ts';
 import { subnetsOf } from '../../engines/subnets.ts';
-import { recipeOf } from '../../recipes/recipe-of.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import { imageTags, inspectTimeout, networkRoles } from '../read-lab.ts';
-import { imagesOf } from '../node-images.ts';
+import { imagesOf, keptImage } from '../node-images.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { SubnetChoice } from '../subnet-choice.ts';
 import { needsRecreation, recreateNodes, reuseVolumes } from './recreate-nodes.ts';
 import { refuseSecondActive } from './second-active.ts';
+import { recipeOf } from '../../recipes/catalogue.ts';
 
 /**
  * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9` of the backend:
@@ -43,11 +43,16 @@ export async function finishSteps(
   await engine.links.change(lab, (links) => links, { signal: new AbortController().signal });
   const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
   const request = requestOf(lab, found);
-  const recipe = recipeOf(recipes, request.recipe);
+  const recipe = recipeOf(recipes, request, found);
   const view = isRunning(found) ? await whenNodesRespond(labs, lab, recipe) : null;
   const roles = networkRoles(recipe, request);
   const subnets = subnetsOf(found, roles) ?? (await subnetChoice.choose(lab, roles, []));
-  const plan = recipe.deploy({ request, subnets, found, view, ...(await imageTags(images, recipe)) });
+  const present = { request, subnets, found, view, ...(await imageTags(images, recipe)) };
+  const kept = await keptImage(engine, recipe, present);
+  const plan =
+    kept === null
+      ? recipe.deploy(present)
+      : recipe.deploy({ ...present, image: kept }).filter(({ kind }) => kind !== 'image');
   const steps = reuseVolumes(plan, { found, volumes }, reused);
   // In the middle of an upgrade the lab cannot become healthy: upgraded nodes wait for the others.
   const { upgraded } = await imagesOf(deps, recipe, found);
@@ -59,7 +64,7 @@ async function startStopped({ engine, labs, recipes }: RunsDeps, lab: string): P
   const found = await labs.find(lab);
   const stopped = found.nodes.filter(({ state }) => state === 'stopped');
   if (stopped.length === 0) return;
-  const recipe = recipeOf(recipes, requestOf(lab, found).recipe);
+  const recipe = recipeOf(recipes, requestOf(lab, found), found);
   if (recipe.startsActive !== undefined) {
     const view = isRunning(found) ? await labs.inspect(lab, { timeout: inspectTimeout }) : null;
     await refuseSecondActive(engine, { lab, recipe, nodes: found.nodes, view });
@@ -72,7 +77,7 @@ export async function recreateMissing(deps: RunsDeps, lab: string): Promise<void
   const [found, volumes] = await Promise.all([deps.labs.find(lab), deps.engine.volumes.list(lab)]);
   if (volumes.length === 0) return;
   const request = requestOf(lab, found);
-  const recipe = recipeOf(deps.recipes, request.recipe);
+  const recipe = recipeOf(deps.recipes, request, found);
   const subnets = subnetsOf(found, networkRoles(recipe, request));
   if (recipe.upgrade === undefined || subnets === null) return;
   const images = await imagesOf(deps, recipe, found);

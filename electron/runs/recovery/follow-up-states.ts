@@ -10,6 +10,7 @@ import { requestOf } from '../../labs/request-of.ts';
 import type { RunsDeps } from '../deps.ts';
 import { nodesWithImage } from '../node-images.ts';
 import { readNewest, writeEverywhere } from './node-records.ts';
+import { knownRecipeOf } from '../../recipes/catalogue.ts';
 
 /**
  * Stores which of the actions after a deploy have run. A label of the lab lists the actions, but labels cannot be changed. So their states are in
@@ -46,7 +47,7 @@ export async function readFollowUps(
   const request = requestOf(lab, found);
   const { then: actions = [] } = request;
   if (actions.length === 0) return { request, actions: [], seq: 0 };
-  const recipe = recipes.get(request.recipe);
+  const recipe = knownRecipeOf(recipes, request, found);
   const stored = await readNewest(engine, found, path, schema);
   const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
   const known = recipe === undefined ? [] : actionsToFollow(recipe.info);

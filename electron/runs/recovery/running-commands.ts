@@ -7,6 +7,7 @@ import { labelledRequest } from '../../labs/lab-view.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunPlan } from '../run-plan.ts';
 import type { RunsDeps } from '../deps.ts';
+import { knownRecipeOf } from '../../recipes/catalogue.ts';
 
 /** Milliseconds for an idle node to say so, also on a busy machine. */
 const idleTimeout = 1500;
@@ -25,7 +26,7 @@ export async function planWhenIdle(
   plan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
   const found = await labs.find(run.lab);
-  const step = await waitStep(engine, recipes.get(labelledRequest(run.lab, found).recipe), found);
+  const step = await waitStep(engine, knownRecipeOf(recipes, labelledRequest(run.lab, found), found), found);
   if (step === null) return plan();
   const steps = [step];
   return { ...run, steps, replan: () => Promise.resolve(steps), becomes: plan, closeTerminals: () => 0 };

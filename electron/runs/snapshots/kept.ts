@@ -5,18 +5,18 @@ import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
 import type { FoundSnapshot } from '../../engines/found.ts';
 import { allEnded } from '../../lib/all-ended.ts';
-import type { Recipe } from '../../recipes/recipe.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { freeName, suggestName, invalidNameReason } from '../../lib/names.ts';
 import { isOfProof } from './of-proofs.ts';
 import { parseRecord } from './record.ts';
+import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
 
 type SnapshotEngine = Pick<Engines, 'snapshots'>;
 
 /** The snapshots of one lab or of all labs, newest first. */
 export async function listSnapshots(
   engine: SnapshotEngine,
-  recipes: ReadonlyMap<string, Recipe>,
+  recipes: Catalogue,
   lab?: string,
 ): Promise<readonly Snapshot[]> {
   const found = await engine.snapshots.list(lab, { measure: true });
@@ -25,7 +25,7 @@ export async function listSnapshots(
     .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
 }
 
-function describe(found: FoundSnapshot, recipes: ReadonlyMap<string, Recipe>): Snapshot {
+function describe(found: FoundSnapshot, recipes: Catalogue): Snapshot {
   const record = parseRecord(found.record);
   const recipe = record?.request.recipe ?? '';
   return {
@@ -33,7 +33,7 @@ function describe(found: FoundSnapshot, recipes: ReadonlyMap<string, Recipe>): S
     name: found.name,
     takenAt: record?.takenAt ?? 0,
     recipe,
-    recipeTitle: recipes.get(recipe)?.info.title ?? recipe,
+    recipeTitle: (record && knownRecipeOf(recipes, record.request, record))?.info.title ?? recipe,
     nodes: (record?.nodes ?? []).map(({ spec, state, cut }) => ({ name: spec.node, state, cut: cut.length > 0 })),
     bytes: totalBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
     complete: isComplete(found),

@@ -17,6 +17,7 @@ import { readLab, type LabWithRecipe } from '../read-lab.ts';
 import type { RunPlan } from '../run-plan.ts';
 import type { SavedNode, SnapshotRecord } from './record.ts';
 import { settledIn } from './settled.ts';
+import { ownerOf } from '../../engines/owner.ts';
 
 /** Milliseconds for all nodes. The data of LXD's nodes can contain instances and images. */
 const timeout = 900_000;
@@ -114,11 +115,15 @@ function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotR
   // Pretend that no node was ever started: the plan of a deploy then creates all nodes, with their networks and volumes.
   const unstarted = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
   const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstarted }, view: null });
+  // A recipe that is a folder needs no approval in the labs of the user, also after they were destroyed.
+  const owner = ownerOf(found).owner?.name;
+  const withOwner = (network: NetworkSpec) =>
+    owner === undefined ? network : { ...network, labels: { ...network.labels, [label.owner]: owner } };
   const specs = new Map<string, NodeSpec>();
   const networks: NetworkSpec[] = [];
   for (const step of plan) {
     if (step.kind === 'nodes') for (const spec of step.nodes) specs.set(spec.node, spec);
-    if (step.kind === 'networks') networks.push(...step.networks);
+    if (step.kind === 'networks') networks.push(...step.networks.map(withOwner));
   }
   const nodes = found.nodes.map((node): SavedNode => {
     const spec = specs.get(node.node);

@@ -7,7 +7,7 @@ import type { LabNeeds } from '../../../shared/walkthrough/walkthrough.ts';
 import { YamlText } from '../../files/yaml-text.ts';
 import { AllErrors } from '../../lib/all-errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { readRequest, recipeNamed, type RequestContext } from '../../requests/request.ts';
+import { findRecipe, isRecipePath, readRequest, type RequestContext } from '../../requests/request.ts';
 import { nodeNames, whyNoNode } from './node-names.ts';
 import type { Problems } from './problems.ts';
 
@@ -74,8 +74,11 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
   const values = source.map.toJSON() as Values;
   const add = (key: string, message: string, fix?: string) => problems.add(placeOf(...key.split('.')), message, fix);
   // With the recipe that was probably meant, the mistakes in the steps are found at the same time.
-  const meant = didYouMean(String(values['recipe']), [...recipes.keys()]);
-  const recipe = (recipeNamed(String(values['recipe']), recipes) ?? recipes.get(meant ?? ''))?.info;
+  const named = String(values['recipe']);
+  const meant = isRecipePath(named) ? null : didYouMean(named, [...recipes.keys()]);
+  // `readNeeds` reports why it is not found.
+  const recipe = (new AllErrors().of(() => findRecipe(named, { recipes }), undefined) ?? recipes.get(meant ?? ''))
+    ?.info;
   checkKeys(values, recipe, add, (key, ...why) => problems.warn(placeOf(key), ...why));
   const title = oneLine(values['title']);
   if (title === null) add('title', '`title` is missing.');
@@ -154,10 +157,17 @@ function readNeeds(values: Values, recipes: Recipes): LabNeeds {
   const place = values['on'] === 'vm' || values['vm'] === true ? { on: 'vm' } : {};
   const asked = { ...Object.fromEntries(given), ...place };
   // What has the wrong type is refused there.
-  const { recipe, nodes, settings } = readRequest(asked as RequestInput, { recipes, taken: [] });
+  const { recipe, recipeVersion, nodes, settings } = readRequest(asked as RequestInput, { recipes, taken: [] });
   const input = v.parse(requestInput, asked);
+  const version = isRecipePath(input.recipe) && recipeVersion !== undefined ? { recipeVersion } : {};
   const named = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? ''] as const);
-  return { ...input, recipe, nodes, ...(input.settings === undefined ? {} : { settings: Object.fromEntries(named) }) };
+  return {
+    ...input,
+    recipe,
+    ...version,
+    nodes,
+    ...(input.settings === undefined ? {} : { settings: Object.fromEntries(named) }),
+  };
 }
 
 function readFind(value: unknown, add: AddAt): FrontMatter['find'] {

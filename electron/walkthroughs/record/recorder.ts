@@ -1,16 +1,17 @@
 import type { WireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { draftOf } from './draft.ts';
 import { historyFile, readHistory, type Deed } from './history.ts';
 import { Recording } from './recording.ts';
+import type { Recipe } from '../../recipes/recipe.ts';
+import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
 
 export interface RecorderDeps {
   readonly client: Pick<Client, 'subscribe'>;
   readonly engine: Pick<Engine, 'list' | 'copyFrom'>;
-  readonly recipes: ReadonlyMap<string, { readonly info: RecipeInfo }>;
+  readonly recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>;
 }
 
 /** Records what is typed and done in a lab, from its creation until {@link close}. */
@@ -44,7 +45,8 @@ export class Recorder {
    */
   async draft(): Promise<string> {
     await this.#look();
-    const recipe = this.deps.recipes.get(this.#recording.request?.recipe ?? '')?.info ?? null;
+    const { request } = this.#recording;
+    const recipe = (request && knownRecipeOf(this.deps.recipes, request))?.info ?? null;
     const minutes = Math.max(1, Math.round((Date.now() - this.since) / 60_000));
     return draftOf(this.#recording, await this.#typed(), recipe, minutes);
   }

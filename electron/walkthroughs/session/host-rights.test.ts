@@ -6,7 +6,13 @@ import { readStep } from '../../../test/fakes/walkthroughs/read.ts';
 
 function file(front: string) {
   const walkthrough = readStep('A.', { recipe: 'lxd', front }).walkthrough ?? expect.unreachable();
-  return { walkthrough, problems: [], shipped: false, commands: [], labs: askedLabs(walkthrough, recipes) };
+  return {
+    walkthrough,
+    problems: [],
+    shipped: false,
+    commands: [],
+    labs: askedLabs(walkthrough, ({ recipe }) => recipes.get(recipe)?.info),
+  };
 }
 
 it('refuses rights over the host, whether the file or an existing lab has them', () => {

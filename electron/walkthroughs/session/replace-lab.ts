@@ -14,6 +14,8 @@ export async function replaceLab(
   signal: AbortSignal,
   onRun: (message: string, runId: string) => void = () => undefined,
 ): Promise<void> {
+  // A new lab that is refused, e.g. because its recipe is not approved, must not cost the old one.
+  await client.call('lab.check', needs);
   const removing = await client.call('lab.destroy', { lab });
   onRun(`Removing ${lab}`, removing.runId);
   await waitForRun(client, removing.runId, signal);

@@ -8,6 +8,8 @@ import { readWalkthrough } from '../parsing/read-walkthrough.ts';
 import { isFile, pathOf, shippedFolder, shippedNames, textOf } from './shipped.ts';
 import { checksOf, commandsOf } from '../tasks.ts';
 import { readCondition } from '../checks/conditions.ts';
+import { neededRecipe } from '../needed-recipe.ts';
+import { beside } from '../../recipes/catalogue.ts';
 
 /** Milliseconds to wait after a change: editors write a file in several steps. */
 const settleTime = 100;
@@ -26,15 +28,14 @@ export class WalkthroughFiles {
 
   /** @throws LabError 'input/unknown' | 'input/invalid' if there is no such file */
   async read(name: string): Promise<WalkthroughFile> {
-    const { walkthrough, problems, warnings } = readWalkthrough(
-      await textOf(await pathOf(name, this.folder)),
-      this.recipes,
-    );
+    const path = await pathOf(name, this.folder);
+    const recipes = beside(this.recipes, dirname(path));
+    const { walkthrough, problems, warnings } = readWalkthrough(await textOf(path), recipes);
     return {
       walkthrough,
       problems,
       warnings,
-      ...(walkthrough === null ? {} : { labs: askedLabs(walkthrough, this.recipes) }),
+      ...(walkthrough === null ? {} : { labs: askedLabs(walkthrough, (needs) => neededRecipe(recipes, needs)) }),
       shipped: !isFile(name),
       commands: walkthrough === null ? [] : commandsIn(walkthrough),
     };

@@ -57,5 +57,11 @@ if (own === null) throw new Error(problems.map(({ message }) => message).join(' 
 /** A walkthrough of somebody else, whose lab gets rights over the host. */
 export const strangers: { readonly card: WalkthroughCard; readonly file: WalkthroughFile } = {
   card: { ...cardOf('/own.md', own, recipes, false), progress: null },
-  file: { walkthrough: own, problems: [], shipped: false, labs: askedLabs(own, recipes), commands: commandsIn(own) },
+  file: {
+    walkthrough: own,
+    problems: [],
+    shipped: false,
+    labs: askedLabs(own, ({ recipe }) => recipes.get(recipe)?.info),
+    commands: commandsIn(own),
+  },
 };

@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream';
 import type { Cli, EngineCli } from '../../../electron/cli/cli.ts';
 import { createProgram } from '../../../electron/cli/program/program.ts';
 import * as verbs from '../../../electron/cli/verbs.ts';
+import { recipes } from '../../../electron/products/index.ts';
 
 /** The definitions of all commands. They parse their arguments, and then do nothing. */
 export function idleProgram() {
@@ -14,7 +15,7 @@ export function idleProgram() {
  * @returns the exit code that the verb returned, or the error that it threw, and both outputs
  */
 export async function commandLine(
-  backend: { readonly client: object; readonly engine?: object },
+  backend: { readonly client: object; readonly engine?: object; readonly recipes?: object },
   ...words: readonly string[]
 ) {
   const result = { code: null as number | null, error: null as unknown, stdout: '', stderr: '' };
@@ -25,7 +26,7 @@ export async function commandLine(
     if (text.includes('[y/N]')) setImmediate(() => stdin.write('n\n'));
   });
   const write = (text: string) => void (result.stdout += text);
-  const given = { ...backend, stdin, stderr, write, signal: new AbortController().signal };
+  const given = { recipes, ...backend, stdin, stderr, write, signal: new AbortController().signal };
   const program = createProgram(
     {
       withWorkbench: async (json, verb) => {

@@ -3,7 +3,7 @@ import { busyError, type OpenExperiment } from '../../../electron/experiments/op
 import { recipes } from '../../../electron/products/index.ts';
 import { procedureStep } from '../../../electron/recipes/commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../../electron/recipes/losses.ts';
-import { recipeOf } from '../../../electron/recipes/recipe-of.ts';
+import { recipeOf } from '../../../electron/recipes/catalogue.ts';
 import { defineRecipe, nodeAction, type NodeActionRequest, type Recipe } from '../../../electron/recipes/recipe.ts';
 import { bySeries, type Connection, type TestClient } from '../../../electron/recipes/test-client.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
@@ -137,7 +137,7 @@ export class ExperimentLab {
       this.server(asked.node).source = keeper;
     };
     return defineRecipe({
-      ...recipeOf(recipes, 'ovn-raft'),
+      ...recipeOf(recipes, { recipe: 'ovn-raft' }),
       actions: [
         action('promote', promote),
         action('rejoin', rejoin, { repairs: 'old primary' }),

@@ -1,6 +1,6 @@
 import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
-import { recipeOf } from '../../../electron/recipes/recipe-of.ts';
+import { recipeOf } from '../../../electron/recipes/catalogue.ts';
 import type { ClientNode, Connection, TestClient } from '../../../electron/recipes/test-client.ts';
 import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
@@ -73,7 +73,7 @@ export class ProvedLab {
       client: ({ node }: ClientNode) => this.#client(node),
       killServer: (node: string) => ({ node, words: [] }),
     };
-    const own = new Map([['ovn-raft', { ...recipeOf(recipes, 'ovn-raft'), canary }]]);
+    const own = new Map([['ovn-raft', { ...recipeOf(recipes, { recipe: 'ovn-raft' }), canary }]]);
     return new Runs({ engine: this.engine, labs, images: { tag, ensure: tag }, recipes: own, closeTerminals: () => 0 });
   }
 

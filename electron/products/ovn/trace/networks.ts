@@ -5,7 +5,6 @@ import type { LogicalFlows, LogicalNetwork } from '../../../../shared/network/ne
 import type { Hop, SentPacket, Trace, TraceInput } from '../../../../shared/network/trace.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { Found, FoundNode } from '../../../engines/found.ts';
-import type { Recipe } from '../../../recipes/recipe.ts';
 import { asksForMac } from './explain-passage.ts';
 import { hopsOf } from './hops.ts';
 import { readLogicalFlows } from './logical-flows.ts';
@@ -15,6 +14,7 @@ import { sendPacket, type Arrival } from './send-packet.ts';
 import { notSent, sentWords } from './sent-words.ts';
 import { simulate } from './simulate.ts';
 import { readUnparsed } from './trace-output.ts';
+import { knownRecipeOf, type Catalogue } from '../../../recipes/catalogue.ts';
 
 /** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
 const limits = { observe: 10_000, command: 60_000 };
@@ -30,7 +30,7 @@ interface ObservedLabs {
 interface Parts {
   readonly engine: Pick<Engine, 'exec' | 'attach'>;
   readonly labs: ObservedLabs;
-  readonly recipes: ReadonlyMap<string, Recipe>;
+  readonly recipes: Catalogue;
 }
 
 /** A lab at the moment of a question. */
@@ -93,7 +93,7 @@ export class Networks {
   async #see(lab: string, wait: { readonly warnings?: true } = {}): Promise<Seen> {
     const { labs, recipes } = this.parts;
     const view = await labs.inspect(lab, { timeout: limits.observe, ...wait });
-    if (recipes.get(view.request.recipe)?.info.hasNetwork !== true)
+    if (knownRecipeOf(recipes, view.request)?.info.hasNetwork !== true)
       throw new LabError('input/invalid', `${lab} has no logical network. Only labs with OVN have one.`, {
         field: 'lab',
       });

@@ -3,13 +3,14 @@ import { LabError } from '../../../../shared/errors.ts';
 import { nodeLimits, type LabRequest, type RequestInput } from '../../../../shared/model/request.ts';
 import type { CommandBlock, LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { readRequestedAction } from '../../../requests/read-next.ts';
-import { readRequest } from '../../../requests/request.ts';
+import { isRecipePath, readRequest } from '../../../requests/request.ts';
 import { isAside, nodeNames, refuseUnknownNode } from '../node-names.ts';
 import type { Add } from '../problems.ts';
 import { nodesOfLinks } from './fault-actions.ts';
 import { readAction } from './quorate-action.ts';
 import type { Reading } from '../reading.ts';
 import { variablesIn } from '../../variables.ts';
+import { neededRecipe } from '../../needed-recipe.ts';
 
 /** Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a mistake. */
 export function readOwn(
@@ -52,11 +53,15 @@ export function readOwn(
 /** What comes after this command is about the new lab. */
 function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction | null {
   try {
-    const { recipe, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
-    const info = reading.recipes.get(recipe)?.info;
+    const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
+    const named = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
+    const info = neededRecipe(reading.recipes, named);
     if (info !== undefined) reading.replaceLab(info, nodes);
     const asked = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
-    return { verb: 'deploy', needs: { recipe, nodes, settings: Object.fromEntries(asked) as LabRequest['settings'] } };
+    return {
+      verb: 'deploy',
+      needs: { ...named, nodes, settings: Object.fromEntries(asked) as LabRequest['settings'] },
+    };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     add(error.message, error.fix);

@@ -1,0 +1,15 @@
+import { join } from 'node:path';
+import { thisHost } from './lib/host.ts';
+import { stateFolder } from './lib/user-folders.ts';
+import { packageRoot } from './package-root.ts';
+import { recipes } from './products/index.ts';
+import { RecipeStore, type RecipeStoreParts } from './recipe-folders/recipe-store.ts';
+
+/** The built-in and shipped recipes, and those of the user. Reads nothing yet. */
+export const allRecipes = (parts: Partial<RecipeStoreParts> = {}): RecipeStore =>
+  new RecipeStore({
+    builtIn: recipes,
+    shipped: join(packageRoot, 'resources', 'recipes'),
+    state: join(stateFolder(thisHost()), 'recipes'),
+    ...parts,
+  });

@@ -1,0 +1,48 @@
+import { shortHash, type RecipeReview, type ReviewedFile } from '../../../shared/model/recipe-folder.ts';
+import { plural } from '../../../shared/text/sentences.ts';
+
+/**
+ * What a recipe would run, and with which privileges. Those come last, where the question is.
+ * @param shown `changes`: of the files that the user has approved before, only the difference
+ */
+export function reviewLines(review: RecipeReview, shown: 'names' | 'changes' | 'all'): readonly string[] {
+  const { name, title, hash, folder, earlier, files } = review;
+  const isCompared = shown !== 'all' && earlier !== undefined;
+  const notShown = files.filter(({ text, change }) => text === null && !(isCompared && change === 'same'));
+  return [
+    `${title} (${name}), version ${shortHash(hash)}${folder === undefined ? '' : `, from ${folder}`}`,
+    ...(isCompared ? [`Compared with version ${shortHash(earlier.hash)}, which you have approved:`] : []),
+    ...files.flatMap((file) => fileLines(file, shown, isCompared)),
+    ...(isCompared ? earlier.removedFiles.map((path) => `── ${path}: removed`) : []),
+    '',
+    review.partial
+      ? 'Only the recipe.yaml that its lab carries is known. Its scripts run in new nodes, from an image that you have not seen built.'
+      : 'Its Dockerfile runs in a build that can reach the network. Its scripts run in the nodes.',
+    ...(notShown.length === 0 || shown === 'names'
+      ? []
+      : [`WARNING: not shown, because binary or too long: ${notShown.map(({ path }) => path).join(', ')}.`]),
+    ...privilegeLines(review),
+  ];
+}
+
+function fileLines(file: ReviewedFile, shown: 'names' | 'changes' | 'all', isCompared: boolean): readonly string[] {
+  const { path, bytes, text, change, difference } = file;
+  const state = isCompared ? `: ${change === 'same' ? 'unchanged' : change}` : '';
+  const head = `── ${path} (${bytes} ${plural(bytes, 'byte', 'bytes')})${state}`;
+  if (shown === 'names' || text === null || (isCompared && change === 'same')) return [head];
+  const lines = (isCompared ? difference : undefined) ?? text.replace(/\n$/, '').split('\n');
+  // The bar keeps a file from imitating the lines around it.
+  return [head, ...lines.map((line) => `│ ${line}`.trimEnd())];
+}
+
+function privilegeLines({ privileges }: RecipeReview): readonly string[] {
+  if (privileges.length === 0) return ['Its nodes get no capabilities and no devices.'];
+  return [
+    'Its nodes get:',
+    ...privileges.flatMap(({ need, text, reason, level, allowed, isNew }) => [
+      `  ${level === 'usual' ? '' : 'WARNING: '}${need}${isNew ? ' (new)' : ''}: ${text}`,
+      `    The recipe's reason: ${reason}`,
+      ...(level === 'host' && !allowed ? [`    Only in virtual machines, or with \`--allow ${need}\`.`] : []),
+    ]),
+  ];
+}

@@ -1,0 +1,49 @@
+/** Lines that are shown before and after a change. */
+const around = 2;
+/** Most pairs of lines that are compared. Above it, all lines between the first and the last change count as changed. */
+const mostPairs = 4_000_000;
+
+/** The changed lines of a text, in the form of `ReviewedFile.difference`. */
+export function differenceOf(before: string, after: string): readonly string[] {
+  const marked = markLines(before.split('\n'), after.split('\n'));
+  const isShown = (index: number) =>
+    marked.slice(Math.max(0, index - around), index + around + 1).some((line) => !line.startsWith(' '));
+  const shown: string[] = [];
+  let number = 1;
+  for (const [index, line] of marked.entries()) {
+    if (isShown(index)) shown.push(...(index > 0 && isShown(index - 1) ? [] : [`@ line ${number}`]), line);
+    if (!line.startsWith('-')) number++;
+  }
+  return shown;
+}
+
+/** All lines of both texts. Those of their longest common subsequence begin with a space. */
+function markLines(old: readonly string[], next: readonly string[]): readonly string[] {
+  const shorter = Math.min(old.length, next.length);
+  let [head, tail] = [0, 0];
+  while (head < shorter && old[head] === next[head]) head++;
+  while (head + tail < shorter && old.at(-1 - tail) === next.at(-1 - tail)) tail++;
+  const [a, b] = [old.slice(head, old.length - tail), next.slice(head, next.length - tail)];
+  const mark = (sign: string, lines: readonly string[]) => lines.map((line) => sign + line);
+  const middle = a.length * b.length > mostPairs ? [...mark('-', a), ...mark('+', b)] : align(a, b);
+  return [...mark(' ', old.slice(0, head)), ...middle, ...mark(' ', old.slice(old.length - tail))];
+}
+
+function align(a: readonly string[], b: readonly string[]): readonly string[] {
+  const table = new Uint16Array((a.length + 1) * (b.length + 1));
+  /** How many lines the rests from these two have in common. */
+  const common = (i: number, j: number) => table[i * (b.length + 1) + j] ?? 0;
+  for (let i = a.length - 1; i >= 0; i--)
+    for (let j = b.length - 1; j >= 0; j--)
+      table[i * (b.length + 1) + j] =
+        a[i] === b[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
+  const lines: string[] = [];
+  for (let [i, j] = [0, 0]; i < a.length || j < b.length;) {
+    if (i < a.length && a[i] === b[j]) {
+      lines.push(` ${a[i++]}`);
+      j++;
+    } else if (j === b.length || (i < a.length && common(i + 1, j) >= common(i, j + 1))) lines.push(`-${a[i++]}`);
+    else lines.push(`+${b[j++]}`);
+  }
+  return lines;
+}
