@@ -24,9 +24,10 @@ linkFaultSuite({
       for (let round = 0; round < 3; round++) await lab.shows({ headline: /^Cannot lose another node/ });
       await expect(lab.does('evacuate', lab.leader)).rejects.toThrow('keep it from a quorum');
     },
-    'all links have a delay of 300 ms': async (lab) => {
+    // A heartbeat of LXD takes three round trips. With 300 ms, a busy machine misses its limit of 2 s, and LXD calls members Offline.
+    'all links have a delay of 200 ms': async (lab) => {
       const all = [lab.leader, ...lab.followers];
-      await lab.link(all, all, { delayMs: 300, loss: 0 });
+      await lab.link(all, all, { delayMs: 200, loss: 0 });
       for (let round = 0; round < 3; round++)
         await lab.shows({ headline: /^Can lose any 1 node/, warnings: ['link/slow'] });
       await lab.sh(lab.followers[0], 'lxc config set user.slow=yes');
