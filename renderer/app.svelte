@@ -12,6 +12,7 @@
   import { setShell, type Shell } from './lib/shell.svelte.ts';
   import { words } from './lib/words.ts';
   import Sprite from './parts/sprite.svelte';
+  import ReviewDialog from './recipes/review-dialog.svelte';
   import LabRoute from './run/lab-route.svelte';
   import RunPage from './run/run-page.svelte';
   import About from './shell/about.svelte';
@@ -227,6 +228,9 @@
 {#if palette}<Palette {lab} onClose={() => (palette = false)} />{/if}
 <SnapshotDialogs />
 <WalkthroughDialogs />
+{#if shell.recipeDialogs.asked !== null}
+  {#key shell.recipeDialogs.asked}<ReviewDialog asked={shell.recipeDialogs.asked} />{/key}
+{/if}
 <DropZone onLabFile={(file) => onHome((page) => page.takeFile(file))} />
 <Confirm />
 

@@ -77,7 +77,12 @@ export const parts = [
     images: 'ovn ovn-active-backup pacemaker haproxy lxd postgres net',
   },
   { name: 'links', files: 'engine/links* endurance/links-*', images: 'ovn net', packages: `${podman} ${keyring}` },
-  { name: 'daily-work', files: 'engine/daily-work', images: 'ovn postgres', packages: 'postgresql-client' },
+  {
+    name: 'daily-work',
+    files: 'engine/daily-work*',
+    images: 'ovn postgres',
+    packages: `postgresql-client ovn-common ${qemu} ${keyring}`,
+  },
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },

@@ -53,6 +53,6 @@ function leaderOf(database: DatabaseInfo, index: number, databases: number, node
 }
 
 function glyphOf(database: DatabaseInfo, leads: boolean): GlyphKind {
-  if (hasVotes(database)) return leads ? 'leader' : 'voter';
+  if (hasVotes(database)) return leads && database.traits.leaderless !== true ? 'leader' : 'voter';
   return leads ? 'active' : 'standby';
 }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import FileText from '@lucide/svelte/icons/file-text';
+  import FolderPlus from '@lucide/svelte/icons/folder-plus';
   import type { CheckedFile } from '../../shared/model/checked-file.ts';
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
@@ -8,6 +9,7 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
+  import { chooseRecipe } from '../recipes/open-folder.ts';
   import KeptSnapshots from '../snapshots/kept-snapshots.svelte';
   import WalkthroughCards from '../walkthrough/cards.svelte';
   import { chooseWalkthrough } from '../walkthrough/open-file.ts';
@@ -109,6 +111,11 @@
     </HomeSection>
 
     <HomeSection id="deploy" title={words.home.deploy} note={words.home.deployNote} isRegion>
+      {#snippet actions()}
+        <Button small icon={FolderPlus} onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipe(shell))}
+          >{words.recipe.add}</Button
+        >
+      {/snippet}
       <Legend />
       <Recipes hasPrimary={!engineAway && !isFirstStart} {attempt} {onOptions} />
     </HomeSection>

@@ -7,6 +7,7 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
+  import { isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
   import { openWalkthrough } from '../walkthrough/open-file.ts';
 
   interface Props {
@@ -22,6 +23,7 @@
   let picker = $state<HTMLInputElement | null>(null);
 
   async function read(file: File): Promise<void> {
+    if (isRecipeFile(file)) return openRecipeFile(shell, file);
     if (file.size > largestFile) throw new Error(words.home.fileTooLarge(largestFile / 1024));
     const content = toBase64(new Uint8Array(await file.arrayBuffer()));
     const checked = await shell.client.call('file.check', { content, fileName: file.name });

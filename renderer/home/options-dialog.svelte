@@ -47,6 +47,7 @@
   const followUps = $derived(asked.then ?? []);
   const input = $derived({
     ...inputOf(recipe.kind, form, recipe.parameters),
+    ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version.hash }),
     ...(followUps.length === 0 ? {} : { then: followUps.map((followUp) => ({ ...followUp })) }),
   });
   const errors = $derived(errorsOf(error ?? refusal, recipe.parameters));
@@ -127,7 +128,8 @@
       await tasks.deploy(input);
       onClose();
     } catch (thrown) {
-      refusal = toWireError(thrown);
+      const failure = toWireError(thrown);
+      refusal = failure.code === 'cancelled' ? null : failure;
       deploying = false;
     }
   }

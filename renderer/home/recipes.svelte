@@ -1,13 +1,14 @@
 <script lang="ts">
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
+  import { isOwn } from '../../shared/model/recipe-folder.ts';
   import type { RecipeCard as Recipe } from '../../shared/rpc/rpc.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Notice from '../parts/notice.svelte';
-  import { columnsOf } from './columns.ts';
   import RecipeCard from './recipe-card.svelte';
+  import RecipeCards from './recipe-cards.svelte';
 
   interface Props {
     /** Whether the first recipe has the primary button of the page. */
@@ -24,8 +25,13 @@
   let deploying = $state<string | null>(null);
   const { stores } = shell;
   /** How many recipes there are, for the time until they arrive. */
-  const expected = 8;
-  const columns = $derived(columnsOf(stores.recipes?.length ?? expected));
+  const expected = 11;
+  /** One row of the user's own recipes has drawings. More are smaller, and only two rows are shown at first. */
+  const row = 3;
+  let showsAll = $state(false);
+  const own = $derived(stores.recipes?.filter(isOwn) ?? []);
+  const included = $derived(stores.recipes?.filter((recipe) => !isOwn(recipe)) ?? []);
+  const isCompact = $derived(own.length > row);
 
   async function deploy(recipe: Recipe): Promise<void> {
     deploying = recipe.kind;
@@ -34,52 +40,63 @@
   }
 </script>
 
+{#snippet card(recipe: Recipe, compact: boolean)}
+  <RecipeCard
+    {recipe}
+    {compact}
+    primary={hasPrimary && recipe === (own[0] ?? included[0])}
+    enabled={shell.canDeploy && deploying === null}
+    busy={deploying === recipe.kind}
+    onDeploy={() => void deploy(recipe)}
+    onOptions={() => onOptions(recipe)}
+  />
+{/snippet}
+
 {#if stores.recipesError !== null && stores.recipes === null}
   <Notice kind="warn" title={words.home.noRecipes} text={stores.recipesError.message}>
     {#snippet actions()}
       <Button small icon={RefreshCw} onclick={() => void stores.loadRecipes()}>{words.common.lookAgain}</Button>
     {/snippet}
   </Notice>
+{:else if stores.recipes === null}
+  <RecipeCards count={expected}>
+    {#each { length: expected }, place (place)}<div class="place" aria-hidden="true"></div>{/each}
+  </RecipeCards>
 {:else}
-  <div class="cards" style="--columns:{columns.wide};--columns-narrow:{columns.narrow}">
-    {#if stores.recipes === null}
-      {#each { length: expected }, place (place)}<div class="place" aria-hidden="true"></div>{/each}
-    {:else}
-      {#each stores.recipes as recipe, index (recipe.kind)}
-        <RecipeCard
-          {recipe}
-          primary={index === 0 && hasPrimary}
-          enabled={shell.canDeploy && deploying === null}
-          busy={deploying === recipe.kind}
-          onDeploy={() => void deploy(recipe)}
-          onOptions={() => onOptions(recipe)}
-        />
-      {/each}
-    {/if}
-  </div>
+  {#if own.length > 0}
+    <div class="own" role="group" aria-label={words.recipe.own}>
+      <div class="head">
+        <b>{words.recipe.own}</b>
+        {#if own.length > 2 * row}
+          <Button small kind="quiet" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}
+            >{showsAll ? words.common.showFewer : words.common.showAll(own.length)}</Button
+          >
+        {/if}
+      </div>
+      <RecipeCards count={row} compact={isCompact}>
+        {#each showsAll ? own : own.slice(0, 2 * row) as recipe (recipe.kind)}{@render card(recipe, isCompact)}{/each}
+      </RecipeCards>
+    </div>
+    <div class="head"><b>{words.recipe.included}</b></div>
+  {/if}
+  <RecipeCards count={included.length}>
+    {#each included as recipe (recipe.kind)}{@render card(recipe, false)}{/each}
+  </RecipeCards>
 {/if}
 
 <style>
-  .cards {
-    display: grid;
-    grid-template-columns: repeat(var(--columns), minmax(0, 1fr));
-    /* The height of a card, so that nothing moves when the recipes arrive. */
-    grid-auto-rows: minmax(288px, auto);
-    gap: 16px;
+  .own {
+    margin-bottom: 16px;
+  }
+  .head {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    min-height: 24px;
+    margin-bottom: 6px;
   }
   .place {
     border: 1px solid var(--line);
     border-radius: var(--r-8);
-  }
-  @media (max-height: 760px) {
-    .cards {
-      grid-auto-rows: minmax(194px, auto);
-    }
-  }
-  @media (max-width: 1200px) {
-    .cards {
-      grid-template-columns: repeat(var(--columns-narrow), minmax(0, 1fr));
-      gap: 12px;
-    }
   }
 </style>

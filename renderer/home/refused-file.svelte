@@ -6,8 +6,7 @@
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
-  import Mark from '../parts/mark.svelte';
-  import RichText from '../parts/rich-text.svelte';
+  import Mistakes from '../parts/mistakes.svelte';
 
   /** The mistakes of a file that was imported, each with its line and remedy. */
   interface Props {
@@ -32,19 +31,7 @@
 </script>
 
 <Dialog open title={words.home.cannotImport(name)} lead={text} width={760} {onClose}>
-  <ol>
-    {#each checked.problems as { line, column, message, fix = '' }, at (at)}
-      {@const [sentence = '', ...lines] = fix.split('\n')}
-      <li>
-        <Mark kind="danger" size={16} />
-        <code class="place">{name}:{line}:{column}</code>
-        <div>
-          <RichText text={`${message} ${sentence}`} />
-          {#if lines.length > 0}<pre>{lines.join('\n')}</pre>{/if}
-        </div>
-      </li>
-    {/each}
-  </ol>
+  <Mistakes problems={checked.problems.map((problem) => ({ file: name, ...problem }))} />
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
     {#if recipe !== undefined}
@@ -55,27 +42,3 @@
     {/if}
   {/snippet}
 </Dialog>
-
-<style>
-  ol {
-    display: grid;
-    gap: 6px;
-  }
-  li {
-    display: grid;
-    grid-template-columns: 16px max-content minmax(0, 1fr);
-    gap: 0 8px;
-    overflow-wrap: anywhere;
-  }
-  li > :global(svg) {
-    margin-top: 2px;
-  }
-  .place {
-    max-width: 240px;
-  }
-  pre {
-    margin: 4px 0 0;
-    font: 12px/16px var(--mono);
-    white-space: pre-wrap;
-  }
-</style>

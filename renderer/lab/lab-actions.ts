@@ -17,7 +17,7 @@ export function labActions(
   dock: DockState,
   tasks: NodeTasks,
   actions: ActionTasks,
-  open: { openShell(node: string): void; openLogs(node: string): void },
+  open: { openShell(node: string): void; openLogs(node: string): void; openUpload(node: string): void },
 ): readonly Action[] {
   const view = lab.live;
   if (view === null) return [];
@@ -43,6 +43,16 @@ export function labActions(
         },
       },
       { id: `logs:${name}`, title: dockWords.showLogs(name), group: name, run: () => open.openLogs(name) },
+      ...(node.state === 'running'
+        ? [
+            {
+              id: `upload:${name}`,
+              title: `${labWords.upload.title(name)}…`,
+              group: name,
+              run: () => open.openUpload(name),
+            },
+          ]
+        : []),
       ...tasks.changes(name).map((item): Action => ({
         id: `${item.id}:${name}`,
         title: item.title,

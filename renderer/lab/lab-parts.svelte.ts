@@ -1,5 +1,6 @@
 import { tick } from 'svelte';
 import { LabTasks } from '../lib/lab-tasks.ts';
+import type { Picked } from '../lib/picked-files.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { BreakList } from './breaking/break-list.svelte.ts';
 import { NodeTasks } from './breaking/node-tasks.svelte.ts';
@@ -21,6 +22,7 @@ import { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
 import { RepairTasks } from './actions/repair-tasks.svelte.ts';
 import { ProofTasks } from './proof/proof-tasks.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
+import { Upload } from './upload/upload.svelte.ts';
 
 /** Everything that acts on the lab of a screen, connected with each other. */
 export class LabParts {
@@ -42,6 +44,8 @@ export class LabParts {
   readonly walkthrough: WalkthroughState;
   readonly recording: RecordingState;
   readonly keys: LabKeys;
+  /** The files of the open dialog. */
+  upload = $state.raw<Upload | null>(null);
   readonly logs = new LogsState(() => {
     this.lab.resize({ dockShown: true });
     this.dock.show('logs');
@@ -72,6 +76,7 @@ export class LabParts {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),
       openCapture: (node) => this.captures.open({ nodes: [node] }),
+      openUpload: this.openUpload,
       openNodeActions: (node) => this.menus.openNodeActions(node),
       hasActions: (node) => this.flows.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),
@@ -107,6 +112,12 @@ export class LabParts {
     if (there === undefined) this.dock.newShell(node);
     else this.dock.show(there.key);
   }
+
+  /** Asks which files go where on a node. @param files those that were dropped on it */
+  readonly openUpload = (node: string, files?: Promise<readonly Picked[]>): void => {
+    this.upload = new Upload(this.lab.client, this.lab.name, node);
+    if (files !== undefined) void this.upload.take(files);
+  };
 
   openLogs(node: string): void {
     this.logs.open(node);

@@ -5,7 +5,7 @@ import type { LabEvent } from '../../shared/model/event.ts';
 import { followLab } from '../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeLines } from '../../shared/node-lines.ts';
-import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { Client, LabRecipe, RecipeCard } from '../../shared/rpc/rpc.ts';
 import { seconds, tenths } from '../lib/clock.svelte.ts';
 import { cardsOf, noCards, type Card } from './canvas/card.ts';
 import { defaultLayers, type Layer } from './canvas/layers.ts';
@@ -35,6 +35,9 @@ interface Sizes {
  */
 export class LabState {
   #live = $state.raw<LabView | null>(null);
+  #recipe = $state.raw<LabRecipe | null>(null);
+  /** The recipe and version that `#recipe` follows. */
+  #followed: { readonly version: string; readonly stop: () => void } | null = null;
   #events = $state.raw<readonly LabEvent[]>([]);
   #nodeLines = $state.raw<NodeLines | null>(null);
   /** The engine's command for which `#nodeLines` were asked. Null if they have to be asked again. */
@@ -76,7 +79,7 @@ export class LabState {
     readonly client: Client,
     readonly name: string,
     private readonly storage: Storage,
-    readonly recipeOf: (kind: string) => RecipeCard | undefined,
+    private readonly recipeOf: (kind: string) => RecipeCard | undefined,
   ) {
     this.past = new Past(client, name);
     this.#layers = readStored(storage, name, 'layers', layersSchema) ?? this.#layers;
@@ -94,6 +97,7 @@ export class LabState {
         { boundPortsOnly: true },
       ),
       this.client.subscribe('events', { lab: this.name }, (batch) => this.#record(batch)),
+      () => this.#followed?.stop(),
     ];
     return () => undo.forEach((stop) => stop());
   }
@@ -103,9 +107,26 @@ export class LabState {
     this.#skew = view.at - Date.now();
     this.#end = null;
     this.#live = view;
+    this.#followRecipe(view);
     if (this.#linesAsked === null || this.#linesAsked.cli !== view.cli) void this.#askLines(view);
     const present = this.#nodes.filter((name) => view.nodes.some((node) => node.name === name));
     if (present.length !== this.#nodes.length) this.#nodes = present;
+  }
+
+  /** A restore, or a new lab with the same name, can bring another version. */
+  #followRecipe({ request }: LabView): void {
+    const version = `${request.recipe} ${request.recipeVersion ?? ''}`;
+    if (version === this.#followed?.version) return;
+    this.#followed?.stop();
+    this.#recipe = null;
+    const stop = this.client.subscribe(
+      'labRecipe',
+      { lab: this.name },
+      (recipe) => (this.#recipe = recipe),
+      // The next view asks again.
+      () => (this.#followed = null),
+    );
+    this.#followed = { version, stop };
   }
 
   async #askLines(asked: Pick<LabView, 'cli'>): Promise<void> {
@@ -154,8 +175,16 @@ export class LabState {
   get end(): { readonly error: WireError | null } | null {
     return this.#end;
   }
+  /** The version that this lab has. Until the backend responds, that of the list if it is the same. */
   get recipe(): RecipeCard | undefined {
-    return this.#live === null ? undefined : this.recipeOf(this.#live.request.recipe);
+    if (this.#recipe !== null) return this.#recipe.card ?? undefined;
+    const request = this.#live?.request;
+    const listed = request === undefined ? undefined : this.recipeOf(request.recipe);
+    return listed?.version?.hash === request?.recipeVersion ? listed : undefined;
+  }
+  /** Why the recipe cannot be read, and whether new labs would get another one. */
+  get recipeNotes(): Omit<LabRecipe, 'card'> {
+    return this.#recipe ?? {};
   }
 
   /** The time of the shown view by the backend's clock. While live, it changes ten times a second. */

@@ -34,6 +34,8 @@
   import Side from './side/side.svelte';
   import Stage from './stage.svelte';
   import Strip from './strip/strip.svelte';
+  import NodeDrop from './upload/node-drop.svelte';
+  import UploadDialog from './upload/upload-dialog.svelte';
   import { labWords } from './words.ts';
 
   interface Props {
@@ -200,6 +202,10 @@
     {#key flows.asked}<ActionDialog asked={flows.asked} tasks={flows} />{/key}
   {/if}
   {#if parts.captures.asked !== null}<CaptureDialog asked={parts.captures.asked} />{/if}
+  <NodeDrop onDrop={parts.openUpload} />
+  {#if parts.upload !== null}
+    {#key parts.upload}<UploadDialog upload={parts.upload} onClose={() => (parts.upload = null)} />{/key}
+  {/if}
   {#if drills.compares}<CompareDialog {drills} />{/if}
   {#if parts.links.dialog !== null && lab.live !== null}<PartitionDialog
       view={lab.live}

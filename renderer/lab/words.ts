@@ -12,6 +12,7 @@ import { proofWords } from './words/proof.ts';
 import { replicationWords } from './words/replication.ts';
 import { screenWords } from './words/screen.ts';
 import { sideWords } from './words/side.ts';
+import { uploadWords } from './words/upload.ts';
 
 /** `0.3 s ago`. Empty for null, and below 0.2 s, which counts as the present. Both times in milliseconds by the same clock. */
 export function age(at: number | null, now: number): string {
@@ -33,4 +34,5 @@ export const labWords = {
   ...madeWords,
   ...measuredWords,
   ...proofWords,
+  ...uploadWords,
 } as const;

@@ -13,7 +13,7 @@ export class LabTasks {
 
   /** Starts a deploy and goes to its steps. @throws LabError like `lab.deploy` */
   async deploy(request: RequestInput): Promise<void> {
-    const { lab, runId, warning } = await this.shell.client.call('lab.deploy', request);
+    const { lab, runId, warning } = await this.shell.callApproved('lab.deploy', request);
     if (warning !== undefined) this.shell.toasts.show({ mark: 'warn', title: warning });
     this.shell.follow(lab, runId);
     this.shell.router.go({ page: 'lab', lab });
@@ -22,7 +22,7 @@ export class LabTasks {
   /** Finishes an interrupted deploy. @param from the follow-up action to continue with, counted from 1. Default: the first that is not done */
   async finish(lab: string, from?: number): Promise<void> {
     const asked = { lab, ...(from === undefined ? {} : { from }) };
-    const started = await this.shell.attempt(this.shell.client.call('lab.finish', asked));
+    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', asked));
     if (started === undefined) return;
     this.shell.follow(lab, started.runId);
     this.shell.router.go({ page: 'lab', lab });

@@ -1,11 +1,13 @@
 import { createContext, untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import { toWireError, type WireError } from '../../shared/errors.ts';
+import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { RunKind } from '../../shared/model/run.ts';
+import type { CallInput, CallName, CallOutput } from '../../shared/rpc/rpc.ts';
 import { Actions } from './actions.svelte.ts';
 import type { Connection } from './connection.svelte.ts';
 import type { Bridge } from './dial.ts';
 import { Questions } from './questions.svelte.ts';
+import { RecipeDialogs } from './recipe-dialogs.svelte.ts';
 import { RemedyHandover } from './wanted-remedy.svelte.ts';
 import type { Router } from './route.svelte.ts';
 import { SnapshotDialogs } from './snapshot-dialogs.svelte.ts';
@@ -27,6 +29,7 @@ export class Shell {
   readonly questions = new Questions();
   readonly actions = new Actions();
   readonly remedyHandover = new RemedyHandover();
+  readonly recipeDialogs = new RecipeDialogs();
   readonly snapshotDialogs = new SnapshotDialogs();
   readonly walkthroughDialogs = new WalkthroughDialogs();
 
@@ -64,6 +67,22 @@ export class Shell {
   /** Shows the lab again instead of its run, after the user has seen the end of the run. */
   leave(lab: string): void {
     this.#followed.delete(lab);
+  }
+
+  /**
+   * For calls that create nodes. If their recipe is not approved, it is shown to the user, and the call is made again.
+   * @throws LabError 'cancelled' if the user does not approve it
+   */
+  async callApproved<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
+    try {
+      return await this.client.call(name, input);
+    } catch (thrown) {
+      const { code, recipeVersion: hash } = toWireError(thrown);
+      if (code !== 'input/unapproved' || hash === undefined) throw thrown;
+      if (!(await this.recipeDialogs.review({ source: { hash }, purpose: 'approve' })))
+        throw new LabError('cancelled', 'Cancelled.');
+      return this.client.call(name, input);
+    }
   }
 
   /** Waits for the work of a button, and shows a failure as a toast. Failures that are shown elsewhere have to be caught before. */

@@ -28,6 +28,7 @@ export class Stores {
   constructor(private readonly client: Client) {
     client.subscribe('engine', {}, (value) => (this.#engine = value));
     client.subscribe('images', {}, (value) => (this.#images = value));
+    client.subscribe('recipes', {}, (value) => (this.#recipes = value));
     client.subscribe('labs', {}, (value) => (this.#labs = value));
     client.subscribe('runs', {}, (value) => (this.#runs = value));
     client.subscribe('walkthroughs', {}, (value) => (this.#walkthroughs = value));

@@ -3,6 +3,7 @@ import { documentWords } from './words/documents.ts';
 import { homeWords } from './words/home.ts';
 import { keyWords } from './words/keys.ts';
 import { pageWords } from './words/page.ts';
+import { recipeWords } from './words/recipes.ts';
 import { runWords } from './words/run.ts';
 import { snapshotWords } from './words/snapshots.ts';
 import { walkthroughWords } from './words/walkthrough.ts';
@@ -37,6 +38,8 @@ export const words = {
     lookAgain: 'Refresh',
     more: (name: string) => `More about ${name}`,
     numberMore: (number: number) => `${number} more`,
+    showAll: (number: number) => `Show all ${number}`,
+    showFewer: 'Show fewer',
     home: 'Home',
     openLink: 'Open this link?',
     openLinkGo: 'Open link',
@@ -46,6 +49,7 @@ export const words = {
   ...keyWords,
   ...homeWords,
   ...documentWords,
+  ...recipeWords,
   ...runWords,
   ...snapshotWords,
   ...walkthroughWords,

@@ -1,30 +1,32 @@
 <script lang="ts">
   import { droppedFile } from '../lib/chosen-file.ts';
+  import { hasFiles, isFolderDrop } from '../lib/picked-files.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
+  import { dropRecipe, isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
   import { isWalkthrough, openWalkthrough } from '../walkthrough/open-file.ts';
 
   interface Props {
-    /** Takes a file that is not a walkthrough. */
+    /** Takes a file that is neither a walkthrough nor a recipe. */
     onLabFile: (file: File) => void;
   }
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isOver = $state(false);
+  const isInLab = $derived(shell.router.route.page === 'lab');
 
-  const hasFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includes('Files') === true;
-
-  function ondragover(event: DragEvent): void {
-    if (!hasFiles(event)) return;
+  /** False if a node has taken it. */
+  function claim(event: DragEvent): boolean {
+    if (!hasFiles(event) || event.defaultPrevented) return false;
     // Otherwise the browser would open the file in place of the app.
     event.preventDefault();
-    isOver = true;
+    return true;
   }
 
   function ondrop(event: DragEvent): void {
-    if (!hasFiles(event) || event.dataTransfer === null) return;
-    event.preventDefault();
     isOver = false;
+    if (!claim(event) || event.dataTransfer === null) return;
+    if (isFolderDrop(event.dataTransfer)) return void shell.attempt(dropRecipe(shell, event.dataTransfer));
     const dropping = droppedFile(event.dataTransfer);
     if (dropping !== null) void shell.attempt(dropping.then(open));
   }
@@ -32,12 +34,13 @@
   async function open(dropped: Awaited<ReturnType<typeof droppedFile>>): Promise<void> {
     if (dropped === null) return;
     if (isWalkthrough(dropped.file)) await openWalkthrough(shell, dropped);
+    else if (isRecipeFile(dropped.file)) openRecipeFile(shell, dropped.file);
     else onLabFile(dropped.file);
   }
 </script>
 
 <svelte:window
-  {ondragover}
+  ondragover={(event) => (isOver = claim(event))}
   {ondrop}
   ondragleave={(event) => {
     // The pointer left the window, not only an element.
@@ -45,7 +48,9 @@
   }}
 />
 
-{#if isOver}<div class="zone" aria-hidden="true"><p>{words.walkthrough.drop}</p></div>{/if}
+{#if isOver}<div class="zone" class:clear={isInLab} aria-hidden="true">
+    <p>{isInLab ? words.files.dropInLab : words.files.drop}</p>
+  </div>{/if}
 
 <style>
   .zone {
@@ -59,5 +64,18 @@
     background: color-mix(in srgb, var(--surface) 80%, transparent);
     font: var(--strong) var(--t-15) var(--sans);
     pointer-events: none;
+  }
+  /* The nodes stay visible. */
+  .clear {
+    align-items: end;
+    background: none;
+  }
+  .clear p {
+    margin: 24px;
+    padding: 8px 16px;
+    border: 1px solid var(--accent);
+    border-radius: var(--r-8);
+    background: var(--surface);
+    box-shadow: var(--e-2);
   }
 </style>

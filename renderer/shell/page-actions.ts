@@ -4,8 +4,11 @@ import { LabTasks } from '../lib/lab-tasks.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { themeChoices } from '../lib/theme.svelte.ts';
 import { words } from '../lib/words.ts';
+import { chooseRecipe } from '../recipes/open-folder.ts';
+import { removeRecipe } from '../recipes/remove-recipe.ts';
 import { snapshotActions } from '../snapshots/items.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
+import { isOwn } from '../../shared/model/recipe-folder.ts';
 import type { RecipeCard } from '../../shared/rpc/rpc.ts';
 import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
 import { manualPages } from './manual/pages.ts';
@@ -52,6 +55,7 @@ export function pageActions(shell: Shell, open: Openers, shown: string | null): 
       },
     ]),
     { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => open.importFile() },
+    ...recipeActions(shell),
     ...labs.flatMap((lab) => tasksOf(shell, lab, open).map((action) => ({ ...action, lab: lab.name }))),
     ...new WalkthroughTasks(shell).actions(shell.stores.walkthroughs),
     {
@@ -88,6 +92,27 @@ export function pageActions(shell: Shell, open: Openers, shown: string | null): 
       run: () => shell.theme.choose(choice),
     })),
     { id: 'about', group: groups.page, title: words.top.about, run: () => open.about() },
+  ];
+}
+
+function recipeActions(shell: Shell): readonly Action[] {
+  const group = groups.deploy;
+  return [
+    { id: 'recipe:add', group, title: words.recipe.addFolder, run: () => void shell.attempt(chooseRecipe(shell)) },
+    ...(shell.stores.recipes ?? []).filter(isOwn).flatMap((recipe) => [
+      {
+        id: `recipe:show:${recipe.kind}`,
+        group,
+        title: words.recipe.showOf(recipe.title),
+        run: () => void shell.recipeDialogs.review({ source: { name: recipe.kind }, purpose: 'show' }),
+      },
+      {
+        id: `recipe:remove:${recipe.kind}`,
+        group,
+        title: words.recipe.removeOf(recipe.title),
+        run: () => void removeRecipe(shell, recipe),
+      },
+    ]),
   ];
 }
 

@@ -39,10 +39,10 @@ export class SnapshotTasks {
   /** Asks first if the lab still exists, then goes to the lab. Returns whether the restore has begun. */
   async restore(snapshot: Snapshot): Promise<boolean> {
     const { lab, name } = snapshot;
-    const { client, questions, router, stores } = this.shell;
+    const { questions, router, stores } = this.shell;
     const current = stores.lab(lab);
     if (current !== undefined && !(await questions.ask(restoreQuestion(snapshot, current, Date.now())))) return false;
-    const started = await this.shell.attempt(client.call('snapshot.restore', { lab, name }));
+    const started = await this.shell.attempt(this.shell.callApproved('snapshot.restore', { lab, name }));
     if (started === undefined) return false;
     this.shell.follow(lab, started.runId, 'restore-snapshot');
     router.go({ page: 'lab', lab });
@@ -51,7 +51,7 @@ export class SnapshotTasks {
 
   /** Restores the rest after a cancelled restore. */
   async finishRestore(lab: string): Promise<void> {
-    const started = await this.shell.attempt(this.shell.client.call('lab.finish', { lab }));
+    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', { lab }));
     if (started === undefined) return;
     this.shell.follow(lab, started.runId, 'restore-snapshot');
     this.shell.router.go({ page: 'lab', lab });

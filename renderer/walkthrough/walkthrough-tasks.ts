@@ -23,16 +23,15 @@ export class WalkthroughTasks {
 
   /** The same for a walkthrough whose commands the user has seen. */
   async startConfirmed(name: string, lab?: string, hostRights = false): Promise<void> {
-    const { client, router } = this.shell;
     const asked = {
       name,
       confirmed: true,
       ...(hostRights ? { hostRights } : {}),
       ...(lab === undefined ? {} : { lab }),
     };
-    const started = await client.call('walkthrough.start', asked);
+    const started = await this.shell.callApproved('walkthrough.start', asked);
     if (started.runId !== null) this.shell.follow(started.lab, started.runId, 'deploy');
-    router.go({ page: 'lab', lab: started.lab });
+    this.shell.router.go({ page: 'lab', lab: started.lab });
   }
 
   /** The entries of the palette. */

@@ -21,6 +21,10 @@ export interface RecipeVersion {
   readonly test?: RecipeTestResult;
 }
 
+/** Whether a recipe is not part of Quorate. */
+export const isOwn = ({ version }: { readonly version?: RecipeVersion }): boolean =>
+  version !== undefined && version.origin !== 'shipped';
+
 /** What is kept of a run of `quorate recipe test`. */
 export const recipeTestResult = v.object({
   passed: v.boolean(),

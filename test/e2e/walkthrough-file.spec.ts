@@ -59,7 +59,7 @@ async function drop(page: Page, name: string, text: string): Promise<void> {
     [name, text],
   );
   await page.dispatchEvent('body', 'dragover', { dataTransfer });
-  await expect(page.getByText('Drop a walkthrough or a lab file')).toBeVisible();
+  await expect(page.getByText('Drop a lab file, a walkthrough')).toBeVisible();
   await page.dispatchEvent('body', 'drop', { dataTransfer });
 }
 

@@ -1,52 +1,22 @@
-import { execFile } from 'node:child_process';
-import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { buildCli, cli, ownState, quorate, startQuorate } from './quorate.ts';
+import { connectTo, copyCases, must, openForward, userFolder } from './daily-work.ts';
+import { buildCli, quorate, startQuorate } from './quorate.ts';
 
 const lab = `daily-${process.pid}`;
-const folder = mkdtempSync(join(tmpdir(), 'daily-'));
-const at = (...names: string[]) => join(folder, ...names);
-
-async function must(...words: string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await quorate(...words);
-  expect(exitCode, stderr).toBe(0);
-  return stdout;
-}
+const user = userFolder();
+const { at, bash } = user;
 const sh = (line: string, node = 'node-1') => must('exec', '-n', lab, node, '--', 'sh', '-c', line);
-
-/** Runs a script in which `quorate` is a command. */
-async function bash(script: string): Promise<string> {
-  const env = { ...process.env, ...ownState, PATH: `${at('bin')}${delimiter}${process.env['PATH']}` };
-  return (await promisify(execFile)('bash', ['-c', script], { env, cwd: folder })).stdout;
-}
 
 beforeAll(async () => {
   await buildCli();
-  mkdirSync(at('bin'));
-  writeFileSync(at('bin', 'quorate'), `#!/bin/sh\nexec '${process.execPath}' '${cli}' "$@"\n`, { mode: 0o755 });
   await must('deploy', 'ovn-raft', '--name', lab, '--set', 'demo=false');
 }, 300_000);
-afterAll(async () => {
-  await quorate('destroy', lab, '--yes');
-  rmSync(folder, { recursive: true });
-}, 120_000);
+afterAll(() => quorate('destroy', lab, '--yes'), 120_000);
 
 describe('exec', () => {
   it('passes on more input than the node has memory, to a command that starts to read late', async () => {
@@ -62,46 +32,30 @@ describe('exec', () => {
 });
 
 describe('cp', () => {
-  it('copies a folder in and out, with odd names, modes and links', async () => {
-    const [name, bytes] = ['-ä "$(x)" @1', randomBytes(3_000_000)];
-    mkdirSync(at('@tree', 'empty'), { recursive: true });
-    writeFileSync(at('@tree', name), bytes, { mode: 0o755 });
-    symlinkSync(name, at('@tree', 'link'));
-    await must('cp', lab, at('@tree'), 'node-1:/root');
-    expect(await sh('sha256sum </root/@tree/link')).toContain(createHash('sha256').update(bytes).digest('hex'));
-    await must('cp', lab, 'node-1:/root/@tree', at('back'));
-    expect(readdirSync(at('back')).toSorted()).toEqual([name, 'empty', 'link']);
-    expect(readFileSync(at('back', name)).equals(bytes)).toBe(true);
-    expect([readlinkSync(at('back', 'link')), statSync(at('back', name)).mode & 0o100]).toEqual([name, 0o100]);
-  });
+  copyCases(lab, user);
 
-  it('keeps the mode of a file that it overwrites', async () => {
-    writeFileSync(at('new.conf'), 'new');
-    await sh('echo old >/root/a.conf; chmod 640 /root/a.conf');
-    await must('cp', lab, at('new.conf'), 'node-1:/root/a.conf');
-    expect(await sh('stat -c %a /root/a.conf; cat /root/a.conf')).toBe('640\nnew');
-  });
+  it('leaves nothing behind if it is killed, and the target as it was', async () => {
+    mkdirSync(at('killed'));
+    await sh('truncate -s 20G /root/endless');
+    const out = startQuorate(['cp', lab, 'node-1:/root/endless', at('killed')]);
+    await expect.poll(() => readdirSync(at('killed'), { recursive: true }).length, { timeout: 60_000 }).toBe(2);
+    out.child.kill('SIGKILL');
+    await expect.poll(() => readdirSync(at('killed')), { timeout: 30_000 }).toEqual([]);
 
-  it('changes nothing if the source is missing', async () => {
-    writeFileSync(at('kept'), 'mine');
-    const before = readdirSync(folder);
-    const out = await quorate('cp', lab, 'node-1:/nothing', at('kept'));
-    expect([out.exitCode, out.stderr]).toEqual([1, expect.stringContaining('/nothing: No such file')]);
-    expect((await quorate('cp', lab, at('nothing'), 'node-1:/root')).exitCode).toBe(2);
-    expect([readFileSync(at('kept'), 'utf8'), readdirSync(folder)]).toEqual(['mine', before]);
-  });
+    for (let file = 0; file < 20_000; file++) writeFileSync(at('killed', String(file)), '');
+    const arrived = () => sh('ls /tmp/tmp.*/killed 2>/dev/null | head -n 1 | wc -l');
+    const into = startQuorate(['cp', lab, at('killed'), 'node-1:/root']);
+    await sh('until ls /tmp/tmp.*/killed/* >/dev/null 2>&1 || [ -e /root/killed ]; do sleep 0.02; done');
+    into.child.kill('SIGKILL');
+    await expect.poll(arrived, { timeout: 60_000 }).toBe('0\n');
+    // It may have ended before the signal.
+    expect(await sh('rm /root/endless; ls /root/killed 2>/dev/null | wc -l')).toMatch(/^(0|20000)\n$/);
+  }, 240_000);
 });
 
 describe('forward', () => {
-  async function open(node: string, ports: string) {
-    const { child, ended } = startQuorate(['forward', lab, node, ports]);
-    onTestFinished(async () => void (child.kill('SIGINT'), await ended));
-    const [line] = await once(child.stdout, 'data');
-    return { port: Number(String(line).split(':')[1]), child, ended };
-  }
-
   it('reaches the leader, and the next one after a kill', async () => {
-    const { port, child, ended } = await open('leader', '6641:0');
+    const { port, child, ended } = await openForward(lab, 'leader', '6641:0');
     const leads = async () => {
       const select = {
         op: 'select',
@@ -128,13 +82,41 @@ describe('forward', () => {
   }, 240_000);
 
   it('says that nothing listens in the node, and that a local port is in use', async () => {
-    const { port, child, ended } = await open('node-1', '9:0');
+    const { port, child, ended } = await openForward(lab, 'node-1', '9:0');
     const taken = await quorate('forward', lab, 'node-1', `6641:${port}`);
     expect([taken.exitCode, taken.stderr]).toEqual([2, expect.stringContaining('is in use')]);
     expect(await text(connect(port, '127.0.0.1'))).toBe('');
     child.kill('SIGINT');
     expect((await ended).stderr).toContain('Port 9 of node-1: Connection refused');
   });
+});
+
+describe('the commands that inspect shows', () => {
+  it('connect to both databases of OVN', async () => {
+    await sh('ovn-nbctl --may-exist ls-add mine');
+    expect(await connectTo(lab, user, 'OVN Northbound')).toContain('(mine)');
+    expect(await connectTo(lab, user, 'OVN Southbound')).toContain('hostname: node-1');
+  }, 120_000);
+
+  it('connect with TLS, also twice', async () => {
+    const secure = await deployed('ovn-raft', '--set', 'transport=ssl', '--set', 'demo=false');
+    for (let time = 0; time < 2; time++)
+      expect(await connectTo(secure, user, 'OVN Southbound')).toContain('hostname: node-1');
+  }, 300_000);
+
+  it('connect to PostgreSQL with a password that they do not show', async () => {
+    const sql = await deployed('postgres');
+    expect(await connectTo(sql, user, 'PostgreSQL', 'select current_user || 42')).toContain('app42');
+    const password = await must('exec', '-n', sql, 'node-1', '--', 'sed', 's/.*://', '/root/.pgpass');
+    expect(await must('inspect', sql, '--json')).not.toContain(password.trim());
+  }, 300_000);
+
+  async function deployed(recipe: string, ...options: string[]): Promise<string> {
+    const name = `${lab}-b`;
+    onTestFinished(async () => void (await quorate('destroy', name, '--yes')), 120_000);
+    await must('deploy', recipe, '--name', name, '--nodes', '1', ...options);
+    return name;
+  }
 });
 
 it('apply adds a node and runs a new action once, and refuses what needs a new lab', async () => {

@@ -9,6 +9,7 @@ import Square from '@lucide/svelte/icons/square';
 import SquareTerminal from '@lucide/svelte/icons/square-terminal';
 import ListChecks from '@lucide/svelte/icons/list-checks';
 import FileText from '@lucide/svelte/icons/file-text';
+import FileUp from '@lucide/svelte/icons/file-up';
 import UserMinus from '@lucide/svelte/icons/circle-minus';
 import Unplug from '@lucide/svelte/icons/unplug';
 import Zap from '@lucide/svelte/icons/zap';
@@ -40,6 +41,7 @@ interface NodeDoors {
   openShell(node: string): void;
   openLogs(node: string): void;
   openCapture(node: string): void;
+  openUpload(node: string): void;
   /** The menu of the recipe's actions on a node. */
   openNodeActions(node: string): void;
   hasActions(node: string): boolean;
@@ -90,7 +92,7 @@ export class NodeTasks {
   }
 
   async addMember(): Promise<void> {
-    const started = await this.shell.attempt(this.lab.client.call('member.add', { lab: this.lab.name }));
+    const started = await this.shell.attempt(this.shell.callApproved('member.add', { lab: this.lab.name }));
     if (started !== undefined) this.shell.follow(this.lab.name, started.runId);
   }
 
@@ -165,12 +167,14 @@ export class NodeTasks {
         lines: typedLines(this.lab.nodeLines, live, seen, action),
       }));
     const capture = { id: 'capture', title: captureWords.item, icon: Radar, run: () => this.doors.openCapture(node) };
+    const upload = { id: 'upload', title: labWords.upload.item, icon: FileUp, run: () => this.doors.openUpload(node) };
     const breaks = { id: 'break', title: words.item, icon: Zap, keys: 'B', run: () => this.doors.openBreak(node) };
     const changes = [...repairs, ...(actions.some((action) => action !== 'restart' && isHarm(action)) ? [breaks] : [])];
     return [
       { id: 'shell', title: words.shell, icon: SquareTerminal, keys: 'Enter', run: () => this.doors.openShell(node) },
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.doors.openLogs(node) },
       ...(seen.state === 'running' || seen.state === 'paused' ? [capture] : []),
+      ...(seen.state === 'running' ? [upload] : []),
       ...this.#recipeItem(seen),
       ...changes.map((item, index) => ({ ...item, separator: index === 0 })),
       ...this.#removeItem(seen),

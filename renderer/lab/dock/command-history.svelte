@@ -83,7 +83,7 @@
     </div>
   {:else if history !== null && script !== null}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <pre tabindex="0" aria-label={words.script}>{script}</pre>
+    <pre role="group" tabindex="0" aria-label={words.script}>{script}</pre>
   {:else}
     <p class="sub pad">{error?.message ?? words.loading}</p>
   {/if}

@@ -58,9 +58,9 @@
   });
 </script>
 
-<!-- svelte-ignore a11y_no_static_element_interactions -->
 <div
   class="shell"
+  role="presentation"
   oncontextmenu={(event) => {
     event.preventDefault();
     onMenu({ x: event.clientX, y: event.clientY });

@@ -120,7 +120,7 @@
           <h3>{words.steps} <span class="dim t12">{words.lasts(waits)}</span></h3>
           <!-- It can be focused, so that the keyboard can scroll a long schedule. -->
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-          <ol class="t12" tabindex="0">
+          <ol class="t12" tabindex="0" aria-label={words.steps}>
             {#each steps as step, index (index)}<li>{step}</li>{/each}
           </ol>
           {#if mayErase}

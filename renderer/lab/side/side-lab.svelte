@@ -2,6 +2,7 @@
   import type { LabView } from '../../../shared/model/lab.ts';
   import { isUnformed } from '../../lib/members.ts';
   import Button from '../../parts/button.svelte';
+  import Failure from '../../parts/failure.svelte';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { logicalWords } from '../canvas/logical/words.ts';
   import { getLab } from '../lab-state.svelte.ts';
@@ -15,6 +16,7 @@
   import Entities from './entities.svelte';
   import Members from './members.svelte';
   import PanelHead from './panel-head.svelte';
+  import RecipeVersion from './recipe-version.svelte';
   import ReplicationLinks from './replication-links.svelte';
   import Rows from './rows.svelte';
   import Section from './section.svelte';
@@ -60,6 +62,9 @@
   {#if view.state === 'incomplete' && isFree && !made.asks}
     <div class="actions"><Button kind="primary" small onclick={() => onFinish()}>{words.finish}</Button></div>
   {/if}
+  {#if lab.recipeNotes.problem !== undefined}
+    <div class="actions"><Failure error={{ message: lab.recipeNotes.problem }} /></div>
+  {/if}
 </PanelHead>
 
 <Warnings warnings={view.warnings} />
@@ -84,6 +89,8 @@
 <ReplicationLinks />
 
 {#if view.entities !== null && !isUnformed(view)}<Entities entities={view.entities} />{/if}
+
+{#if lab.recipe?.version !== undefined}<RecipeVersion version={lab.recipe.version} />{/if}
 
 <Connections connections={view.connections ?? []} />
 

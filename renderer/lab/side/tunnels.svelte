@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { TunnelView } from '../../../shared/model/lab.ts';
   import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
   import { tunnelKey } from '../canvas/wires.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -17,9 +18,15 @@
   /** A large lab has more than a thousand tunnels. */
   const most = 24;
   const bad = $derived(tunnels.filter(({ state }) => state !== 'up'));
-  const shown = $derived(bad.length > 0 ? bad : tunnels);
+  /** The keyboard has no other way to a tunnel. */
+  let showsAll = $state(false);
+  const shown = $derived(
+    showsAll
+      ? [...bad, ...tunnels.filter(({ state }) => state === 'up')]
+      : (bad.length > 0 ? bad : tunnels).slice(0, most),
+  );
   const rows = $derived(
-    shown.slice(0, most).map((tunnel) => ({
+    shown.map((tunnel) => ({
       key: tunnelKey(tunnel),
       title: words.tunnelEnds(tunnel.from, tunnel.to),
       note: `${tunnel.type} ${tunnel.state}`,
@@ -34,5 +41,9 @@
   folded={bad.length === 0}
 >
   <Rows {rows} onSelect={(key) => lab.selectLink(key)} />
-  {#if shown.length > most}<p class="dim t12">{pageWords.common.numberMore(shown.length - most)}</p>{/if}
+  {#if showsAll || shown.length < tunnels.length}
+    <Button small kind="quiet" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}
+      >{showsAll ? pageWords.common.showFewer : pageWords.common.showAll(tunnels.length)}</Button
+    >
+  {/if}
 </Section>

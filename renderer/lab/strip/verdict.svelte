@@ -1,8 +1,10 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { isOwn } from '../../../shared/model/recipe-folder.ts';
   import { severityOf } from '../../../shared/verdict/verdict.ts';
   import type { Verdict } from '../../../shared/verdict/judged.ts';
   import Mark from '../../parts/mark.svelte';
+  import TestLine from '../../recipes/test-line.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
@@ -46,6 +48,9 @@
       {:else if first !== ''}: {detail}
       {:else}{detail}<span class="far">{where}</span>{/if}
     </p>
+    {#if lab.recipe?.version !== undefined && isOwn(lab.recipe)}
+      <p class="sub t11 test"><TestLine version={lab.recipe.version} /></p>
+    {/if}
   </div>
   {@render children?.()}
 </div>
@@ -87,6 +92,9 @@
   h1,
   p {
     overflow-wrap: anywhere;
+  }
+  .test {
+    display: flex;
   }
   .long h1 {
     font-size: 15px;

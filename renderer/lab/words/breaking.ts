@@ -19,7 +19,7 @@ export const breakWords = {
     of: (title: string, node: string) => `${title} ${node}`,
 
     item: 'Break…',
-    choose: 'Break a node',
+    choose: 'Break a node or a link',
     chooseWhich: 'Choose the node to break, or split the network',
     leading: (databases: readonly string[]) => `leads ${listed(databases)}`,
     measure: 'Measure the failover',

@@ -1,6 +1,7 @@
 import type { FollowUpState } from '../../../shared/model/request.ts';
+import { count } from '../../lib/format.ts';
 
-/** How the lab was made: its files, and the actions planned after the deploy. */
+/** How the lab was made: its recipe, its files, and the actions planned after the deploy. */
 export const madeWords = {
   made: {
     gave: 'Files of this node',
@@ -21,5 +22,16 @@ export const madeWords = {
     again: 'Repeat from here',
     againName: (title: string) => `Repeat from here: "${title}" and the actions after it`,
     leave: 'Skip all',
+    recipe: {
+      title: 'Recipe',
+      changed: 'changed since the deploy',
+      test: 'Test',
+      result: (outcome: string, cases: number, at: string) => `${outcome}: ${count(cases, 'case')}, ${at}`,
+      failed: 'Failed',
+      warnings: 'Warnings',
+      untested:
+        'The headline comes from the status scripts of this recipe. No test on this machine has checked them with real faults.',
+      doubtful: 'The headline comes from the status scripts of this recipe, so it may be wrong.',
+    },
   },
 } as const;

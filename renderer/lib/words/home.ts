@@ -14,6 +14,8 @@ export const homeWords = {
     databases: (number: number) => count(number, 'database'),
     /** Empty for the usual state. */
     image: { ready: '', 'to-build': 'image not built yet', building: 'building image…', unknown: '' },
+    /** The image of a folder is never built in the background. */
+    imageLater: 'image built on first use',
     imageFailed: 'Image build failed',
     imageFailedOf: (recipe: string) => `Image build of ${recipe} failed`,
     imageOutput: 'Show output…',

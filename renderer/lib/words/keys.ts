@@ -24,7 +24,7 @@ export const keyWords = {
         region: 'Next, previous region',
       },
       lab: {
-        break: 'Break a node',
+        break: 'Break a node or a link',
         addNode: 'Add a node',
         logical: 'Show or hide the logical layer',
         event: 'Previous, next event',

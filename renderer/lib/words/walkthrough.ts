@@ -36,7 +36,6 @@ export const walkthroughWords = {
     openFile: 'Open file…',
     openFileName: 'Open a walkthrough file…',
     cannotOpen: 'The walkthrough could not be opened',
-    drop: 'Drop a walkthrough or a lab file',
 
     group: 'Walkthroughs',
     forLab: 'Start a walkthrough',

@@ -133,9 +133,9 @@
   }));
 </script>
 
-<!-- svelte-ignore a11y_no_static_element_interactions -->
 <div
   class="picture"
+  role="presentation"
   class:moving={camera.isMoving}
   bind:this={element}
   bind:clientWidth={camera.width}

@@ -1,0 +1,73 @@
+<script lang="ts">
+  import { shortHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
+  import { shellLine } from '../../../shared/text/shell-line.ts';
+  import { moment } from '../../lib/format.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
+  import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
+  import RichText from '../../parts/rich-text.svelte';
+  import TypedCommand from '../../parts/typed-command.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import Facts, { type Fact } from './facts.svelte';
+  import Section from './section.svelte';
+
+  interface Props {
+    version: RecipeVersion;
+  }
+  let { version }: Props = $props();
+
+  const shell = getShell();
+  const lab = getLab();
+  const words = labWords.made.recipe;
+  const { hash, origin, folder, test } = $derived(version);
+  const isOwn = $derived(origin !== 'shipped');
+  const changed = $derived(lab.recipeNotes.changed);
+  const facts = $derived<readonly Fact[]>([
+    { name: pageWords.recipe.version, value: shortHash(hash) },
+    ...(folder === undefined ? [] : [{ name: pageWords.recipe.folder, value: folder }]),
+    ...(test === undefined
+      ? []
+      : [
+          {
+            name: words.test,
+            value: words.result(pageWords.recipe.test(test), test.cases, moment(test.endedAt, lab.present)),
+            plain: true,
+          },
+        ]),
+    ...(test?.failed.length ? [{ name: words.failed, value: test.failed.join('; '), plain: true }] : []),
+    ...(test?.warnings.length ? [{ name: words.warnings, value: test.warnings.join(' '), plain: true }] : []),
+  ]);
+</script>
+
+<Section
+  title={words.title}
+  note={changed === undefined ? '' : words.changed}
+  folded={changed === undefined && !(isOwn && test?.passed === false)}
+>
+  <div class="parts">
+    {#if changed !== undefined}<p class="t12"><RichText text={changed} /></p>{/if}
+    <Facts {facts} />
+    {#if isOwn && test?.passed !== true}
+      <p class="sub t12">{test === undefined ? words.untested : words.doubtful}</p>
+      <!-- After a change, the command would test another version. -->
+      {#if changed === undefined && origin !== 'lab'}
+        <TypedCommand lines={[shellLine(['quorate', 'recipe', 'test', folder ?? lab.recipe?.kind ?? ''])]} />
+      {/if}
+    {/if}
+    <div>
+      <Button small onclick={() => void shell.recipeDialogs.review({ source: { hash }, purpose: 'show' })}
+        >{pageWords.recipe.show}</Button
+      >
+    </div>
+  </div>
+</Section>
+
+<style>
+  .parts {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,68 @@
+<script lang="ts">
+  import { droppedFiles, hasFiles, type Picked } from '../../lib/picked-files.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    onDrop: (node: string, files: Promise<readonly Picked[]>) => void;
+  }
+  let { onDrop }: Props = $props();
+
+  const lab = getLab();
+  let over = $state.raw<{ readonly node: string; readonly runs: boolean; readonly box: DOMRect } | null>(null);
+
+  /** The node under the pointer. The window's own handler leaves an event alone whose default is prevented. */
+  function claim(event: DragEvent): typeof over {
+    const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
+    const node = card?.dataset['node'];
+    if (!hasFiles(event) || card === null || node === undefined) return null;
+    event.preventDefault();
+    const runs = lab.live?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
+    if (event.dataTransfer !== null) event.dataTransfer.dropEffect = runs ? 'copy' : 'none';
+    return { node, runs, box: card.getBoundingClientRect() };
+  }
+
+  function ondrop(event: DragEvent): void {
+    const target = claim(event);
+    over = null;
+    if (target?.runs === true && event.dataTransfer !== null) onDrop(target.node, droppedFiles(event.dataTransfer));
+  }
+</script>
+
+<svelte:document ondragover={(event) => (over = claim(event))} ondragleave={() => (over = null)} {ondrop} />
+
+{#if over !== null}
+  {@const { node, runs, box } = over}
+  <div
+    class="target"
+    class:runs
+    style="left:{box.left}px;top:{box.top}px;width:{box.width}px;height:{box.height}px"
+    aria-hidden="true"
+  >
+    <span>{runs ? labWords.upload.dropOn(node) : labWords.upload.notRunning(node)}</span>
+  </div>
+{/if}
+
+<style>
+  .target {
+    position: fixed;
+    z-index: 60;
+    display: flex;
+    align-items: center;
+    justify-content: center;
+    border: 2px dashed var(--edge);
+    border-radius: var(--r-8);
+    background: color-mix(in srgb, var(--surface) 85%, transparent);
+    pointer-events: none;
+  }
+  .runs {
+    border-color: var(--accent);
+  }
+  span {
+    padding: 2px 8px;
+    border-radius: var(--r-4);
+    background: var(--surface);
+    font-weight: var(--strong);
+    white-space: nowrap;
+  }
+</style>

@@ -1,0 +1,179 @@
+<script lang="ts">
+  import { onDestroy, tick, untrack } from 'svelte';
+  import { diskSize } from '../../../shared/text/disk-size.ts';
+  import { bytesOf, namesOf, pickFiles } from '../../lib/picked-files.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
+  import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
+  import Dialog from '../../parts/dialog.svelte';
+  import Field from '../../parts/field.svelte';
+  import Notice from '../../parts/notice.svelte';
+  import { labWords } from '../words.ts';
+  import type { Upload } from './upload.svelte.ts';
+
+  interface Props {
+    /** Another one needs a new instance of this component. */
+    upload: Upload;
+    onClose: () => void;
+  }
+  let { upload: given, onClose }: Props = $props();
+
+  const upload = untrack(() => given);
+  const shell = getShell();
+  const words = labWords.upload;
+  const names = $derived(namesOf(upload.picked));
+  const bytes = $derived(bytesOf(upload.picked));
+  const isCopying = $derived(upload.stage === 'sending' || upload.stage === 'placing');
+  const isRelative = $derived(!upload.folder.startsWith('/'));
+  const folderError = $derived(upload.error?.field === 'folder' ? upload.error.message : undefined);
+  let safe = $state<HTMLButtonElement | null>(null);
+  let chooser = $state<HTMLButtonElement | null>(null);
+  let field = $state<HTMLInputElement | null>(null);
+  let isOpen = true;
+
+  onDestroy(() => {
+    isOpen = false;
+    upload.cancel();
+  });
+
+  async function copy(): Promise<void> {
+    if (names.length === 0 || isRelative || upload.stage !== 'asking') return;
+    // A second Enter must not replace files.
+    safe?.focus();
+    if (await upload.copy()) {
+      shell.toasts.show({ mark: 'ok', title: words.done(names, upload.folder, upload.node) });
+      if (isOpen) onClose();
+    } else if (!isOpen && upload.error !== null) shell.fail(upload.error);
+    else if (folderError !== undefined) await tick().then(() => field?.focus());
+  }
+
+  const choose = (what: 'files' | 'folder') =>
+    void pickFiles(what).then((picked) => upload.take(Promise.resolve(picked)));
+</script>
+
+<Dialog
+  open
+  title={words.title(upload.node)}
+  width={520}
+  {onClose}
+  focus={() => (upload.stage === 'asking' && names.length === 0 ? chooser : field)}
+>
+  <form
+    id="upload"
+    novalidate
+    onsubmit={(event) => {
+      event.preventDefault();
+      // Only the button below replaces files.
+      if (upload.existing.length === 0) void copy();
+    }}
+  >
+    <div class="files" role="group" aria-label={words.files}>
+      <b>{words.files}</b>
+      <div>
+        <p role="status">
+          {#if upload.stage === 'listing'}{words.listing}
+          {:else if names.length === 0}<span class="sub">{words.none}</span>
+          {:else}{words.names(names)}
+            <span class="dim">{words.size(upload.picked.filter(({ file }) => file !== null).length, bytes)}</span>{/if}
+        </p>
+        <div class="row">
+          <Button small bind:element={chooser} disabled={isCopying} onclick={() => choose('files')}
+            >{words.chooseFiles}</Button
+          >
+          <Button small disabled={isCopying} onclick={() => choose('folder')}>{words.chooseFolder}</Button>
+        </div>
+      </div>
+    </div>
+    <Field title={words.folder} help={words.folderHelp} error={isRelative ? words.relative : folderError}>
+      {#snippet control({ id, describedBy, invalid })}
+        <input
+          {id}
+          class="mono"
+          bind:this={field}
+          bind:value={upload.folder}
+          readonly={isCopying}
+          spellcheck="false"
+          autocomplete="off"
+          aria-describedby={describedBy}
+          aria-invalid={invalid}
+        />
+      {/snippet}
+    </Field>
+    {#if isCopying}
+      <div>
+        <progress aria-label={words.title(upload.node)} max={Math.max(1, bytes)} value={upload.sent}></progress>
+        <p class="sub t12">
+          {upload.stage === 'placing' ? words.placing : words.progress(diskSize(upload.sent), diskSize(bytes))}
+        </p>
+      </div>
+    {:else if upload.error !== null && folderError === undefined}
+      <Notice kind="danger" urgent title={upload.error.message} text={upload.error.fix ?? ''}>
+        {#if upload.error.detail}<pre class="listing">{upload.error.detail}</pre>{/if}
+      </Notice>
+    {:else if upload.existing.length > 0}
+      <Notice kind="warn" urgent title={words.exist(upload.existing.length, upload.folder)} text={words.replacing}>
+        <p class="mono existing">{upload.existing.join('\n')}</p>
+      </Notice>
+    {/if}
+  </form>
+  {#snippet actions()}
+    <Button bind:element={safe} onclick={onClose}
+      >{upload.stage === 'placing' ? pageWords.common.close : pageWords.common.cancel}</Button
+    >
+    {#if upload.existing.length > 0}
+      <!-- The second click of a double click was meant for Copy. -->
+      <Button kind="danger-primary" busy={isCopying} onclick={({ detail }) => void (detail < 2 && copy())}
+        >{words.replace}</Button
+      >
+    {:else}
+      <Button kind="primary" type="submit" form="upload" disabled={names.length === 0 || isRelative} busy={isCopying}
+        >{words.go}</Button
+      >
+    {/if}
+  {/snippet}
+</Dialog>
+
+<style>
+  form {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+  }
+  .files {
+    display: grid;
+    grid-template-columns: 132px minmax(0, 1fr);
+    gap: 12px;
+    overflow-wrap: anywhere;
+  }
+  .files .row {
+    margin-top: 6px;
+  }
+  input,
+  progress {
+    width: 100%;
+  }
+  progress {
+    display: block;
+    height: 4px;
+    margin-bottom: 4px;
+    border: 0;
+    border-radius: 2px;
+    background: var(--hover);
+    appearance: none;
+  }
+  progress::-webkit-progress-bar {
+    background: var(--hover);
+  }
+  progress::-webkit-progress-value {
+    background: var(--accent);
+  }
+  progress::-moz-progress-bar {
+    background: var(--accent);
+  }
+  .listing,
+  .existing {
+    margin-top: 6px;
+    overflow-wrap: anywhere;
+    white-space: pre-wrap;
+  }
+</style>

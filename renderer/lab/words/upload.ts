@@ -1,0 +1,35 @@
+import { diskSize } from '../../../shared/text/disk-size.ts';
+import { count } from '../../lib/format.ts';
+
+const some = (names: readonly string[]): string =>
+  names.length <= 4 ? names.join(', ') : `${names.slice(0, 3).join(', ')} and ${names.length - 3} more`;
+
+/** Copying files into a node. */
+export const uploadWords = {
+  upload: {
+    item: 'Copy files here…',
+    title: (node: string) => `Copy files to ${node}`,
+    dropOn: (node: string) => `Copy to ${node}`,
+    notRunning: (node: string) => `${node} is not running`,
+    files: 'Files',
+    none: 'None chosen',
+    listing: 'Reading the folders…',
+    names: some,
+    size: (files: number, bytes: number) => `(${count(files, 'file')}${bytes < 50_000 ? '' : `, ${diskSize(bytes)}`})`,
+    chooseFiles: 'Choose files…',
+    chooseFolder: 'Choose a folder…',
+    folder: 'To folder',
+    folderHelp: 'New files belong to root, and are not executable.',
+    relative: 'The path must begin with /.',
+    go: 'Copy',
+    replace: 'Replace',
+    exist: (number: number, folder: string) =>
+      `${number === 1 ? 'This name exists' : `${number} of these names exist`} in ${folder}`,
+    replacing: 'Nothing was copied yet. Replace overwrites files. A folder keeps the files that only the node has.',
+    progress: (sent: string, all: string) => `${sent} of ${all}. The node only changes when all has arrived.`,
+    placing: 'Moving the files to their place…',
+    done: (names: readonly string[], folder: string, node: string) => `Copied ${some(names)} to ${folder} on ${node}`,
+    unreadable: (path: string) => `${path} cannot be read, or has changed. Choose it again.`,
+    tooMany: (limit: number) => `These are more than ${limit} files. Choose their folder instead.`,
+  },
+} as const;

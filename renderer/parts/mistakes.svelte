@@ -1,0 +1,50 @@
+<script lang="ts">
+  import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
+  import Mark from './mark.svelte';
+  import RichText from './rich-text.svelte';
+
+  interface Props {
+    problems: readonly (Problem & { readonly file: string })[];
+    kind?: 'danger' | 'warn';
+  }
+  let { problems, kind = 'danger' }: Props = $props();
+</script>
+
+<!-- The mistakes of files, each with its line and remedy. -->
+<ol>
+  {#each problems as { file, line, column, message, fix = '' }, at (at)}
+    {@const [sentence = '', ...lines] = fix.split('\n')}
+    <li>
+      <Mark {kind} size={16} />
+      <code class="place">{file}:{line}:{column}</code>
+      <div>
+        <RichText text={`${message} ${sentence}`} />
+        {#if lines.length > 0}<pre>{lines.join('\n')}</pre>{/if}
+      </div>
+    </li>
+  {/each}
+</ol>
+
+<style>
+  ol {
+    display: grid;
+    gap: 6px;
+  }
+  li {
+    display: grid;
+    grid-template-columns: 16px max-content minmax(0, 1fr);
+    gap: 0 8px;
+    overflow-wrap: anywhere;
+  }
+  li > :global(svg) {
+    margin-top: 2px;
+  }
+  .place {
+    max-width: 240px;
+  }
+  pre {
+    margin: 4px 0 0;
+    font: 12px/16px var(--mono);
+    white-space: pre-wrap;
+  }
+</style>

@@ -1,0 +1,72 @@
+<script lang="ts">
+  import type { ReviewedPrivilege } from '../../shared/model/recipe-folder.ts';
+  import { words } from '../lib/words.ts';
+  import Mark from '../parts/mark.svelte';
+
+  interface Props {
+    privileges: readonly ReviewedPrivilege[];
+  }
+  let { privileges }: Props = $props();
+
+  const text = words.recipe;
+  const rank = { host: 0, network: 1, usual: 2 } as const;
+  const marks = { host: 'danger', network: 'warn', usual: 'todo' } as const;
+  const sorted = $derived(privileges.toSorted((a, b) => rank[a.level] - rank[b.level]));
+</script>
+
+{#if sorted.length === 0}
+  <p class="sub">{text.noPrivileges}</p>
+{:else}
+  <ul>
+    {#each sorted as { need, text: allows, reason, level, isNew } (need)}
+      <li class={level}>
+        <Mark kind={marks[level]} />
+        <div>
+          <p>
+            <code>{need}</code>
+            {#if level !== 'usual'}<b>{text.levels[level]}</b>{/if}
+            {#if isNew}<b class="new">{text.isNew}</b>{/if}
+          </p>
+          <p>{allows}</p>
+          <p class="sub t12">{text.reason(reason)}</p>
+        </div>
+      </li>
+    {/each}
+  </ul>
+{/if}
+
+<style>
+  ul {
+    display: grid;
+    gap: 4px;
+  }
+  li {
+    display: grid;
+    grid-template-columns: 16px minmax(0, 1fr);
+    gap: 8px;
+    padding: 6px 10px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-4);
+    overflow-wrap: anywhere;
+  }
+  li > :global(svg) {
+    margin-top: 2px;
+  }
+  .network {
+    border-color: var(--warn-line);
+    background: var(--warn-soft);
+  }
+  .host {
+    border-color: var(--danger-line);
+    background: var(--danger-soft);
+  }
+  b {
+    margin-left: 4px;
+    font-size: 12px;
+  }
+  .new {
+    padding: 0 4px;
+    border: 1px solid var(--edge);
+    border-radius: var(--r-4);
+  }
+</style>

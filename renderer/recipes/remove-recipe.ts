@@ -1,0 +1,17 @@
+import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { Shell } from '../lib/shell.svelte.ts';
+import { words } from '../lib/words.ts';
+
+/** Asks first, then takes a recipe of the user off the list. */
+export async function removeRecipe(shell: Shell, { kind: name, title }: RecipeCard): Promise<void> {
+  const labs = (shell.stores.labs ?? []).filter(({ recipe }) => recipe === name).map((lab) => lab.name);
+  const agreed = await shell.questions.ask({
+    title: words.recipe.removeQuestion(title),
+    lead: words.recipe.removeLead,
+    ...(labs.length === 0 ? {} : { note: words.recipe.labsKept(labs) }),
+    keep: words.common.cancel,
+    go: words.recipe.removeGo(name),
+    danger: true,
+  });
+  if (agreed) await shell.attempt(shell.client.call('recipe.remove', { name }));
+}

@@ -1,0 +1,137 @@
+<script lang="ts">
+  import { tick, untrack } from 'svelte';
+  import { toWireError, type WireError } from '../../shared/errors.ts';
+  import type { LookedAtRecipe, RecipeReview } from '../../shared/model/recipe-folder.ts';
+  import type { AskedReview } from '../lib/recipe-dialogs.svelte.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Dialog from '../parts/dialog.svelte';
+  import Failure from '../parts/failure.svelte';
+  import Mistakes from '../parts/mistakes.svelte';
+  import { chooseRecipe } from './open-folder.ts';
+  import Review from './review.svelte';
+
+  interface Props {
+    /** Another one needs a new instance of this component. */
+    asked: AskedReview;
+  }
+  let { asked: given }: Props = $props();
+
+  const asked = untrack(() => given);
+  const { source, purpose } = asked;
+  const shell = getShell();
+  const text = words.recipe;
+  let looked = $state.raw<LookedAtRecipe | null>(null);
+  let error = $state.raw<WireError | null>(null);
+  let isBusy = $state(false);
+  let allowsHost = $state(false);
+  let trustsFolder = $state(false);
+  let safe = $state<HTMLButtonElement | null>(null);
+
+  const review = $derived(looked?.review ?? null);
+  const isAsking = $derived(review !== null && purpose !== 'show' && review.origin !== 'shipped');
+  const hostNeeds = $derived(
+    (review?.privileges ?? []).filter(({ level, allowed }) => level === 'host' && !allowed).map(({ need }) => need),
+  );
+  const title = $derived.by(() => {
+    if (review === null) return looked === null && error === null ? text.reading : text.cannotRead;
+    return (!isAsking ? text.title : purpose === 'add' ? text.addQuestion : text.runQuestion)(review.title);
+  });
+  const lead = $derived.by(() => {
+    if (looked === null) return {};
+    if (review === null) return { lead: text.mistakes(looked.problems.length) };
+    if (review.origin === 'shipped') return { lead: text.shipped };
+    return review.approved ? { lead: text.approved } : isAsking ? { lead: text.lead } : {};
+  });
+
+  const close = (isApproved = false) => shell.recipeDialogs.close(asked, isApproved);
+
+  async function attempt(work: () => Promise<void>): Promise<void> {
+    isBusy = true;
+    error = null;
+    await work().catch((thrown: unknown) => (error = toWireError(thrown)));
+    isBusy = false;
+    // The button that was pressed may be gone.
+    await tick().then(() => safe?.focus());
+  }
+
+  const look = () => attempt(async () => void (looked = await shell.client.call('recipe.look', source)));
+  void look();
+
+  const approve = ({ hash, title: name }: RecipeReview) =>
+    attempt(async () => {
+      const allow = allowsHost ? hostNeeds : [];
+      await shell.client.call('recipe.approve', { hash, add: purpose === 'add', trustFolder: trustsFolder, allow });
+      close(true);
+      if (purpose !== 'add') return;
+      shell.router.go({ page: 'home' });
+      shell.toasts.show({ mark: 'ok', title: text.added(name) });
+    });
+</script>
+
+<Dialog open {title} {...lead} width={820} onClose={() => close()} focus={() => safe}>
+  {#if review !== null}
+    <Review {review}>
+      {#if isAsking && hostNeeds.length > 0}
+        <label><input type="checkbox" bind:checked={allowsHost} />{text.allowHost(hostNeeds)}</label>
+      {/if}
+      {#if looked?.warnings.length}
+        <h3>{text.warnings}</h3>
+        <Mistakes problems={looked.warnings} kind="warn" />
+      {/if}
+    </Review>
+  {:else if looked !== null}
+    <Mistakes problems={looked.problems} />
+  {:else if error !== null}
+    <Failure {error} />
+  {/if}
+  {#snippet actions()}
+    {#if looked !== null && error !== null}<div class="all"><Failure {error} /></div>{/if}
+    {#if isAsking && review?.folder !== undefined}
+      <label class="all t12"><input type="checkbox" bind:checked={trustsFolder} />{text.trustFolder}</label>
+    {/if}
+    <Button bind:element={safe} onclick={() => close()}>{isAsking ? words.common.cancel : words.common.close}</Button>
+    {#if review !== null && isAsking}
+      {@const shown = review}
+      <!-- The second click of a double click was meant for the button that was here before. -->
+      <Button
+        kind={allowsHost ? 'danger-primary' : 'primary'}
+        busy={isBusy}
+        onclick={({ detail }) => void (detail < 2 && approve(shown))}
+        >{purpose === 'approve' ? text.approve : review.approved ? text.addGo : text.approveAndAdd}</Button
+      >
+    {:else if review === null && 'path' in source}
+      <Button kind="primary" busy={isBusy} onclick={() => void look()}>{text.checkAgain}</Button>
+    {:else if review === null && 'files' in source}
+      <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipe(shell))}
+        >{text.chooseAgain}</Button
+      >
+    {/if}
+  {/snippet}
+</Dialog>
+
+<style>
+  label {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    min-height: 24px;
+  }
+  label:not(.all) {
+    margin-top: 6px;
+  }
+  input {
+    flex: none;
+    width: 16px;
+    height: 16px;
+    margin: 0;
+    accent-color: var(--accent);
+  }
+  h3 {
+    margin: 16px 0 4px;
+  }
+  .all {
+    flex-basis: 100%;
+  }
+</style>

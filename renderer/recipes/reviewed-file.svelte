@@ -1,0 +1,78 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { ReviewedFile } from '../../shared/model/recipe-folder.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+
+  interface Props {
+    file: ReviewedFile;
+    startsOpen: boolean;
+  }
+  let { file, startsOpen }: Props = $props();
+
+  const text = words.recipe;
+  let open = $state(untrack(() => startsOpen));
+  let isWhole = $state(false);
+  const kinds: Readonly<Record<string, string>> = { '+': 'added', '-': 'removed', '@': 'place' };
+</script>
+
+{#snippet name()}
+  <code>{file.path}</code>
+  {#if file.change !== undefined}<span class="t12" class:news={file.change !== 'same'}>{text.changes[file.change]}</span
+    >{/if}
+{/snippet}
+
+{#if file.text === null}
+  <p class="unshown">{@render name()} <span class="t12 c-warn">{text.notShown(file.bytes)}</span></p>
+{:else}
+  <details bind:open>
+    <summary>{@render name()}</summary>
+    <!-- Lines wrap, so that nothing can hide far to the right. -->
+    {#if open && (file.difference === undefined || isWhole)}
+      <pre class="listing" role="group" aria-label={file.path}>{file.text}</pre>
+    {:else if open}
+      <div class="listing" role="group" aria-label={text.difference(file.path)}>
+        {#each file.difference ?? [] as line, index (index)}<p class={kinds[line.charAt(0)]}>{line}</p>{/each}
+      </div>
+    {/if}
+    {#if file.difference !== undefined}
+      <Button small kind="quiet" onclick={() => (isWhole = !isWhole)}
+        >{isWhole ? text.onlyChanges : text.wholeFile}</Button
+      >
+    {/if}
+  </details>
+{/if}
+
+<style>
+  summary,
+  .unshown {
+    padding: 3px 0;
+    overflow-wrap: anywhere;
+  }
+  summary {
+    cursor: pointer;
+  }
+  .unshown {
+    padding-left: 14px;
+  }
+  span {
+    margin-left: 4px;
+  }
+  .news {
+    font-weight: var(--strong);
+  }
+  .listing {
+    margin: 2px 0 4px;
+    overflow-wrap: anywhere;
+    white-space: pre-wrap;
+  }
+  .added {
+    background: var(--accent-soft);
+  }
+  .removed {
+    background: var(--danger-soft);
+  }
+  .place {
+    color: var(--ink-3);
+  }
+</style>

@@ -1,0 +1,29 @@
+<script lang="ts">
+  import type { RecipeVersion } from '../../shared/model/recipe-folder.ts';
+  import { words } from '../lib/words.ts';
+  import Mark from '../parts/mark.svelte';
+
+  interface Props {
+    version: RecipeVersion;
+  }
+  let { version }: Props = $props();
+  const { test } = $derived(version);
+</script>
+
+<!-- Whether a recipe of the user has passed `quorate recipe test`. A pass of some cases earns no check. -->
+<span class:c-danger={test?.passed === false}>
+  <Mark
+    kind={test?.passed === false ? 'danger' : test === undefined || test.scope === 'part' ? 'todo' : 'ok'}
+    size={12}
+  />
+  {words.recipe.test(test)}
+</span>
+
+<style>
+  span {
+    display: inline-flex;
+    align-items: center;
+    gap: 4px;
+    white-space: nowrap;
+  }
+</style>

@@ -1,0 +1,121 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, type Page } from '@playwright/test';
+import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import { expectAccessible } from './axe.ts';
+import { dragOver } from './drag.ts';
+import type { Door } from './lab/door.ts';
+import { healthy, openView } from './lab/screen.ts';
+import { labView, recipe } from './lab/views.ts';
+import { test } from './layout/test.ts';
+import { failedTest, hash, looked, mistaken, ownCard } from './shell/recipe-folders.ts';
+
+const inputs = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
+
+async function openHome(page: Page, recipes: readonly RecipeCard[] = [recipe]): Promise<Door> {
+  const door = await openView(page, labView(healthy), { 'recipe.list': () => recipes, 'recipe.look': () => looked });
+  await page.evaluate(() => (location.hash = '#/'));
+  await expect(page.getByRole('button', { name: 'Add a recipe…' })).toBeVisible();
+  return door;
+}
+
+function recipeFolder(folder: string): string {
+  mkdirSync(join(folder, '.git'), { recursive: true });
+  writeFileSync(join(folder, '.git', 'HEAD'), 'ref');
+  writeFileSync(join(folder, 'recipe.yaml'), 'format: 1');
+  return folder;
+}
+const sent = { files: [{ path: 'recipe.yaml', base64: btoa('format: 1') }] };
+
+test('a dropped folder shows its mistakes, then what it would run, and is only added after approval', async ({
+  page,
+}, info) => {
+  const folder = recipeFolder(info.outputPath('zookeeper'));
+  const door = await openHome(page);
+  door.answers['recipe.look'] = () => mistaken;
+  await (await dragOver(page, page.getByRole('banner'), [folder])).drop();
+  await expect(page.getByRole('dialog').getByRole('listitem').first()).toContainText(
+    /recipe.yaml:7:3\s*There is no key/,
+  );
+
+  door.answers['recipe.look'] = () => looked;
+  const choosing = page.waitForEvent('filechooser');
+  await page.getByRole('button', { name: 'Choose the folder again…' }).click();
+  await (await choosing).setFiles(folder);
+  const dialog = page.getByRole('dialog', { name: 'Add the recipe ZooKeeper?' });
+  await expect(dialog.getByRole('button', { name: 'Cancel' })).toBeFocused();
+  expect(inputs(door, 'recipe.look')).toEqual([sent, sent]);
+  await expect(dialog).toContainText('<b>dynamic</b>');
+  await expect(dialog.getByRole('listitem').first()).toContainText(/containers\s*root on this machine\s*new/);
+  await expect(dialog.getByRole('group', { name: 'Changes of Dockerfile' })).toContainText('+RUN apt-get');
+  await expect(dialog).toContainText(/rm -rf \/data.*tool.jar.*not shown.*zoo.cfg removed/s);
+  expect(inputs(door, 'recipe.approve')).toEqual([]);
+
+  await dialog.getByRole('button', { name: 'Approve and add' }).click();
+  await expect(dialog).toBeHidden();
+  expect(inputs(door, 'recipe.approve')).toEqual([{ hash, add: true, trustFolder: false, allow: [] }]);
+  door.send('recipes', [recipe, ownCard('zookeeper')]);
+  await expect(page.getByRole('group', { name: 'Your recipes' })).toContainText('Recipe not tested');
+});
+
+test('a deploy that needs an approval asks for it, and only goes on after it', async ({ page }) => {
+  const door = await openHome(page, [ownCard('zookeeper')]);
+  door.answers['lab.deploy'] = () =>
+    inputs(door, 'recipe.approve').length === 0
+      ? Promise.reject({ code: 'input/unapproved', message: 'Not approved.', recipeVersion: hash })
+      : { lab: 'microovn-1', runId: 'run-1' };
+  const deploy = page.getByRole('button', { name: 'Deploy zookeeper cluster' });
+  const dialog = page.getByRole('dialog', { name: 'Run the recipe ZooKeeper?' });
+  await deploy.click();
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
+  await expect(page.getByRole('dialog')).toBeHidden();
+  await deploy.click();
+  await dialog.getByRole('checkbox', { name: /^Also allow containers/ }).check();
+  await dialog.getByRole('button', { name: 'Approve' }).click();
+  await expect(page).toHaveURL(/#\/lab\//);
+  expect(inputs(door, 'recipe.approve')).toEqual([{ hash, add: false, trustFolder: false, allow: ['containers'] }]);
+  expect(inputs(door, 'lab.deploy')).toHaveLength(3);
+});
+
+test('Home shows six of many own recipes, and asks before it removes one', async ({ page }) => {
+  const own = Array.from({ length: 19 }, (_, at) => ownCard(`mine-${at}`, at === 1 ? failedTest : undefined));
+  const door = await openHome(page, [recipe, ...own]);
+  const cards = page.getByRole('group', { name: 'Your recipes' }).getByRole('article');
+  await expect(cards).toHaveCount(6);
+  await expect(cards.nth(1)).toContainText('Failed recipe test');
+  await page.getByRole('button', { name: 'Show all 19' }).click();
+  await page.getByRole('button', { name: 'More about mine-18 cluster' }).click();
+  await page.getByRole('menuitem', { name: 'Remove…' }).click();
+  expect(inputs(door, 'recipe.remove')).toEqual([]);
+  await page.getByRole('button', { name: 'Remove mine-18' }).click();
+  await expect.poll(() => inputs(door, 'recipe.remove')).toEqual([{ name: 'mine-18' }]);
+});
+
+test('a lab has its own version of a recipe, and says whether that was tested or has changed', async ({ page }) => {
+  const view = labView(healthy);
+  const listed = { ...recipe, version: { hash: '0f'.repeat(32), origin: 'added' } };
+  const door = await openView(
+    page,
+    { ...view, request: { ...view.request, recipeVersion: hash } },
+    { 'recipe.list': () => [listed] },
+  );
+  const card = { ...recipe, canResize: false, version: { hash, origin: 'lab' } };
+  const strip = page.getByRole('region', { name: 'Quorum' });
+  door.send('labRecipe', { card });
+  await expect(strip).toContainText('Recipe not tested');
+  await expect(page.getByRole('button', { name: 'Add node' })).toBeHidden();
+
+  const changed = 'The recipe has changed. This lab keeps its version.';
+  door.send('labRecipe', { card: { ...card, version: { ...card.version, test: failedTest } }, changed });
+  await expect(strip).toContainText('Failed recipe test');
+  const section = page.getByRole('region', { name: 'Recipe' });
+  for (const text of [changed, 'The leader is paused']) await expect(section.getByText(text)).toBeVisible();
+});
+
+test('axe finds no problem in the review of a recipe', async ({ page }, info) => {
+  await openHome(page, [recipe, ownCard('mine', failedTest)]);
+  await expectAccessible(page, 'own recipes');
+  await (await dragOver(page, page.getByRole('banner'), [recipeFolder(info.outputPath('zookeeper'))])).drop();
+  await expect(page.getByRole('button', { name: 'Approve and add' })).toBeVisible();
+  await expectAccessible(page, 'the review');
+});

@@ -1,0 +1,100 @@
+import { execFile } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { cli, ownState, quorate, startQuorate } from './quorate.ts';
+
+/** The output of a command that has to succeed. */
+export async function must(...words: string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await quorate(...words);
+  expect(exitCode, stderr).toBe(0);
+  return stdout;
+}
+
+/** A user's folder for the present suite, with a shell in which `quorate` is a command. */
+export function userFolder() {
+  let folder = '';
+  const at = (...names: string[]) => join(folder, ...names);
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), 'daily-'));
+    mkdirSync(at('bin'));
+    writeFileSync(at('bin', 'quorate'), `#!/bin/sh\nexec '${process.execPath}' '${cli}' "$@"\n`, { mode: 0o755 });
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const bash = async (script: string, input = ''): Promise<string> => {
+    const env = { ...process.env, ...ownState, PATH: `${at('bin')}${delimiter}${process.env['PATH']}` };
+    const running = promisify(execFile)('bash', ['-c', script], { env, cwd: folder });
+    running.child.stdin?.end(input);
+    return (await running).stdout;
+  };
+  return { at, bash };
+}
+type UserFolder = ReturnType<typeof userFolder>;
+
+/** Starts `quorate forward` until the end of the test, and resolves when it listens. */
+export async function openForward(...words: readonly string[]) {
+  const { child, ended } = startQuorate(['forward', ...words]);
+  onTestFinished(async () => void (child.kill('SIGINT'), await ended));
+  const [line] = await Promise.race([once(child.stdout, 'data'), ended.then(({ stderr }) => [stderr])]);
+  expect(String(line)).toMatch(/^127\.0\.0\.1:\d+\n$/);
+  return { port: Number(String(line).split(':')[1]), child, ended };
+}
+
+/** Types the commands that `inspect` prints for a connection, and returns their output. */
+export async function connectTo(lab: string, { bash }: UserFolder, title: string, input = ''): Promise<string> {
+  const block = (await must('inspect', lab)).split('\n\n').find((text) => text.startsWith(`To connect to ${title},`));
+  const [, forward = '', ...commands] = (block ?? expect.fail(`No way to ${title}.`)).split('\n');
+  const { child, ended } = await openForward(...forward.replace('  quorate forward ', '').split(' '));
+  const output = await bash(['set -e', ...commands].join('\n'), input);
+  child.kill('SIGINT');
+  await ended;
+  return output;
+}
+
+/** The tests of `cp` for every engine. */
+export function copyCases(lab: string, { at }: UserFolder): void {
+  const sh = (line: string) => must('exec', '-n', lab, 'node-1', '--', 'sh', '-c', line);
+
+  it('copies a folder in and out, with odd names, modes and links', async () => {
+    const [name, bytes] = ['-ä "$(x)" @1', randomBytes(3_000_000)];
+    mkdirSync(at('@tree', 'empty'), { recursive: true });
+    writeFileSync(at('@tree', name), bytes, { mode: 0o755 });
+    symlinkSync(name, at('@tree', 'link'));
+    await must('cp', lab, at('@tree'), 'node-1:/root');
+    expect(await sh('sha256sum </root/@tree/link')).toContain(createHash('sha256').update(bytes).digest('hex'));
+    await must('cp', lab, 'node-1:/root/@tree', at('back'));
+    expect(readdirSync(at('back')).toSorted()).toEqual([name, 'empty', 'link']);
+    expect(readFileSync(at('back', name)).equals(bytes)).toBe(true);
+    expect([readlinkSync(at('back', 'link')), statSync(at('back', name)).mode & 0o100]).toEqual([name, 0o100]);
+  });
+
+  it('keeps the mode of a file that it overwrites', async () => {
+    writeFileSync(at('new.conf'), 'new');
+    await sh('echo old >/root/a.conf; chmod 640 /root/a.conf');
+    await must('cp', lab, at('new.conf'), 'node-1:/root/a.conf');
+    expect(await sh('stat -c %a /root/a.conf; cat /root/a.conf')).toBe('640\nnew');
+  });
+
+  it('changes nothing if the source is missing', async () => {
+    writeFileSync(at('kept'), 'mine');
+    const before = readdirSync(at());
+    const out = await quorate('cp', lab, 'node-1:/nothing', at('kept'));
+    expect([out.exitCode, out.stderr]).toEqual([1, expect.stringContaining('/nothing: No such file')]);
+    expect((await quorate('cp', lab, at('nothing'), 'node-1:/root')).exitCode).toBe(2);
+    expect([readFileSync(at('kept'), 'utf8'), readdirSync(at())]).toEqual(['mine', before]);
+  });
+}
