@@ -9,6 +9,7 @@ import { observeStatus } from './observe/observe-status.ts';
 import { folderWarnings } from './observe/warnings.ts';
 import { actionsOf } from './plans/actions.ts';
 import { addSteps, deploySteps } from './plans/deploy.ts';
+import { checkSize } from './plans/guards.ts';
 import { formParameter, forms } from './plans/nodes.ts';
 import { removeSteps } from './plans/remove.ts';
 import { privilegesOf } from './privileges.ts';
@@ -36,6 +37,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       canResize,
     },
     image,
+    check: (request) => checkSize(file, request),
     networks: () => [network],
     deploy: (lab) => deploySteps(file, lab, image),
     ...(canResize ? { addMember: (lab) => addSteps(file, lab), removeMember: (lab) => removeSteps(file, lab) } : {}),

@@ -284,3 +284,16 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   await execute(new ExecutionRecord([step], dockerLines('docker'), 'b'), deps, options);
   expect(states).toEqual([[], [], []]);
 });
+
+it('passes variables beside the command, and hides all of a foreign value that looks like a token', async () => {
+  const environments: unknown[] = [];
+  engine.onExec = ({ options }) => {
+    environments.push(options.environment);
+    return { stdout: token };
+  };
+  const save = { words: ['make'], capture: { name: 'value', secret: false, foreign: true } } as const;
+  const use = { words: ['use'], environment: { a: 'b c', value: { captured: 'value' } } };
+  const record = await run(commands(save, use, { words: ['other'] }));
+  expect(environments).toEqual([undefined, { a: 'b c', value: token }, undefined]);
+  expect(record.views()[0]?.commands[1]).toMatchObject({ line: "env a='b c' value=•••••• use", output: '••••••' });
+});

@@ -110,7 +110,7 @@ class Growth {
   bootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
     return [
-      ...this.#steps.of({ id: 'bootstrap', steps, nodes, members: founding(nodes), once: 'bootstrap' }),
+      ...this.#steps.branch().of({ id: 'bootstrap', steps, nodes, members: founding(nodes), once: 'bootstrap' }),
       markStep('mark', nodes),
       joinedStep('formed', nodes, { before: null, size: nodes.length }),
     ];
@@ -122,7 +122,9 @@ class Growth {
       const joined = nodes.slice(0, index + 1);
       const members = joined.reduce(withMember, before);
       const id = `join:${node}`;
-      const [first, ...rest] = this.#steps.of({ id, steps: this.file.join, nodes: [node], members, label: node });
+      const [first, ...rest] = this.#steps
+        .branch()
+        .of({ id, steps: this.file.join, nodes: [node], members, label: node });
       const undo = leavesOnUndo ? [unmark(node), ...this.#commands('leave', node, members)] : [];
       const waitedFor = leavesOnUndo ? joined : members.all;
       return [

@@ -38,9 +38,16 @@ export const laterLeader = { leader: 'new-leader', leaderAddress: 'new-leader-ad
 /** Plans the steps of a recipe. It knows what earlier ones have saved, so each plan needs its own. */
 export class FileSteps {
   /** For each variable, the name of its capture by the node in question. */
-  readonly #saved = new Map<string, (node: string) => string>();
+  #saved = new Map<string, (node: string) => string>();
 
   constructor(private readonly lab: Pick<Lab, 'request' | 'subnets'>) {}
+
+  /** For steps that get what was saved so far, and keep their own values to themselves. */
+  branch(): FileSteps {
+    const branch = new FileSteps(this.lab);
+    branch.#saved = new Map(this.#saved);
+    return branch;
+  }
 
   /** @throws LabError 'input/invalid' if a step needs a member or a leader, and there is none */
   of(part: Part): readonly StepOf<'commands'>[] {

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import { followers, inSync } from '../../../shared/verdict/activity.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
@@ -10,10 +11,18 @@ import { acceptLosses, consentToRemove } from '../../recipes/losses.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Lab } from '../../recipes/recipe.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
+import { membersIn } from './members.ts';
+import { forms } from './nodes.ts';
 
 export type Removal = Lab & { readonly node: string; readonly force: boolean };
 
 const refusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
+
+/** @throws LabError 'input/invalid' if a new lab is too small for a cluster */
+export function checkSize({ title, nodes: { min } }: RecipeFile, request: LabRequest): void {
+  if (forms(request) && request.nodes < min)
+    throw new LabError('input/invalid', `${title} needs at least ${min} nodes.`, { field: 'nodes' });
+}
 
 /** @throws LabError 'input/invalid' if the lab is not finished, or a database takes no writes */
 export function refuseJoin(lab: Lab): void {
@@ -45,8 +54,11 @@ export function refuseJoin(lab: Lab): void {
 export function checkRemoval(file: RecipeFile, lab: Removal): string | null {
   const { node, force, request } = lab;
   const view = viewOf(lab);
-  if (!view.nodes.some(({ name, state, unfinished }) => name !== node && state !== 'created' && unfinished !== true))
+  const { all } = membersIn(file, view);
+  if (all.every((one) => one === node))
     throw refusal(`${node} is the only member.`, `Destroy ${request.name} instead.`);
+  if (all.includes(node) && all.length <= file.nodes.min && forms(request))
+    throw refusal(`${file.title} needs at least ${file.nodes.min} nodes.`, 'Add a node first.');
   refuseQuorumLoss(
     view,
     node,

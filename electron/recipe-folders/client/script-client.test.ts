@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { toWireError } from '../../../shared/errors.ts';
+import type { ExecResult } from '../../engines/node-access.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import type { ClientNode } from '../../recipes/test-client.ts';
+import type { FileCanary } from '../format/recipe-file.ts';
+import { readList, scriptClient } from './script-client.ts';
+
+const scripts = { prepare: 'prepare', write: 'write', has: 'has', list: 'list', remove: 'remove', probe: null };
+const canary: FileCanary = { ...scripts, database: 'db', failover: 10, user: null, refused: ['READONLY'] };
+
+/** @param to the node of the remote; null for the one that is written to */
+function connect(result: Partial<ExecResult>, to: string | null = null) {
+  const ran: string[] = [];
+  const from: ClientNode = {
+    request: { name: 'a', recipe: 'mine', nodes: 2, memoryMiB: 256, settings: {} },
+    subnets: { mgmt: '10.0.1' },
+    nodes: ['node-1', 'node-2'],
+    node: 'node-2',
+    sockets: {} as NodeSockets,
+    exec: async (node, words, { environment: { drill = '', n = '' } = {} }) => {
+      ran.push(`${node} ${words.at(-1)} ${drill} ${n}`.trim());
+      return { exitCode: 0, stdout: '', stderr: '', timedOut: false, ...result };
+    },
+  };
+  const client = scriptClient(canary, from);
+  const remote = client.remotes.find(({ node }) => node === to) ?? expect.fail('There is no such remote.');
+  const none = () => {};
+  return { ran, connection: client.connect(remote, { serves: none, arrived: none, ended: none }) };
+}
+
+it('writes from its own node, and asks each copy on its node', async () => {
+  const [writer, reader] = [connect({}), connect({ exitCode: 1 }, 'node-1')];
+  await writer.connection.mark('d1');
+  await writer.connection.write('d1', 7);
+  await writer.connection.cleanUp(['d1', 'd1.2']);
+  expect(await reader.connection.read('d1', 7)).toBe(false);
+  expect([...writer.ran, ...reader.ran]).toEqual([
+    ...['node-2 prepare', 'node-2 write d1 0', 'node-2 write d1 7', 'node-2 remove d1', 'node-2 remove d1.2'],
+    'node-1 has d1 7',
+  ]);
+});
+
+it.each([
+  [{ exitCode: 1, stdout: "READONLY You can't write\n" }, 'source/unreadable', "READONLY You can't write"],
+  [{ exitCode: 1, stderr: 'connection lost\n' }, 'source/silent', 'connection lost'],
+  [{ exitCode: 124, stdout: 'READONLY', timedOut: true }, 'source/silent', 'No response within 2 s.'],
+])('only takes a failed write for refused if the recipe knows its words: %j', async (result, code, message) => {
+  expect(await connect(result).connection.write('d1', 1).catch(toWireError)).toMatchObject({ code, message });
+});
+
+it('reads the list with each separator, and refuses other lines', () => {
+  expect(readList('d1/0\n\nd1.2 17\r\nd1.2|18\nd2:3\n')).toEqual(
+    new Map([
+      ['d1', new Set()],
+      ['d1.2', new Set([17, 18])],
+      ['d2', new Set([3])],
+    ]),
+  );
+  expect(() => readList('17\n')).toThrow('printed "17" instead of a drill and a number');
+});

@@ -1,0 +1,128 @@
+import { expect, it, vi } from 'vitest';
+import { repairsOf } from '../../../shared/verdict/repairs.ts';
+import { verdictOf } from '../../../shared/verdict/verdict.ts';
+import { copyLine, fileWith, raftLine, StatusLab, type Said } from '../../../test/fakes/recipe-folders/status-lab.ts';
+
+const raft = fileWith(`services: { raft: { run: exec server } }
+databases: { raft: { kind: majority, status: raft } }
+actions: { clean: { title: Clean up, on: lab, steps: [{ title: Clean, run: clean }] } }`);
+
+async function healthy(): Promise<StatusLab> {
+  const lab = new StatusLab(raft);
+  lab.says = (_, n) => raftLine(n, 1);
+  return lab.start();
+}
+
+it('asks each node once a second, and not at all after the close', async () => {
+  const lab = await healthy();
+  await vi.advanceTimersByTimeAsync(9500);
+  lab.close();
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(lab.asked).toHaveLength(30);
+});
+
+it('asks the others at once when the engine reports a change, and slows down again', async () => {
+  const lab = await healthy();
+  await lab.engine.nodes.kill(await lab.idOf(1));
+  lab.asked = [];
+  await lab.follow();
+  expect(lab.asked).toEqual(['raft node-2', 'raft node-3']);
+  await vi.advanceTimersByTimeAsync(5000);
+  lab.asked = [];
+  await vi.advanceTimersByTimeAsync(3000);
+  expect(lab.asked).toHaveLength(6);
+});
+
+it.each<[Said, string]>([
+  [{ exitCode: 5, stderr: 'a\njq: error: Cannot index null\n' }, 'ended with exit code 5'],
+  ['hangs', 'did not end within 3 s'],
+  [{ stdout: '{"role":"boss"}' }, 'printed an invalid line: "role" must be one of'],
+  [{ stdout: 'y\n'.repeat(200_000) }, 'printed more than 64 KiB'],
+])('forgets the role of a leader whose script fails, and tells the author why: %#', async (said, problem) => {
+  const lab = await healthy();
+  lab.says = (_, n) => (n === 1 ? said : raftLine(n, 1));
+  await lab.now(4500);
+  const { view } = await lab.now(2000);
+  expect(view.databases[0]?.replicas[0]).toMatchObject({ kind: 'unknown', answers: false, role: null, leads: null });
+  expect(verdictOf(view, 0)).toMatchObject({ margin: 0, expendable: [], healthy: false });
+  expect(view.warnings).toMatchObject([
+    {
+      code: 'status/failed',
+      node: 'node-1',
+      message: expect.stringContaining(`its status script ${problem}`) as string,
+      fix: expect.stringContaining('`quorate exec a node-1 -- node-status raft`') as string,
+      ...(problem.includes('exit code') ? { quote: { text: 'jq: error: Cannot index null' } } : {}),
+    },
+  ]);
+});
+
+it('quotes the log of a stopped server, and offers to start it', async () => {
+  const lab = await healthy();
+  lab.says = (_, n) => (n === 2 ? { role: 'stopped' } : raftLine(n, 1));
+  lab.log = '2026-12-26T16:20:08.12345 {"level":"fatal","msg":"no room"}\n2026-12-26T16:20:08.22345 bye\n';
+  await lab.now(1000);
+  const { view } = await lab.now(2000);
+  const quote = { text: '{"level":"fatal","msg":"no room"}', log: { file: 'raft' } };
+  expect(view.warnings).toMatchObject([{ code: 'replica/stopped', node: 'node-2', quote }]);
+  expect(repairsOf(view, lab.recipe.info.flows)).toEqual([{ do: 'flow', flow: 'start-services', node: 'node-2' }]);
+});
+
+it('shows an outage of all nodes once, with the action that the script names', async () => {
+  const lab = await healthy();
+  lab.says = (_, n) => ({ ...raftLine(n, 1), outage: 'It is full.', repair: 'clean' });
+  const { view } = await lab.now(1000);
+  expect(view.warnings).toMatchObject([
+    { code: 'status/outage', message: 'It is full.', remedies: [{ do: 'flow', flow: 'clean' }] },
+  ]);
+});
+
+it('advises removing a node that the cluster has removed, and one that it counts without a container', async () => {
+  const lab = await healthy();
+  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1, [1, 2, 4]));
+  await lab.now(1000);
+  await lab.now(2000);
+  const { view } = await lab.now(2000);
+  expect(view.warnings.map(({ code, remedies }) => [code, remedies])).toEqual([
+    ['member/no-container', [{ do: 'remove-member', node: 'node-4' }]],
+    ['node/removed', [{ do: 'remove-member', node: 'node-3' }]],
+  ]);
+});
+
+it('shows a lab as incomplete while a node lacks its mark', async () => {
+  const lab = await healthy();
+  lab.unmarked = [3];
+  const { view } = await lab.now(1000);
+  expect([view.state, view.nodes.map(({ unfinished }) => unfinished)]).toEqual([
+    'incomplete',
+    [undefined, undefined, true],
+  ]);
+  expect(repairsOf(view, [])).toEqual([{ do: 'finish' }]);
+});
+
+it('shows no split during a handover, although the nodes are asked at different times', async () => {
+  const lab = new StatusLab(fileWith('databases: { copies: { kind: primary, status: copies } }'));
+  lab.says = (_, n) => copyLine(n, 3);
+  await lab.start();
+  const shown = new Set<number>();
+  lab.onChange.mockImplementation(() =>
+    shown.add(lab.observer.current().databases[0]?.replicas.filter(({ leads }) => leads).length ?? 0),
+  );
+  lab.says = (_, n) => copyLine(n, 1);
+  await vi.advanceTimersByTimeAsync(2000);
+  expect([...shown]).toEqual([1]);
+});
+
+it('says that clients cannot write if the probe fails from other nodes', async () => {
+  const lab = new StatusLab(
+    fileWith(`databases: { raft: { kind: majority, status: raft, kill: k } }
+canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill', probe: 'probe $server' }`),
+  );
+  lab.says = (script, n) => (script === 'raft' ? raftLine(n, 1) : { exitCode: 1, stderr: 'permission denied' });
+  await (await lab.start()).now(100);
+  const { view } = await lab.now(5000);
+  expect(verdictOf(view, 0)).toMatchObject({
+    text: 'Clients cannot write to raft',
+    detail: 'node-1 refuses clients: permission denied',
+  });
+  expect(lab.asked).not.toContain('probe $server node-1');
+});
