@@ -61,7 +61,7 @@ export class RecipeCards {
     let made: number | null | undefined;
     const stops = [
       this.parts.recipes.onChange(recipe.update),
-      // A restore or a new deploy can bring another version.
+      // A new lab with this name can bring another version.
       this.parts.labs.watchList((labs) => {
         const now = labs.find(({ name }) => name === lab)?.createdAt;
         if (typeof now === 'number' && now !== made) recipe.update();

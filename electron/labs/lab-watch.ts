@@ -65,7 +65,6 @@ export class LabWatch {
   #runId: string | null = null;
   #recipe: Recipe | undefined;
   #observer: Observer | null = null;
-  #observedWith: Recipe | undefined;
   #usage: UsagePoll | null = null;
   /** Null during a run, which knows about proofs and experiments itself. */
   #openRuns: OpenRunWatch | null = null;
@@ -123,8 +122,6 @@ export class LabWatch {
     this.#found = found;
     const { lab, recipes } = this.parts;
     const recipe = knownRecipeOf(recipes, labelledRequest(lab, found), found);
-    // A restore can bring back another recipe, or another version of it.
-    if (this.#observer !== null && found.nodes.length > 0 && recipe !== this.#observedWith) this.#closeObservers();
     this.#recipe = recipe;
     this.#links = linksOf(found, recipe?.info.entryRole);
     this.#openRuns?.look();
@@ -214,7 +211,6 @@ export class LabWatch {
       const recipe = this.#recipe;
       if (recipe === undefined) return;
       recorder.observing(lab, true);
-      this.#observedWith = recipe;
       this.#observer = recipe.observe({ request, engine, now, onChange, links: () => this.#links });
       this.#followOpenRuns();
     }

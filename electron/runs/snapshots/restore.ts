@@ -228,14 +228,11 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
   ];
 }
 
-/** Names of existing networks with another subnet or recipe than in the snapshot. This happens if the lab was destroyed and deployed again. */
-function changedNetworks(saved: readonly NetworkSpec[], present: Inventory['found']['networks']): readonly string[] {
-  const changed = present.filter(({ name, subnet, labels }) => {
-    const before = saved.find((one) => one.name === name);
-    return before?.subnet !== subnet || before.labels[label.recipeFile] !== labels[label.recipeFile];
-  });
-  return changed.map(({ name }) => name);
-}
+/** Names of existing networks with a different subnet than in the snapshot. This happens if the lab was destroyed and deployed again. */
+const changedNetworks = (saved: readonly NetworkSpec[], present: Inventory['found']['networks']): readonly string[] =>
+  present
+    .filter(({ name, subnet }) => saved.find((one) => one.name === name)?.subnet !== subnet)
+    .map(({ name }) => name);
 
 /** Checks that the lab's original subnets are free. It needs them, because the databases store the addresses of their servers. */
 async function refuseTaken(engine: Engine, saved: readonly NetworkSpec[], { found }: Inventory): Promise<void> {

@@ -1,0 +1,110 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { onTestFinished, vi } from 'vitest';
+import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
+import { directClient } from '../../electron/rpc/direct-client.ts';
+import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
+import type { RecipeApproval, RecipeReview } from '../../shared/model/recipe-folder.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
+import type { RunView } from '../../shared/model/run.ts';
+import { commandLine } from './cli/command-line.ts';
+import { FakeEngine } from './engines/fake-engine.ts';
+import { recipeText } from './recipe-text.ts';
+
+type Files = Readonly<Record<string, string | Uint8Array>>;
+
+/** A folder that is removed after the test. */
+export function folderWith(files: Files = {}): string {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-recipe-')));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
+  writeFiles(folder, files);
+  return folder;
+}
+
+export function writeFiles(folder: string, files: Files): void {
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), content);
+  }
+}
+
+/** The files of the recipe `mine`, with these further lines in its recipe.yaml. */
+export const mine = (lines = '', build = 'true') => ({
+  'recipe.yaml': recipeText(`join: [{ title: Join, run: join-it }]\n${lines}`),
+  Dockerfile: `FROM quorate/node\nRUN ${build}\n`,
+});
+
+/** A whole backend on a fake engine, with a state folder of its own. Its labs form no cluster, so no step waits for one. */
+export class OwnRecipes {
+  readonly engine = new FakeEngine();
+  readonly state = folderWith();
+  readonly client = directClient(() => this.#workbench.handlers);
+  #workbench: Workbench;
+
+  constructor() {
+    vi.stubEnv('XDG_STATE_HOME', this.state);
+    this.engine.imageTags.add('quorate/base:trixie');
+    this.engine.onExec = () => ({ stdout: '{"role":"none"}\n' });
+    this.#workbench = this.#open();
+    onTestFinished(async () => {
+      await this.#workbench.close();
+      vi.unstubAllEnvs();
+    });
+  }
+
+  /** The next process: it only knows what the engine and the state folder have. */
+  async restart(): Promise<void> {
+    await this.#workbench.close();
+    this.#workbench = this.#open();
+  }
+
+  async loseState(): Promise<void> {
+    await this.#workbench.close();
+    rmSync(join(this.state, 'quorate'), { recursive: true, force: true });
+    this.#workbench = this.#open();
+  }
+
+  async look(path: string): Promise<RecipeReview> {
+    const { review, problems } = await this.client.call('recipe.look', { path });
+    if (review === null) throw new Error(JSON.stringify(problems));
+    return review;
+  }
+
+  async approve(path: string, how: Omit<RecipeApproval, 'hash'> = {}): Promise<RecipeReview> {
+    return this.client.call('recipe.approve', { hash: (await this.look(path)).hash, ...how });
+  }
+
+  deploy(recipe: string, more: Partial<RequestInput> = {}): Promise<RunView> {
+    const input = { recipe, name: 'a', nodes: 1, settings: { form: false }, ...more };
+    return this.done(() => this.client.call('lab.deploy', input));
+  }
+
+  /** Starts a run, and waits until it is done. @throws the error of the call or of the run */
+  async done(start: () => Promise<{ readonly runId: string }>): Promise<RunView> {
+    await this.client.call('engine.look', {});
+    const { runId } = await start();
+    return new Promise((resolve, reject) => {
+      this.client.subscribe('run', { runId }, (run) => {
+        if (run.state === 'done') resolve(run);
+        else if (run.state !== 'running') reject(new Error(JSON.stringify(run.error)));
+      });
+    });
+  }
+
+  /** Runs the command line in a terminal whose user answers no. */
+  quorate(...words: readonly string[]) {
+    const { engine, recipes } = this.#workbench;
+    return commandLine({ client: this.client, engine, recipes }, ...words);
+  }
+
+  /** The tags of the images of recipes in the engine. */
+  images(): readonly string[] {
+    return [...this.engine.imageTags].filter((tag) => tag.includes('/own-'));
+  }
+
+  #open(): Workbench {
+    const detect = async () => ({ health: await this.engine.health(), engine: this.engine, close: async () => {} });
+    return createWorkbench({ watch: new EngineWatch(detect) });
+  }
+}
