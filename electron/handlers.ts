@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
@@ -18,6 +19,7 @@ import { Networks } from './products/index.ts';
 import { previewLinks } from './links/change-links.ts';
 import { checkKernel } from './links/check-kernel.ts';
 import { watchLogs } from './logs/watch-logs.ts';
+import { beside } from './recipes/catalogue.ts';
 import { Uploads } from './nodes/uploads.ts';
 import { RecipeCards } from './recipe-cards.ts';
 import type { RecipeStore } from './recipe-folders/recipe-store.ts';
@@ -97,8 +99,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
         const warning = await walkthroughs.deployed(started.lab);
         return warning === null ? started : { ...started, warning };
       },
-      'file.check': async ({ content, fileName }) =>
-        checkFile(readText(Buffer.from(content, 'base64'), fileName), fileName, recipes),
+      'file.check': async ({ content, fileName, path }) => {
+        const text = readText(Buffer.from(content, 'base64'), fileName);
+        return checkFile(text, fileName, path === undefined ? recipes : beside(recipes, dirname(path)));
+      },
       'lab.inspect': ({ lab, usage }) => labs.inspect(lab, { timeout: inspectTimeout, warnings: true, usage }),
       'lab.past': async ({ lab, at }) => labs.past(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),

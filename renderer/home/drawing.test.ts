@@ -34,6 +34,18 @@ test('a database without elections is active on the first node, and no node vote
   expect(drawLab({ console: [], defaultNodes: 3, hasNetwork: true, databases, tunnels: false }).tunnels).toBe(false);
 });
 
+test('a database without a leader has only voters', () => {
+  const group = database('group', 'ovsdb-raft');
+  const databases = [
+    database('data', 'ovsdb-sync'),
+    { ...group, traits: { ...group.traits, leaderless: true as const } },
+  ];
+  expect(drawLab({ console: [], defaultNodes: 2, databases }).boxes.map((box) => box.glyphs)).toEqual([
+    ['active', 'voter'],
+    ['standby', 'voter'],
+  ]);
+});
+
 test('five nodes with three databases fit into the picture, and are centred', () => {
   const { boxes } = drawLab({
     console: [],

@@ -22,7 +22,6 @@
   import ImportFile from './import-file.svelte';
   import { countLabs } from './lab-row.ts';
   import Labs from './labs.svelte';
-  import Legend from './legend.svelte';
   import Recipes from './recipes.svelte';
   import RefusedFile from './refused-file.svelte';
 
@@ -116,7 +115,6 @@
           >{words.recipe.add}</Button
         >
       {/snippet}
-      <Legend />
       <Recipes hasPrimary={!engineAway && !isFirstStart} {attempt} {onOptions} />
     </HomeSection>
 

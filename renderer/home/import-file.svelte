@@ -26,14 +26,28 @@
     if (isRecipeFile(file)) return openRecipeFile(shell, file);
     if (file.size > largestFile) throw new Error(words.home.fileTooLarge(largestFile / 1024));
     const content = toBase64(new Uint8Array(await file.arrayBuffer()));
-    const checked = await shell.client.call('file.check', { content, fileName: file.name });
+    const path = shell.desktop?.pathOf(file) ?? '';
+    const checked = await shell.client.call('file.check', {
+      content,
+      fileName: file.name,
+      ...(path === '' ? {} : { path }),
+    });
     // It shows the mistakes, too.
     if (checked.kind === 'walkthrough') return openWalkthrough(shell, { file, handle: null });
     if (checked.kind === 'experiment' && checked.problems.length === 0) throw new Error(words.home.isExperiment);
+    if (checked.lab !== null && checked.problems.length === 0 && !(await isListed(checked.lab))) return;
     const recipe = checked.lab === null ? undefined : shell.stores.recipe(checked.lab.recipe);
     if (checked.lab === null || recipe === undefined || checked.problems.length > 0)
       onRefused({ name: file.name, checked });
     else onOptions(recipe, checked.lab, [words.options.fromFile(file.name), ...checked.notes].join(' '));
+  }
+
+  /** A file can name a folder whose recipe is not in the list. The user can add it then. */
+  async function isListed({ recipe, recipeVersion: hash }: NonNullable<CheckedFile['lab']>): Promise<boolean> {
+    if (hash === undefined || hash === shell.stores.recipe(recipe)?.version?.hash) return true;
+    if (!(await shell.recipeDialogs.review({ source: { hash }, purpose: 'add' }))) return false;
+    await shell.stores.loadRecipes();
+    return true;
   }
 
   async function choose(file: File | undefined): Promise<void> {

@@ -69,8 +69,8 @@
   <footer>
     <span class="facts">
       {words.home.nodes(recipe.defaultNodes)}
-      <span class="drawn">· {words.home.databases(recipe.databases.length)}</span>
-      {#if image !== ''}· {image}{/if}
+      {#if image === ''}<span class="drawn">· {words.home.databases(recipe.databases.length)}</span>
+      {:else}· {image}{/if}
     </span>
     <Button kind="quiet" disabled={!enabled} aria-label="{words.home.options} {recipe.title}" onclick={onOptions}
       >{words.home.options}</Button

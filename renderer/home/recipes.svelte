@@ -7,6 +7,7 @@
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Notice from '../parts/notice.svelte';
+  import Legend from './legend.svelte';
   import RecipeCard from './recipe-card.svelte';
   import RecipeCards from './recipe-cards.svelte';
 
@@ -52,6 +53,8 @@
   />
 {/snippet}
 
+<!-- It stands above the first drawings. -->
+{#if !isCompact}<Legend />{/if}
 {#if stores.recipesError !== null && stores.recipes === null}
   <Notice kind="warn" title={words.home.noRecipes} text={stores.recipesError.message}>
     {#snippet actions()}
@@ -78,6 +81,7 @@
       </RecipeCards>
     </div>
     <div class="head"><b>{words.recipe.included}</b></div>
+    {#if isCompact}<Legend />{/if}
   {/if}
   <RecipeCards count={included.length}>
     {#each included as recipe (recipe.kind)}{@render card(recipe, false)}{/each}

@@ -35,10 +35,13 @@ export const isFolderDrop = ({ items }: DataTransfer): boolean =>
 
 /**
  * All files and folders of a drop, with their contents. Has to be called during the event.
- * @param leftOut names of folders that are not listed
+ * @param isLeftOut by its name, whether something inside a folder is not listed
  * @throws Error if there are too many, or one cannot be read
  */
-export async function droppedFiles({ items }: DataTransfer, leftOut: readonly string[] = []): Promise<Picked[]> {
+export async function droppedFiles(
+  { items }: DataTransfer,
+  isLeftOut: (name: string) => boolean = () => false,
+): Promise<Picked[]> {
   const tops = [...items].flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? []);
   const all: Picked[] = [];
   const add = async (entry: FileSystemEntry, path: string): Promise<void> => {
@@ -47,9 +50,9 @@ export async function droppedFiles({ items }: DataTransfer, leftOut: readonly st
       const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
       return void all.push({ path, file });
     }
-    if (leftOut.includes(entry.name)) return;
     all.push({ path, file: null });
-    for (const inner of await entriesOf(entry as FileSystemDirectoryEntry)) await add(inner, `${path}/${inner.name}`);
+    for (const inner of await entriesOf(entry as FileSystemDirectoryEntry))
+      if (!isLeftOut(inner.name)) await add(inner, `${path}/${inner.name}`);
   };
   for (const top of tops) {
     if (top instanceof File) all.push({ path: top.name, file: top });

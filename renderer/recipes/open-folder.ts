@@ -1,14 +1,11 @@
-import { folderLimits, type RecipeSource } from '../../shared/model/recipe-folder.ts';
+import { folderLimits, isLeftOut, type RecipeSource } from '../../shared/model/recipe-folder.ts';
 import { toBase64 } from '../lib/base64.ts';
 import { bytesOf, droppedFiles, pickFiles, type Picked } from '../lib/picked-files.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
-/** It is no part of a recipe, and can be large. */
-const leftOut = '.git';
-
 /** Whether a file describes the recipe in its folder. */
-export const isRecipeFile = ({ name }: File): boolean => name === 'recipe.yaml';
+export const isRecipeFile = ({ name }: File): boolean => /^recipe\.ya?ml$/.test(name);
 
 /** Lets the user choose the folder of a recipe, and offers to add it. */
 export async function chooseRecipe(shell: Shell): Promise<void> {
@@ -26,7 +23,7 @@ export async function dropRecipe(shell: Shell, drop: DataTransfer): Promise<void
   const [folder] = drop.files;
   const path = folder === undefined ? '' : (shell.desktop?.pathOf(folder) ?? '');
   if (path !== '') return offer(shell, { path });
-  const picked = await droppedFiles(drop, [leftOut]);
+  const picked = await droppedFiles(drop, isLeftOut);
   offer(shell, await contentsOf(picked.filter((one) => one.path.startsWith(`${picked[0]?.path}/`))));
 }
 
@@ -42,7 +39,7 @@ const offer = (shell: Shell, source: RecipeSource): void => void shell.recipeDia
 /** A browser tells no paths, so the backend gets the files. */
 async function contentsOf(picked: readonly Picked[]): Promise<RecipeSource> {
   const own = picked.flatMap(({ path, file }) =>
-    file === null || path.split('/').includes(leftOut) ? [] : { path: path.slice(path.indexOf('/') + 1), file },
+    file === null || path.split('/').slice(1).some(isLeftOut) ? [] : { path: path.slice(path.indexOf('/') + 1), file },
   );
   if (own.length > folderLimits.files) throw new Error(words.files.tooMany(folderLimits.files));
   if (bytesOf(own) > folderLimits.uploadBytes) throw new Error(words.recipe.tooLarge(folderLimits.uploadBytes / 1024));

@@ -4,6 +4,9 @@ import type { Problem } from '../walkthrough/walkthrough.ts';
 /** What a folder may contain. `uploadBytes`: a browser tells no paths, so it sends the files, and a call has at most 1 MiB. */
 export const folderLimits = { bytes: 128 * 1024 * 1024, files: 1000, uploadBytes: 600 * 1024 } as const;
 
+/** `.git`, `.env` and what editors leave behind are not part of a recipe. */
+export const isLeftOut = (name: string): boolean => name.startsWith('.') || name.endsWith('~') || /^#.*#$/.test(name);
+
 /** The SHA-256 of the files of a recipe's folder, which names this version of it. */
 export const recipeHash = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'it must be 64 hexadecimal digits'));
 

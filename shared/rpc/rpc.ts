@@ -106,7 +106,12 @@ export const callSchemas = {
   'lab.check': requestInput,
   'lab.deploy': requestInput,
   /** Checks a file of the user without creating anything. `content` is in Base64, because the backend finds out the encoding of the text. */
-  'file.check': v.strictObject({ content: v.pipe(v.string(), v.maxLength(1_048_576)), fileName: v.string() }),
+  'file.check': v.strictObject({
+    content: v.pipe(v.string(), v.maxLength(1_048_576)),
+    fileName: v.string(),
+    /** Where the file is, if that is known. It can then name a recipe as `./folder`. */
+    path: v.optional(v.string()),
+  }),
   /** The lab once all checks have ended. With `usage: false`, the engine is not asked for the usage of the nodes. */
   'lab.inspect': v.strictObject({ lab: v.string(), usage: v.optional(v.boolean()) }),
   /** The lab as it was at a moment, in milliseconds of the backend's clock. */

@@ -46,7 +46,7 @@ test('a dropped folder shows its mistakes, then what it would run, and is only a
   await expect(dialog.getByRole('button', { name: 'Cancel' })).toBeFocused();
   expect(inputs(door, 'recipe.look')).toEqual([sent, sent]);
   await expect(dialog).toContainText('<b>dynamic</b>');
-  await expect(dialog.getByRole('listitem').first()).toContainText(/containers\s*root on this machine\s*new/);
+  await expect(dialog.getByRole('listitem').first()).toContainText(/containers\s*dangerous for this machine\s*new/);
   await expect(dialog.getByRole('group', { name: 'Changes of Dockerfile' })).toContainText('+RUN apt-get');
   await expect(dialog).toContainText(/rm -rf \/data.*tool.jar.*not shown.*zoo.cfg removed/s);
   expect(inputs(door, 'recipe.approve')).toEqual([]);
@@ -70,11 +70,23 @@ test('a deploy that needs an approval asks for it, and only goes on after it', a
   await dialog.getByRole('button', { name: 'Cancel' }).click();
   await expect(page.getByRole('dialog')).toBeHidden();
   await deploy.click();
-  await dialog.getByRole('checkbox', { name: /^Also allow containers/ }).check();
+  await dialog.getByRole('checkbox', { name: /^Also grant what is dangerous/ }).check();
   await dialog.getByRole('button', { name: 'Approve' }).click();
   await expect(page).toHaveURL(/#\/lab\//);
   expect(inputs(door, 'recipe.approve')).toEqual([{ hash, add: false, trustFolder: false, allow: ['containers'] }]);
   expect(inputs(door, 'lab.deploy')).toHaveLength(3);
+});
+
+test('a lab file that names a folder leads to its review, then to the form of that version', async ({ page }) => {
+  const door = await openHome(page);
+  const lab = { recipe: 'zookeeper', recipeVersion: hash, nodes: 5 };
+  door.answers['file.check'] = () => ({ kind: 'lab file', problems: [], notes: [], lab });
+  door.answers['recipe.list'] = () => [ownCard('zookeeper')];
+  door.answers['lab.check'] = () => ({ ...lab, name: 'zk', memoryMiB: 256, settings: {} });
+  await page.locator('input[type="file"]').setInputFiles({ name: 'a.yaml', mimeType: '', buffer: Buffer.from('a') });
+  await page.getByRole('button', { name: 'Approve and add' }).click();
+  await expect(page.getByRole('button', { name: 'Deploy zk' })).toBeVisible();
+  expect(inputs(door, 'lab.check')).toMatchObject([{ recipe: 'zookeeper', recipeVersion: hash, nodes: '5' }]);
 });
 
 test('Home shows six of many own recipes, and asks before it removes one', async ({ page }) => {

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { folderLimits, type FolderProblem } from '../../../shared/model/recipe-folder.ts';
+import { folderLimits, isLeftOut, type FolderProblem } from '../../../shared/model/recipe-folder.ts';
 import { printable } from '../../../shared/text/printable.ts';
 import { decodeText } from '../../files/decode-text.ts';
 import type { TarFile } from '../../lib/tar.ts';
@@ -28,9 +28,6 @@ export interface FolderFiles {
 const deepest = 16;
 
 export const isRecipeFile = (path: string): boolean => recipeFileNames.some((name) => name === path);
-
-/** `.git`, `.env` and what editors leave behind are not part of a recipe. */
-const isLeftOut = (name: string) => name.startsWith('.') || name.endsWith('~') || /^#.*#$/.test(name);
 
 export const problemIn = (file: string, message: string, fix?: string): FolderProblem => ({
   file: printable(file).replaceAll('\n', '\\n'),

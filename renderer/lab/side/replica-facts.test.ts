@@ -43,3 +43,13 @@ it('shows the node that got the vote, shows 0, and leaves out unknown values', (
   const names = replicaFacts(replica, database).more.map(({ name }) => name);
   expect([names.includes('Term'), names.includes('Cluster ID')]).toEqual([true, false]);
 });
+
+it('has the facts of a status script, and says why a copy would not be promoted', () => {
+  const own = { ...replica, facts: [{ label: 'Size', value: '20 kB' }], passedOver: 'node-2 has the priority 0' };
+  expect(replicaFacts(own, database).main).toEqual(
+    expect.arrayContaining([
+      { name: 'Size', value: '20 kB' },
+      { name: 'Not promoted', value: 'node-2 has the priority 0', plain: true },
+    ]),
+  );
+});

@@ -27,6 +27,8 @@ export function replicaFacts(
     main: [
       ...fact(words.status, replica.status, { plain: true }),
       ...syncFacts(replica, database),
+      ...(replica.facts ?? []).flatMap(({ label, value }) => fact(label, value)),
+      ...fact(words.passedOver, replica.passedOver ?? null, { plain: true }),
       ...fact(own.id, replica.serverId),
       ...fact(words.address, replica.address),
       ...fact(words.vote, replica.vote, voted === undefined ? {} : { aside: voted }),

@@ -61,7 +61,7 @@
   }
   @media (max-width: 1200px) {
     .repairs {
-      padding: 4px 8px 4px 0;
+      padding: 4px 8px;
     }
     .stacked span {
       max-width: 170px;

@@ -15,7 +15,7 @@ export const homeWords = {
     /** Empty for the usual state. */
     image: { ready: '', 'to-build': 'image not built yet', building: 'building image…', unknown: '' },
     /** The image of a folder is never built in the background. */
-    imageLater: 'image built on first use',
+    imageLater: 'built on first use',
     imageFailed: 'Image build failed',
     imageFailedOf: (recipe: string) => `Image build of ${recipe} failed`,
     imageOutput: 'Show output…',

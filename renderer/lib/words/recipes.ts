@@ -53,14 +53,14 @@ export const recipeWords = {
     partial: 'Only its recipe.yaml is known, from a lab. Its image cannot be built here.',
     privileges: 'Privileges of its nodes',
     noPrivileges: 'None: the nodes get no capability and no device.',
-    levels: { usual: '', network: 'network', host: 'root on this machine' } satisfies Record<
+    levels: { usual: '', network: 'network', host: 'dangerous for this machine' } satisfies Record<
       ReviewedPrivilege['level'],
       string
     >,
     isNew: 'new',
     reason: (reason: string) => `The author's reason: ${reason}`,
     allowHost: (needs: readonly string[]) =>
-      `Also allow ${needs.join(', ')} in containers. Otherwise it only runs in virtual machines.`,
+      `Also grant what is dangerous for this machine (${needs.join(', ')}). Otherwise it only runs in virtual machines.`,
     files: 'Files',
     comparedWith: (hash: string) => `compared with ${hash}, which you have approved`,
     changes: { new: 'new', changed: 'changed', same: 'unchanged' } satisfies Record<
