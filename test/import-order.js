@@ -16,6 +16,7 @@ const rows = [
   ['logs', 'captures', 'runs'],
   ['walkthroughs'],
   ['products', 'recipe-folders'],
+  ['recipe-tests'],
   ['.'],
   ['serve', 'shell'],
   ['cli'],

@@ -2,7 +2,7 @@ import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import type { OpenCapture } from '../captures/open-capture.ts';
-import type { LabListing } from '../engines/engine.ts';
+import type { Engines, LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
@@ -11,7 +11,7 @@ import { askInWindowsConsole, isInWindowsConsole } from './process/windows-conso
 export interface Cli {
   readonly client: Client;
   /** For streams that pass a command's bytes through: `exec` and `shell`. */
-  readonly engine: LabListing & NodeAccess;
+  readonly engine: LabListing & NodeAccess & Pick<Engines, 'of'>;
   /** The same for `capture`, whose reader can be slow. */
   readonly openCapture: OpenCapture;
   /** The same recipes as the backend has, for reading the user's files. */

@@ -27,6 +27,7 @@ export { report } from './labs/report.ts';
 export { shell } from './nodes/shell.ts';
 export { recipes, script } from './labs/show.ts';
 export { listSnapshots, removeSnapshot, restoreSnapshot, takeSnapshot } from './labs/snapshot.ts';
+export { testRecipe } from './recipes/test.ts';
 export { validate } from './labs/validate.ts';
 export { wait } from './labs/wait.ts';
 export { importWalkthrough } from './walkthroughs/import.ts';

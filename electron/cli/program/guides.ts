@@ -18,6 +18,17 @@ export const guides: Readonly<Record<string, Guide>> = {
     notes: ['`quorate COMMAND --help` describes a command.'],
   },
   recipes: { examples: { recipes: 'everything that you can deploy', 'recipes postgres': 'its settings and actions' } },
+  'recipe test': {
+    notes: [
+      'Deploys labs named `recipe-test-…`, kills nodes while the canary writes, and removes the labs. A full test takes minutes. Only a pass of all cases is recorded for this version.',
+      'The exit code is 1 if a case fails, and 2 if the recipe has mistakes. A verdict that promises too little is only a warning.',
+    ],
+    examples: {
+      'recipe test ./my-recipe --quick': 'while you write it',
+      'recipe test ./my-recipe': 'all cases',
+      'recipe test ./my-recipe --only members --keep': 'one group, and keep the lab if it fails',
+    },
+  },
   deploy: {
     notes: [
       'Progress goes to stderr, and the name of the lab to stdout. With `--json`, each line is one event of the deploy. Options override the lab file.',

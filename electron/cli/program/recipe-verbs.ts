@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { ApprovalOptions } from '../recipes/approve.ts';
+import { addRecipeTestVerb } from './recipe-test-verb.ts';
 import { approvalOptions, json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 
 /** Adds `quorate recipe` with its subcommands. */
@@ -28,6 +29,7 @@ export function addRecipeVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .action((folder: string, options: Options<ApprovalOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addRecipe(cli, folder, options)),
     );
+  addRecipeTestVerb(recipe, runner);
   recipe
     .command('remove')
     .description('remove a recipe of your own, with its approvals; its labs keep working')

@@ -1,0 +1,138 @@
+import { availableParallelism } from 'node:os';
+import { LabError } from '../../../shared/errors.ts';
+import { shortHash, type RecipeReview } from '../../../shared/model/recipe-folder.ts';
+import { readRecipeFile } from '../../recipe-folders/format/read-recipe-file.ts';
+import { recipeFileNames } from '../../recipe-folders/format/recipe-file.ts';
+import { hasMistakes, type LineOf } from '../../recipe-tests/cases/file.ts';
+import { backendOf } from '../../recipe-tests/lab/backend-of.ts';
+import { casesOf, planTest, type TestPlan } from '../../recipe-tests/plan.ts';
+import { resultToKeep, type CaseResult } from '../../recipe-tests/report.ts';
+import { runRecipeTest } from '../../recipe-tests/run-recipe-test.ts';
+import { needEngine, note, print, table, type Cli } from '../cli.ts';
+import { approve, lookAt, type ApprovalOptions } from './approve.ts';
+import { caseLines, reportLines } from './test-lines.ts';
+
+export interface RecipeTestOptions extends ApprovalOptions {
+  readonly only: readonly string[];
+  readonly list?: true;
+  readonly quick?: true;
+  readonly jobs?: string;
+  readonly keep?: true;
+  readonly on?: string;
+  readonly vm?: true;
+}
+
+/** Labs at the same time. They mostly wait, so there is one for each core unless the user says otherwise. */
+const jobLimits = { usual: 4, most: 16 } as const;
+
+/**
+ * Tests a recipe on labs of its own, and records a full pass or any failure for its version.
+ * @returns the exit code: 1 if a case has failed, 2 if a script has a mistake in its syntax
+ * @throws LabError 'input/*' before anything runs; 'cancelled', 'engine/*' and 'image/*' after the labs were removed
+ */
+export async function testRecipe(cli: Cli, target: string, options: RecipeTestOptions): Promise<number> {
+  const jobs = readJobs(options);
+  const review = await lookAt(cli, target);
+  const { file, lineOf } = readReviewed(review);
+  const quick = options.quick === true;
+  const plan = planTest(file, lineOf, { only: options.only.flatMap((names) => names.split(',')), quick });
+  if (options.list) return listCases(cli, plan);
+  const { name, hash } = await approve(cli, review, options);
+  await needEngine(cli);
+  const { on, vm } = options;
+  const request = { recipe: name, recipeVersion: hash, ...(on === undefined ? {} : { on }), ...(vm && { vm }) };
+  // A wrong place must not count as a failure of the recipe.
+  await cli.client.call('lab.check', request);
+  const recipe = `${name} (version ${shortHash(hash)})`;
+  note(cli, `Testing ${recipe}. The first test also builds its image.`);
+  const progress = new Progress(cli);
+  const { report, error } = await runRecipeTest(plan, {
+    backend: backendOf(file, cli.client, cli.engine),
+    file,
+    request,
+    jobs,
+    quick,
+    keep: options.keep === true,
+    signal: cli.signal,
+    onProgress: (id, words) => progress.doing(id, words),
+    onCase: (result) => progress.ended(result),
+  }).finally(() => progress.close());
+  print(cli, { recipe: name, hash, ...report }, () => reportLines(recipe, report));
+  const result = resultToKeep(report, Date.now());
+  if (result !== null) await cli.client.call('recipe.keepTest', { hash, result });
+  if (error instanceof LabError && error.code === 'cancelled')
+    throw new LabError('cancelled', 'Cancelled; the labs of the test were removed.');
+  if (error !== undefined) throw error;
+  return report.passed ? 0 : hasMistakes(report) ? 2 : 1;
+}
+
+function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
+  // Virtual machines keep their cores busy, and reserve their memory.
+  if (jobs === undefined) return on === 'vm' || vm ? 1 : Math.min(availableParallelism(), jobLimits.usual);
+  const count = Number(jobs);
+  if (Number.isInteger(count) && count >= 1 && count <= jobLimits.most) return count;
+  throw new LabError('input/invalid', `"${jobs}" is not a valid number of labs.`, {
+    field: 'jobs',
+    fix: `Use a whole number from 1 to ${jobLimits.most}.`,
+  });
+}
+
+/** The file as it was hashed, whatever happens to its folder meanwhile. */
+function readReviewed({ name, files }: RecipeReview) {
+  const text = files.find(({ path }) => recipeFileNames.some((one) => one === path))?.text;
+  const read = readRecipeFile(text ?? '');
+  if (read.recipe === null) throw new LabError('internal', `The review of ${name} has no valid recipe.yaml.`);
+  const lineOf: LineOf = ({ path }, line) => read.placeIn(path, line).line;
+  return { file: read.recipe, lineOf };
+}
+
+function listCases(cli: Cli, plan: TestPlan): 0 {
+  const cases = casesOf(plan).map(({ id, title, quick }) => ({ id, title, quick: quick === true }));
+  const rows = cases.map(({ id, title, quick }) => [id, quick ? 'yes' : '', title]);
+  print(cli, cases, () => table([['CASE', 'QUICK', 'TITLE'], ...rows]));
+  return 0;
+}
+
+/** Prints each case that ends. In a terminal, a last line says what the running ones are doing. */
+class Progress {
+  readonly #doing = new Map<string, string>();
+  readonly #cancelling = () => this.doing(null, 'Cancelling, and removing the labs.');
+
+  constructor(private readonly cli: Cli) {
+    cli.signal.addEventListener('abort', this.#cancelling);
+  }
+
+  doing(id: string | null, words: string): void {
+    this.#clear();
+    if (id === null) note(this.cli, words);
+    else this.#doing.set(id, words);
+    this.#show();
+  }
+
+  ended(result: CaseResult): void {
+    const { cli } = this;
+    this.#doing.delete(result.id);
+    this.#clear();
+    const text = caseLines(result).join('\n');
+    if (cli.json) note(cli, text);
+    else cli.write(`${text}\n`);
+    this.#show();
+  }
+
+  close(): void {
+    this.cli.signal.removeEventListener('abort', this.#cancelling);
+    this.#clear();
+  }
+
+  #clear(): void {
+    // As bytes, since the control characters of a text are written out.
+    if (this.cli.stderr.isTTY) this.cli.stderr.write(Buffer.from('\r\x1b[K'));
+  }
+
+  #show(): void {
+    const { stderr } = this.cli;
+    if (!stderr.isTTY || this.#doing.size === 0) return;
+    const line = `… ${[...this.#doing].map(([id, words]) => `${id}: ${words}`).join(' · ')}`;
+    stderr.write(line.slice(0, (stderr.columns || 80) - 1));
+  }
+}

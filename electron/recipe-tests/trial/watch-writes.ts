@@ -1,0 +1,99 @@
+import type { Millis } from '../../../shared/model/lab.ts';
+import { canWrite } from '../../../shared/verdict/can-write.ts';
+import type { Attempt } from '../../drills/measure.ts';
+import { secondsWithoutWrites, worksSteadily } from '../../runs/proofs/writes.ts';
+import type { CanaryClient } from './canary-client.ts';
+
+/** Milliseconds between two writes, while they are expected to work and while they are not. */
+const paces = { expected: 500, unexpected: 1000 } as const;
+
+/** For `worksSteadily`: these writes are rarer than those of a proof, and some nodes may be unable to write. */
+const patience = 2;
+
+/** Milliseconds after `failover` in which the verdict can still catch up with the writes, or they with it. */
+const grace = 10_000;
+
+/** What clients saw after a fault. */
+export interface Watched {
+  /** `late`: only after `failover`. */
+  readonly writes: 'work' | 'late' | 'stop';
+  /** The longest time without an acknowledged write. */
+  readonly pause: number;
+  /** The last write that was acknowledged. */
+  readonly last: number | null;
+}
+
+/**
+ * Writes from each usable node in turn, until it is clear whether that works. That takes all of `failover` if it does not.
+ * @param mayStopLater a server can go on for a while after it has lost its quorum, so only writes in the last third of `failover` count
+ * @throws LabError 'cancelled' | 'engine/*'
+ */
+export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<Watched> {
+  const { lab, failover } = client;
+  const since = Date.now();
+  const lastThird = since + (failover * 2) / 3;
+  const writes = new Writes(client);
+  const acknowledged = (from: Millis, to = Number.POSITIVE_INFINITY) =>
+    writes.attempts.filter(({ ok, endedAt }) => ok === true && endedAt !== null && endedAt >= from && endedAt <= to);
+  const work = () => worksSteadily(writes.attempts, since, Date.now(), patience * lab.factor);
+  /** The verdict is steady, and says what the writes show. In a split, some writes work. */
+  const agrees = (doWork: boolean) => {
+    const now = canWrite(lab.view, []);
+    return lab.isSteady && (now.can ? doWork : now.cause === 'split' || !doWork);
+  };
+  const writeUntil = (limit: number, isMet: () => boolean) =>
+    lab.until(limit, () => {
+      writes.keepUp(canWrite(lab.view, []).can || work() ? paces.expected : paces.unexpected);
+      return isMet();
+    });
+  try {
+    const isClear = await writeUntil(
+      failover,
+      () => (!mayStopLater || Date.now() >= lastThird) && work() && agrees(true),
+    );
+    const end = Date.now();
+    const inTime = isClear || acknowledged(lastThird, end).length > 0;
+    if (!isClear) await writeUntil(grace * lab.factor, () => agrees(inTime || acknowledged(end).length > 0));
+    return {
+      writes: inTime ? 'work' : acknowledged(end).length > 0 ? 'late' : 'stop',
+      pause: secondsWithoutWrites(writes.attempts, since, Date.now()),
+      last: acknowledged(since).at(-1)?.n ?? null,
+    };
+  } finally {
+    await writes.stop();
+  }
+}
+
+/** Writes that do not wait for each other, since one to a lost server can hang until its limit. */
+class Writes {
+  readonly attempts: Attempt[] = [];
+  readonly #open = new Set<Promise<void>>();
+  readonly #stop = new AbortController();
+  readonly #errors: unknown[] = [];
+
+  constructor(private readonly client: CanaryClient) {}
+
+  /** Starts the next write if it is due. @throws the error of an earlier one that says nothing about the lab, e.g. of the engine */
+  keepUp(pace: number): void {
+    if (this.#errors.length > 0) throw this.#errors[0];
+    const { usable } = this.client.lab;
+    const at = this.attempts.length;
+    const node = usable[at % usable.length];
+    if (node === undefined || Date.now() - (this.attempts.at(-1)?.sentAt ?? 0) < pace) return;
+    const attempt = { n: this.client.next(), sentAt: Date.now(), endedAt: null, ok: null, why: null };
+    this.attempts.push(attempt);
+    const writing: Promise<void> = this.client
+      .run('write', node, { n: attempt.n }, this.#stop.signal)
+      .then(
+        ({ exitCode }) => void (this.attempts[at] = { ...attempt, endedAt: Date.now(), ok: exitCode === 0 }),
+        (error: unknown) => void this.#errors.push(error),
+      )
+      .finally(() => this.#open.delete(writing));
+    this.#open.add(writing);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await Promise.all(this.#open);
+  }
+}

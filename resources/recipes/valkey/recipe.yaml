@@ -1,0 +1,261 @@
+format: 1
+name: valkey
+title: Valkey with Sentinel
+summary: A primary with replicas. A Sentinel on each node watches it, and a majority of them promotes a replica.
+purpose: Valkey is a key-value store in memory, and a fork of Redis.
+nodes: { default: 3, max: 7 }
+programs: [valkey-cli, valkey-server, valkey-sentinel, valkey-benchmark, primary-address]
+
+settings:
+  quorum:
+    title: Quorum
+    help: This many Sentinels must see the primary as down. A failover also needs a majority of all Sentinels.
+    type: integer
+    default: 2
+    min: 1
+    max: 7
+    unit: Sentinels
+  downAfter:
+    title: Down after
+    help: A server that is silent for this long counts as down. Valkey itself uses 30000 ms.
+    type: integer
+    default: 3000
+    min: 500
+    max: 60000
+    unit: ms
+  minReplicas:
+    title: Replicas needed to write
+    help: With fewer replicas the primary refuses writes (min-replicas-to-write).
+    type: integer
+    default: 0
+    min: 0
+    max: 6
+    unit: replicas
+  persistence:
+    title: Persistence
+    help: Each server logs its writes to disk (appendonly). Without it, a primary that restarts is empty, and empties its replicas.
+    type: boolean
+    default: true
+
+services:
+  valkey: { run: exec valkey-server /etc/valkey/valkey.conf }
+  sentinel: { run: exec valkey-sentinel /etc/valkey/sentinel.conf }
+
+databases:
+  valkey:
+    title: Valkey
+    label: replication
+    kind: primary
+    service: valkey
+    ports: 6379
+    promotedBy: { title: Sentinel, needs: sentinel }
+    status: |
+      if ! server=$(valkey-cli --json <<<$'ROLE\nCONFIG GET replica-priority min-replicas-to-write' 2>&1) || [[ $server != '['* ]]; then
+        systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
+        systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
+        echo "$server" >&2
+        exit 1
+      fi
+      # A Sentinel only promotes a replica that it knows, and it looks for new ones every 10 s.
+      known=null
+      [[ $server == '["master"'* ]] || known=$(timeout 0.5 valkey-cli -e -p 26379 --json SENTINEL REPLICAS lab 2>/dev/null) || known=null
+      jq -sc --arg address "$address" --argjson known "$known" '. as [$role, $config] |
+        {needsFollowers: ($config["min-replicas-to-write"] | tonumber), facts: {"Replica priority": $config["replica-priority"]}} +
+        if $role[0] == "master" then {role: "leader", index: $role[1]}
+        else {role: "follower", leader: $role[1], connected: ($role[3] == "connected"), index: (if $role[4] < 0 then null else $role[4] end),
+          passedOver: (if $config["replica-priority"] == "0" then "its replica-priority is 0"
+            elif $known != null and all($known[]; .ip != $address) then "Sentinel has not found it yet" else null end)} end' <<<"$server"
+  sentinel:
+    title: Sentinel
+    label: majority
+    kind: majority
+    service: sentinel
+    ports: 26379
+    leaderless: true
+    withoutQuorum: freezes
+    words: { follower: sentinel, term: epoch, id: Run ID }
+    status: |
+      if ! server=$(valkey-cli -p 26379 --json <<<$'SENTINEL MYID\nSENTINEL PRIMARY lab\nSENTINEL SENTINELS lab\nINFO sentinel' 2>&1) || [[ $server != '"'* ]]; then
+        systemctl -q is-enabled sentinel || exec echo '{"role":"none"}'
+        systemctl -q is-active sentinel || exec echo '{"role":"stopped"}'
+        echo "$server" >&2
+        exit 1
+      fi
+      # After a pause of 2 s, a Sentinel distrusts its clock for 30 s (TILT), and reports no primary as down.
+      jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | (split("\n")[:3] | map(fromjson)) as [$id, $primary, $others] | {
+        role: (if $tilt then "candidate" else "follower" end), word: (if $tilt then "tilt" else "sentinel" end),
+        id: $id, term: ($primary["config-epoch"] | tonumber),
+        members: ([{id: $id, address: $address}] +
+          [$others[] | {id: .runid, address: .ip, reachable: (.flags | contains("s_down") or contains("disconnected") | not)}]),
+        needed: ([($primary.quorum | tonumber), (($others | length) + 1) / 2 + 1 | floor] | max),
+        warning: (if $tilt then "Sentinel was paused, and is in TILT mode for 30 s" else null end),
+        facts: {Primary: $primary.ip, Quorum: $primary.quorum}}' <<<"$server"
+
+prepare:
+  - title: Configure Valkey and Sentinel
+    run: |
+      cat >/etc/valkey/valkey.conf <<EOF
+      dir /var/lib/valkey
+      protected-mode no
+      appendonly $([ "$persistence" = true ] && echo yes || echo no)
+      save ""
+      repl-diskless-sync-delay 0
+      replica-announce-ip $address
+      min-replicas-to-write $minReplicas
+      EOF
+      cat >/etc/valkey/sentinel.conf <<EOF
+      sentinel announce-ip $address
+      sentinel monitor lab $leaderAddress 6379 $quorum
+      sentinel down-after-milliseconds lab $downAfter
+      sentinel failover-timeout lab 5000
+      EOF
+
+founders: all
+bootstrap:
+  - title: Check the quorum
+    on: peer
+    run: |
+      count=$(wc -w <<<"$addresses")
+      [ "$quorum" -le "$count" ] || { echo "The quorum of $quorum is more than the number of nodes. Add nodes, or set quorum=$count." >&2; exit 1; }
+  - title: Start the primary and its replicas
+    run: |
+      [ "$node" = "$leader" ] || echo "replicaof $leaderAddress 6379" >>/etc/valkey/valkey.conf
+      systemctl enable --now valkey
+  # Sentinels ask the primary for its replicas when they start, and then only every 10 s.
+  - &replicate
+    title: Wait for the replication
+    run: valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'
+    retry: true
+  - &sentinel
+    title: Start Sentinel
+    run: systemctl enable --now sentinel
+
+join:
+  - title: Start a replica
+    run: |
+      echo "replicaof $leaderAddress 6379" >>/etc/valkey/valkey.conf
+      systemctl enable --now valkey
+  - *replicate
+  - *sentinel
+
+leave:
+  - title: Hand over, if it is the primary
+    on: peer
+    run: |
+      [ "$(primary-address)" != "$address" ] || valkey-cli -e -p 26379 SENTINEL FAILOVER lab
+    retry: [INPROG, NOGOODSLAVE]
+    timeout: 30
+  # A Sentinel that is reset while it still names the removed primary never finds the new one.
+  - title: Wait until no other node follows it
+    on: others
+    run: |
+      while [ "$(primary-address 2>/dev/null)" = "$address" ] || valkey-cli ROLE 2>/dev/null | sed -n 2p | grep -qxF "$address"; do sleep 0.2; done
+  - title: Stop Sentinel and Valkey
+    run: systemctl disable --now sentinel valkey
+
+forget:
+  # Sentinels never forget one another by themselves, and count the lost ones for their majority.
+  - title: Let each Sentinel forget the node
+    on: others
+    run: |
+      running=0
+      for other in $addresses; do
+        if timeout 1 valkey-cli -e -h "$other" -p 26379 PING >/dev/null 2>&1; then running=$((running + 1)); fi
+      done
+      valkey-cli -e -p 26379 SENTINEL RESET lab
+      until [ "$(valkey-cli -p 26379 --json SENTINEL SENTINELS lab | jq length)" -ge $((running - 1)) ]; do sleep 0.2; done
+  - title: Wait until the Sentinels know the replicas again
+    on: others
+    run: |
+      replicas=$(valkey-cli -e -h "$(primary-address)" --json ROLE | jq '.[2] | length')
+      until [ "$(valkey-cli -p 26379 --json SENTINEL REPLICAS lab | jq length)" -ge "$replicas" ]; do sleep 0.2; done
+
+actions:
+  failover:
+    title: Fail over
+    help: One Sentinel promotes a replica, without asking the others. The old primary takes writes until it is told, and loses them.
+    on: lab
+    needs: valkey
+    steps:
+      - title: Promote a replica
+        run: |
+          old=$(primary-address)
+          valkey-cli -e -p 26379 SENTINEL FAILOVER lab
+          while [ "$(primary-address)" = "$old" ]; do sleep 0.2; done
+  priority:
+    title: Set the replica priority
+    help: Sentinel promotes the replica with the lowest priority, but never one with 0.
+    on: node
+    settings:
+      priority: { title: Priority, help: Valkey's default is 100., type: integer, default: 100, min: 0, max: 1000 }
+    steps:
+      - title: Set replica-priority
+        run: |
+          valkey-cli -e CONFIG SET replica-priority "$priority"
+          valkey-cli -e CONFIG REWRITE
+  min-replicas:
+    title: Set the replicas needed to write
+    help: A primary that is cut off then stops taking writes that it would lose, after min-replicas-max-lag (10 s).
+    on: lab
+    settings:
+      count:
+        {
+          title: Replicas,
+          help: With 0 the primary takes writes alone.,
+          type: integer,
+          default: 1,
+          min: 0,
+          max: 6,
+          unit: replicas,
+        }
+    steps:
+      - title: Set min-replicas-to-write
+        on: all
+        run: |
+          valkey-cli -e CONFIG SET min-replicas-to-write "$count"
+          valkey-cli -e CONFIG REWRITE
+
+# Without -e, valkey-cli ends with 0 after an error.
+canary:
+  database: valkey
+  failover: 20
+  write: |
+    primary=$(primary-address $addresses)
+    valkey-cli -e -t 1 -h "$primary" SET "quorate:$drill:$n" ''
+  refused: [READONLY, NOREPLICAS, LOADING, Could not connect, No Sentinel names a primary]
+  has: valkey-cli EXISTS "quorate:$drill:$n" | grep -x 1
+  list: |
+    primary=$(primary-address $addresses)
+    valkey-cli -e -t 1 -h "$primary" KEYS 'quorate:*' | cut -d: -f2-
+  remove: |
+    primary=$(primary-address $addresses)
+    valkey-cli -e -t 1 -h "$primary" KEYS "quorate:$drill:*" | xargs -r valkey-cli -e -h "$primary" DEL
+  # Deleting a key that does not exist is refused like any write, and changes nothing.
+  probe: |
+    primary=$(primary-address $addresses)
+    valkey-cli -e -t 1 -h "$primary" DEL quorate-probe
+
+console:
+  - valkey-cli INFO replication
+  - valkey-cli -h "$(primary-address)" SET greeting hello
+  - valkey-cli -p 26379 SENTINEL CKQUORUM lab
+  - valkey-cli -p 26379 SENTINEL GET-PRIMARY-ADDR-BY-NAME lab
+  - valkey-cli -p 26379 SENTINEL REPLICAS lab
+
+connect:
+  - { title: Valkey, port: 6379, commands: [valkey-cli -p $port] }
+  - { title: Sentinel, port: 26379, commands: [valkey-cli -p $port SENTINEL CKQUORUM lab] }
+
+tests:
+  - { title: The quorum is larger than the majority, set: { quorum: 3 }, expect: followers }
+  - { title: No replica may be promoted, on: followers, do: priority, with: { priority: 0 }, expect: followers }
+  - title: Writes need a replica, and only one is left
+    set: { minReplicas: 1 }
+    on: follower
+    run: systemctl stop valkey
+    expect: 0
+  - title: Writes need more replicas than there are
+    do: min-replicas
+    with: { count: 3 }
+    expect: no-writes
+    repair: min-replicas

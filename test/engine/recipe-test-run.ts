@@ -1,0 +1,52 @@
+import { cp, mkdtemp, readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import type { TestReport } from '../../electron/recipe-tests/report.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import type { RecipeReview } from '../../shared/model/recipe-folder.ts';
+import { answer, startQuorate } from './quorate.ts';
+
+/** Runs `quorate recipe test`, however long it takes. */
+export async function recipeTest(...words: readonly string[]) {
+  const { exitCode, stdout, stderr } = await startQuorate(['recipe', 'test', ...words, '--yes', '--json']).ended;
+  const report = JSON.parse(stdout) as TestReport;
+  expect(report.cases, stderr).toBeDefined();
+  const failed = report.cases.flatMap(({ id, checks }) =>
+    checks
+      .filter(({ result }) => result === 'failed')
+      .map((one) => `${id} | ${one.what} | ${one.claimed} | ${one.happened}`),
+  );
+  return { exitCode, stderr, failed };
+}
+
+/** What is recorded for a recipe's version. */
+export const recordOf = async (recipe: string) => (await answer<RecipeReview>('recipe', 'show', recipe)).test;
+
+/** The names of the labs of all tests of recipes. */
+export const testLabs = async (): Promise<readonly string[]> =>
+  (await answer<readonly LabSummary[]>('list'))
+    .map(({ name }) => name)
+    .filter((name) => name.startsWith('recipe-test-'));
+
+/** Runs the full test of a shipped recipe, which has to pass and to be recorded. */
+export async function expectFullPass(recipe: string): Promise<void> {
+  const began = Date.now();
+  const { exitCode, stderr, failed } = await recipeTest(recipe);
+  expect({ exitCode, failed }, stderr).toEqual({ exitCode: 0, failed: [] });
+  const record = await recordOf(recipe);
+  expect(record).toMatchObject({ passed: true, scope: 'full' });
+  expect(record?.endedAt).toBeGreaterThan(began);
+}
+
+/** A copy of a shipped recipe in a new temporary folder, with one change in its `recipe.yaml`. */
+export async function changedRecipe(recipe: string, from: string | RegExp, to: string): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-changed-'));
+  await cp(join(import.meta.dirname, '..', '..', 'resources', 'recipes', recipe), folder, { recursive: true });
+  const path = join(folder, 'recipe.yaml');
+  const text = await readFile(path, 'utf8');
+  const changed = text.replace(from, () => to);
+  expect(changed, `${recipe} has no ${String(from)}`).not.toBe(text);
+  await writeFile(path, changed.replace(/^name: .*/m, `name: changed-${recipe}`));
+  return folder;
+}
