@@ -25,6 +25,9 @@ export interface CanaryOptions {
   readonly onServer: (what: 'leads' | 'wrote' | 'closed', remote: Remote, at: Millis) => void;
 }
 
+/** For `TestClient.isCostly`: milliseconds between two reads from one server, and the most writes without a result. */
+const costly = { read: 1000, waiting: 10 } as const;
+
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
@@ -119,8 +122,23 @@ export class Canary {
   #tick(): void {
     this.#connections.connect();
     if (!this.#writing) return;
-    void this.#attempt();
+    if (!this.#isBacklogged()) void this.#attempt();
     for (const link of this.#connections.all()) void this.#read(link);
+  }
+
+  /** On a busy machine, processes that start faster than they end would slow each other down until none ends in time. */
+  #isBacklogged(): boolean {
+    if (this.options.client.isCostly !== true) return false;
+    const waiting = this.#attempts.filter(({ ok }) => ok === null);
+    const sinceLast = this.options.now() - (waiting.at(-1)?.sentAt ?? 0);
+    const isSlow = sinceLast < this.#roundTrip() || (waiting.length > 0 && !this.#attempts.some(({ ok }) => ok));
+    return isSlow || waiting.length >= costly.waiting;
+  }
+
+  /** Milliseconds that a write takes at best, of late. */
+  #roundTrip(): number {
+    const last = this.#attempts.filter(({ ok }) => ok === true).slice(-3);
+    return last.length === 0 ? 0 : Math.min(...last.map(({ sentAt, endedAt }) => (endedAt ?? sentAt) - sentAt));
   }
 
   async #attempt(): Promise<void> {
@@ -198,12 +216,11 @@ export class Canary {
     const { drill, onChange, client, now } = this.options;
     const last = this.#attempts.findLast(({ ok }) => ok === true);
     if (!link.open || link.reading || last === undefined) return;
-    const { readPace } = client;
-    // Such a client writes through another address than those of the copies.
-    if (readPace !== undefined && (link.role !== 'copy' || now() - link.readAt < readPace)) return;
+    const pace = client.isCostly === true ? Math.max(costly.read, 2 * this.#roundTrip()) : null;
+    if (pace !== null && (link.role !== 'copy' || now() - link.readAt < pace)) return;
     link.reading = true;
     link.readAt = now();
-    const silent = setTimeout(() => this.#setRead(link, 'silent'), readPace ?? canaryPace * 3);
+    const silent = setTimeout(() => this.#setRead(link, 'silent'), pace ?? canaryPace * 3);
     try {
       const { value: isThere } = await link.ask((connection) => connection.read(drill, last.n));
       this.#setRead(link, isThere ? 'current' : 'stale');

@@ -46,8 +46,10 @@ export interface TestClient {
    * still accept writes. Default: that of `remotes`.
    */
   readonly local?: Remote;
-  /** Set if reads cost much. A drill then only reads from the servers with the role `copy`, each once in so many milliseconds. */
-  readonly readPace?: number;
+  /**
+   * Each request is a process. It then gets fewer of them, and a drill only reads from the servers with the role `copy`.
+   */
+  readonly isCostly?: true;
   /** Starts to connect. Reports no event before it has returned. */
   connect(remote: Remote, events: ConnectionEvents): Connection;
   /** Lets the node remove these series if Quorate is killed. Without it, the next drill removes them. */

@@ -88,7 +88,7 @@ function successorsOf(own: Replica, database: DatabaseView): readonly string[] {
 }
 
 /** Starts servers that are down on running members. Without an active copy, the warning about that knows which one to start. */
-function serverRepairs({ nodes, databases }: Judged, actions: Actions): readonly Remedy[] {
+function serverRepairs({ nodes, databases, warnings = [] }: Judged, actions: Actions): readonly Remedy[] {
   const actionFor = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
   return databases
@@ -99,6 +99,8 @@ function serverRepairs({ nodes, databases }: Judged, actions: Actions): readonly
         const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(database) && cutFrom === undefined);
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
+        // Its server may work, and the warning has the remedies.
+        if (warnings.some((one) => one.code === 'status/failed' && one.node === node)) return [];
         const flow = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');
         return [flow === undefined ? { do: 'restart', nodes: [node] } : { do: 'flow', flow, node }];
       }),

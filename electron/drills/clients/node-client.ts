@@ -9,6 +9,9 @@ import { OwnServer } from './own-server.ts';
 /** In ms. A read returns all rows, so the pause after it grows by `perRow` for each, which keeps the load on the server level. */
 const pauses = { write: canaryPace, read: 400, perRow: 0.25, unconnected: 500 } as const;
 
+/** How many times as long a client pauses whose requests are processes. */
+const costlyFactor = 2.5;
+
 type Write = ClientHistory['writes'][number];
 type Read = ClientHistory['reads'][number];
 
@@ -37,6 +40,7 @@ export class NodeClient {
   isHeld = false;
   readonly #writes: Write[] = [];
   readonly #reads: Read[] = [];
+  readonly #factor: number;
   #reader: OwnServer | null = null;
   #isRunning = false;
   /** When the write that has no result yet was sent. */
@@ -46,7 +50,9 @@ export class NodeClient {
     const { node, series, client, now } = options;
     this.node = node;
     this.series = series.get(node) ?? node;
-    this.server = new OwnServer(client(), node, now);
+    const own = client();
+    this.server = new OwnServer(own, node, now);
+    this.#factor = own.isCostly === true ? costlyFactor : 1;
   }
 
   /** Whether a write was sent that has no result yet. */
@@ -84,7 +90,7 @@ export class NodeClient {
   async #repeat(operation: () => Promise<number>): Promise<void> {
     while (this.#isRunning) {
       const pause = await operation();
-      await new Promise<void>((resolve) => nodeTimers.after(pause, resolve));
+      await new Promise<void>((resolve) => nodeTimers.after(pause * this.#factor, resolve));
     }
   }
 

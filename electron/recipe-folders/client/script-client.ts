@@ -28,7 +28,7 @@ export function scriptClient(canary: FileCanary, from: ClientNode): TestClient {
   return {
     remotes: [entry, ...copies],
     local: entry,
-    readPace: 1000,
+    isCostly: true,
     connect: ({ node }, events) => {
       queueMicrotask(() => events.serves(node === null ? 'forwarder' : 'copy'));
       return connectionOn(node ?? from.node, canary, from);

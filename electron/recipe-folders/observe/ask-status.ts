@@ -15,6 +15,8 @@ export interface StatusFailure {
   readonly problem: string;
   /** The last line of its stderr. Can be empty. */
   readonly error: string;
+  /** It did not end in time. */
+  readonly isLate?: true;
 }
 
 export type Answer = ({ readonly status: Status } | { readonly failure: StatusFailure }) & {
@@ -48,7 +50,10 @@ export async function askStatus(
     const [line = '', word] = /^(marked|unmarked)\n/.exec(stdout) ?? [];
     const isMarked = word === undefined ? null : word === 'marked';
     const failed = (problem: string) => ({ failure: { problem, error: foreignText(lastLine(stderr)) }, isMarked });
-    if (timedOut) return failed(`did not end within ${timeout / 1000} s`);
+    if (timedOut) {
+      const { failure } = failed(`did not end within ${timeout / 1000} s`);
+      return { failure: { ...failure, isLate: true }, isMarked };
+    }
     if (exitCode !== 0) return failed(`ended with exit code ${exitCode}`);
     const read = readStatusLine(stdout.slice(line.length));
     return 'status' in read ? { status: read.status, isMarked } : failed(read.problem);

@@ -54,10 +54,13 @@ export function databaseView(
   const count = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
   return {
     ...counted,
-    ...(outage === undefined ? {} : { outage: { why: outage } }),
+    // Otherwise the headline would give the reason once for each node.
+    ...(outage === undefined ? {} : { outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) }),
     ...(count === 0 ? {} : { needsFollowers: { count } }),
   };
 }
+
+const withoutRefusal = ({ refusesClients: _, ...replica }: Replica): Replica => replica;
 
 function replicaOf(database: FileDatabase, seen: NodeReport, all: readonly NodeReport[]): Replica {
   const { name: node, report: status } = seen;
@@ -82,7 +85,7 @@ function replicaOf(database: FileDatabase, seen: NodeReport, all: readonly NodeR
     index: status.index ?? null,
     serverId: status.id ?? null,
     clusterId: status.cluster ?? null,
-    ...(outage === undefined ? {} : { refusesClients: outage }),
+    ...(outage === undefined ? {} : { refusesClients: `${node} refuses clients: ${outage}` }),
     ...(facts === undefined
       ? {}
       : { facts: Object.entries(facts).map(([label, value]) => ({ label, value: String(value) })) }),

@@ -155,7 +155,7 @@ function answersOf(reports: readonly NodeReport[]) {
   });
 }
 
-/** The last error among the last lines of a service's output, or else its last line. */
+/** The last error among the last lines of a service's output, or else its last line, unless that only informs. */
 async function lastError(
   { engine, now }: ObservedLab,
   { id, name, timeoutFactor }: { readonly id: string; readonly name: string; readonly timeoutFactor: number },
@@ -164,6 +164,8 @@ async function lastError(
   const log = serviceLog(service);
   const { stdout } = await engine.exec(id, ['tail', '-n', '5', log.path], { timeout: 2000 * timeoutFactor });
   const lines = readLines(stdout, log, { node: name, before: null, changedAt: now() });
-  const line = lines.findLast(({ level }) => level === 'error') ?? lines.at(-1);
+  const line =
+    lines.findLast(({ level }) => level === 'error') ??
+    lines.slice(-1).find(({ text }) => !/\b(?:info|notice)\b/i.test(text));
   return line === undefined ? null : quoteOf(line);
 }

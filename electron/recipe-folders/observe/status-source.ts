@@ -46,6 +46,11 @@ export class StatusSource extends PolledSource {
     void this.poll();
   }
 
+  /** On a busy machine, the next answer can be in time. */
+  override get settled(): boolean {
+    return !this.asking && !(this.failure?.isLate === true && this.mayBeSlow);
+  }
+
   get isBusy(): boolean {
     return this.underWay;
   }

@@ -161,13 +161,17 @@ function serverWarnings(facts: WarningFacts, report: NodeReport, lasts: Lasts): 
       advise(lab, 'Remove the node', { do: 'remove-member', node }),
     );
   if (failure !== null) {
-    const command = quoted(lab, { do: 'type', node, command: `node-status ${view.id}` });
+    const run = { do: 'type', node, command: `node-status ${view.id}` } as const;
+    // If it fails everywhere, the script is the likelier cause.
+    const mayHang =
+      file.services.length > 0 && (failure.isLate === true || view.replicas.some(({ answers }) => answers));
     const quote = failure.error === '' ? logged : { node, text: failure.error };
     return warn(
       'status/failed',
       `The state of ${view.short} on ${node} is unknown: its status script ${failure.problem}.`,
       {
-        fix: `Either the server does not respond, or the script has a mistake. To run it: ${command}`,
+        fix: `Either the server does not respond, or the script has a mistake. To run it: ${quoted(lab, run)}`,
+        remedies: [run, ...(mayHang ? [actionRemedy(start, node)] : [])],
         ...(quote === null ? {} : { quote }),
       },
     );

@@ -38,8 +38,12 @@ databases:
     status: |
       [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
       systemctl -q is-active etcd || exec echo '{"role":"stopped"}'
-      # The peer port always responds. After a start, the client port waits for a quorum.
-      json=$(ask-http 2380 /members)$(ask-http 2379 /v3/maintenance/status '{}' || echo '{}')
+      # The peer port always responds. After a start, the client port waits for a quorum; later it can only be slow.
+      members() { ask-http 2380 /members; }
+      status() { ask-http 2379 /v3/maintenance/status '{}'; }
+      starts() { [[ $(grep -oE 'Running: |ready to serve client' /var/log/services/etcd/current | tail -n 1) == Running* ]]; }
+      json=$(members || members)
+      json+=$(status || if starts; then echo '{}'; else status; fi)
       # Ids are decimal numbers here, and hexadecimal in etcdctl.
       while [[ $json =~ (id|leader)\":\"?([0-9]{17,})\"? ]]; do
         printf -v hex '%s":"%x"' "${BASH_REMATCH[@]:1}"
@@ -142,10 +146,10 @@ actions:
     needs: etcd
     steps:
       - title: Drop old revisions
+        # If nothing was written since the last time, etcd says that the revision has been compacted.
         run: |
           revision=$(etcdctl endpoint status -w json | jq '.[0].Status.header.revision')
-          # The revision is still the same if nothing was written since the last time.
-          said=$(etcdctl compact --physical "$revision" 2>&1 | tail -n 1 || :)
+          said=$(etcdctl --command-timeout=50s compact --physical "$revision" 2>&1 | tail -n 1 || :)
           echo "$said"
           [[ $said == *compacted* ]]
       - { title: Shrink the files, on: all, run: etcdctl --command-timeout=50s defrag }
