@@ -1,6 +1,7 @@
 # Connects its input and output to a TCP port of the node, for "quorate forward" (electron/cli/nodes/forward.ts).
 #
 # Arguments: the port, then the addresses of the node. These come first, since servers may treat clients on 127.0.0.1 in a special way.
+# It is started before it is needed, and connects after one byte of input, which is not passed on.
 # Exit code 3, with the reason on stderr: no address accepts the connection.
 
 use Socket qw(AF_INET SOCK_STREAM IPPROTO_TCP TCP_NODELAY SHUT_WR inet_aton inet_ntoa pack_sockaddr_in);
@@ -29,6 +30,7 @@ sub copy {
   while (sysread $from, my $bytes, 65536) { write_all($to, $bytes) or return }
 }
 
+sysread STDIN, my $go, 1 or exit 0;
 my $server = connect_to(@own) // connect_to(listening_addresses(), '127.0.0.1');
 if (!$server) {
   syswrite STDERR, "$!";

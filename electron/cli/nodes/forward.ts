@@ -7,12 +7,15 @@ import { firstValue } from '../first-value.ts';
 import { runningNodeOf } from '../../nodes/running-node.ts';
 import { databaseFor, leaderIn, readPorts } from './forward-target.ts';
 import { pipeToPort } from './port-pipe.ts';
+import { SparePipes } from './spare-pipes.ts';
 
 /** Milliseconds for which a new connection waits for a leader. MicroOVN's elections take 16 s. */
 const leaderLimit = 30_000;
 
 /** Where connections go. */
 interface Target {
+  /** The node at the start. Null if none leads. */
+  readonly first: string | null;
   /** The node for a new connection. @throws LabError */
   node(): Promise<string>;
   close(): void;
@@ -27,7 +30,9 @@ export async function forward(cli: Cli, lab: string, node: string, ports: string
   await needEngine(cli);
   /** With the node of each, once it has one. */
   const clients = new Map<Socket, string | null>();
+  const pipes = new SparePipes(cli.engine, lab, port);
   const onLeader = (leader: string) => {
+    void pipes.prepare(leader);
     note(cli, `${leader} leads.`);
     for (const [client, to] of clients) if (to !== null && to !== leader) client.destroy();
   };
@@ -36,10 +41,10 @@ export async function forward(cli: Cli, lab: string, node: string, ports: string
     clients.set(client, null);
     client.on('error', () => client.destroy()).once('close', () => clients.delete(client));
     try {
-      const to = await runningNodeOf(cli.engine, lab, await target.node());
+      const to = await target.node();
       if (client.destroyed) return;
-      clients.set(client, to.node);
-      await pipeToPort(cli.engine, to, port, client);
+      clients.set(client, to);
+      await pipeToPort(await pipes.take(to), { node: to, port }, client);
     } catch (error) {
       client.destroy();
       if (!(error instanceof LabError)) throw error;
@@ -51,6 +56,7 @@ export async function forward(cli: Cli, lab: string, node: string, ports: string
     (client) => void serve(client),
   );
   try {
+    if (target.first !== null) await pipes.prepare(target.first);
     const address = `127.0.0.1:${await listen(server, port, local)}`;
     cli.write(`${cli.json ? JSON.stringify({ lab, node, port, address }) : address}\n`);
     note(cli, `${address} leads to port ${port} of ${node === leaderWord ? 'the leader' : node}, until Ctrl-C.`);
@@ -58,17 +64,19 @@ export async function forward(cli: Cli, lab: string, node: string, ports: string
   } finally {
     server.close();
     target.close();
+    pipes.close();
     for (const client of clients.keys()) client.destroy();
   }
 }
 
 async function fixedNode(cli: Cli, lab: string, node: string): Promise<Target> {
   await runningNodeOf(cli.engine, lab, node);
-  return { node: () => Promise.resolve(node), close: () => {} };
+  return { first: node, node: () => Promise.resolve(node), close: () => {} };
 }
 
 async function leaderOf(cli: Cli, lab: string, port: number, onLeader: (node: string) => void): Promise<Target> {
-  const database = databaseFor(await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal), port);
+  const inspected = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
+  const database = databaseFor(inspected, port);
   let known: string | null = null;
   const close = cli.client.subscribe('lab', { lab, boundPortsOnly: true }, (view) => {
     const leader = leaderIn(view, database);
@@ -83,7 +91,7 @@ async function leaderOf(cli: Cli, lab: string, port: number, onLeader: (node: st
     );
     return leaderIn(view, database) ?? '';
   };
-  return { node, close };
+  return { first: leaderIn(inspected, database), node, close };
 }
 
 /** @returns the local port @throws LabError 'input/taken' */

@@ -1,8 +1,6 @@
 import type { Socket } from 'node:net';
 import { LabError } from '../../../shared/errors.ts';
-import { nodeProgram } from '../../engines/commands/program.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import type { NodeAccess } from '../../engines/node-access.ts';
+import type { Attached } from '../../engines/node-access.ts';
 import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 
@@ -10,13 +8,17 @@ import { passOutput } from './pass-output.ts';
 const linger = 2000;
 
 /**
- * Connects a client to a port of a node, through a command in that node. Resolves when either side has closed.
+ * Connects a client to a port of a node, through `pipe.pl` in that node. Resolves when either side has closed.
  * @param client paused, and with `allowHalfOpen`
  * @throws LabError 'source/silent' if the port refuses, 'node/not-running'
  */
-export async function pipeToPort(engine: NodeAccess, node: FoundNode, port: number, client: Socket): Promise<void> {
-  const addresses = node.attached.map(({ address }) => address);
-  const attached = await engine.attach(node.id, [...nodeProgram('pipe'), String(port), ...addresses], { tty: false });
+export async function pipeToPort(
+  attached: Attached,
+  { node, port }: { readonly node: string; readonly port: number },
+  client: Socket,
+): Promise<void> {
+  // It waits for this byte before it connects.
+  attached.write(Buffer.alloc(1));
   let reason = '';
   let timer: NodeJS.Timeout | undefined;
   const leave = () => {
@@ -33,6 +35,6 @@ export async function pipeToPort(engine: NodeAccess, node: FoundNode, port: numb
   const code = await new Promise((resolve) => attached.onEnd(resolve));
   clearTimeout(timer);
   client.off('close', leave).destroySoon();
-  if (code === null) throw new LabError('node/not-running', `${node.node} has stopped.`);
-  if (reason !== '') throw new LabError('source/silent', `Port ${port} of ${node.node}: ${reason.trim()}.`);
+  if (code === null) throw new LabError('node/not-running', `${node} has stopped.`);
+  if (reason !== '') throw new LabError('source/silent', `Port ${port} of ${node}: ${reason.trim()}.`);
 }
