@@ -86,6 +86,9 @@ export const parts = [
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
+  { name: 'etcd', files: 'endurance/recipe-test-etcd engine/recipe-etcd-*', images: 'etcd' },
+  { name: 'valkey', files: 'endurance/recipe-test-valkey', images: 'valkey' },
+  { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd valkey' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { TestReport } from '../../electron/recipe-tests/report.ts';
-import type { LabSummary } from '../../shared/model/lab.ts';
 import type { RecipeReview } from '../../shared/model/recipe-folder.ts';
 import { answer, startQuorate } from './quorate.ts';
 
@@ -22,12 +21,6 @@ export async function recipeTest(...words: readonly string[]) {
 
 /** What is recorded for a recipe's version. */
 export const recordOf = async (recipe: string) => (await answer<RecipeReview>('recipe', 'show', recipe)).test;
-
-/** The names of the labs of all tests of recipes. */
-export const testLabs = async (): Promise<readonly string[]> =>
-  (await answer<readonly LabSummary[]>('list'))
-    .map(({ name }) => name)
-    .filter((name) => name.startsWith('recipe-test-'));
 
 /** Runs the full test of a shipped recipe, which has to pass and to be recorded. */
 export async function expectFullPass(recipe: string): Promise<void> {

@@ -1,6 +1,7 @@
-import { availableParallelism } from 'node:os';
+import { availableParallelism, loadavg } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import { shortHash, type RecipeReview } from '../../../shared/model/recipe-folder.ts';
+import { plural } from '../../../shared/text/sentences.ts';
 import { readRecipeFile } from '../../recipe-folders/format/read-recipe-file.ts';
 import { recipeFileNames } from '../../recipe-folders/format/recipe-file.ts';
 import { hasMistakes, type LineOf } from '../../recipe-tests/cases/file.ts';
@@ -58,12 +59,24 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
     onCase: (result) => progress.ended(result),
   }).finally(() => progress.close());
   print(cli, { recipe: name, hash, ...report }, () => reportLines(recipe, report));
+  if (report.cases.some((one) => one.result === 'failed')) noteLoad(cli);
   const result = resultToKeep(report, Date.now());
   if (result !== null) await cli.client.call('recipe.keepTest', { hash, result });
   if (error instanceof LabError && error.code === 'cancelled')
     throw new LabError('cancelled', 'Cancelled; the labs of the test were removed.');
   if (error !== undefined) throw error;
   return report.passed ? 0 : hasMistakes(report) ? 2 : 1;
+}
+
+/** Status scripts and failovers that wait for a processor miss their limits. */
+function noteLoad(cli: Cli): void {
+  const [, load = 0] = loadavg();
+  const cores = availableParallelism();
+  if (load > 4 * cores)
+    note(
+      cli,
+      `This machine is busy (load ${load.toFixed(0)} on ${cores} ${plural(cores, 'core', 'cores')}), which can fail a case. Try it again with \`--only\` and \`--jobs 1\`.`,
+    );
 }
 
 function readJobs({ jobs, on, vm }: RecipeTestOptions): number {

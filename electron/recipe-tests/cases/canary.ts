@@ -26,10 +26,16 @@ async function tryWrites(trying: Trying): Promise<void> {
   const stored = await client.list();
   check('list', 'a line DRILL N for each write', whyWrongList(stored, client.rows, unwritten));
   if (client.canary.probe !== null)
-    check('probe', 'it succeeds', (await client.succeed('probe')) === null ? 'it fails' : null);
+    check('probe', 'it succeeds', (await client.succeed('probe', () => probed(client))) === null ? 'it fails' : null);
 
   const other = await writtenLab(trying, shapeOf(trying.file));
   check('remove, twice', 'only the writes of its drill are gone', await whyNotRemoved(client, other));
+}
+
+/** The variable for a `probe` of the server that takes the writes. */
+function probed({ lab, roles }: CanaryClient): { readonly server: string } {
+  const node = roles.pick('leader');
+  return { server: lab.view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '' };
 }
 
 async function tryUnwritten({ report }: Trying, client: CanaryClient, n: number): Promise<void> {
@@ -70,6 +76,7 @@ async function tryStopped(trying: Trying): Promise<void> {
   const { file, bench, report } = trying;
   const client = await writtenLab(trying, shapeOf(file));
   const { lab } = client;
+  const server = probed(client);
   const services = file.services.map(({ name }) => name);
   if (services.length > 0) await stopServices(lab, lab.usable, services);
   else await killServers(trying, client);
@@ -77,7 +84,7 @@ async function tryStopped(trying: Trying): Promise<void> {
   const attempts = await Promise.all(
     names.flatMap((name) =>
       lab.usable.map(async (node) => {
-        const result = await client.run(name, node, name === 'write' ? { n: client.next() } : {});
+        const result = await client.run(name, node, name === 'write' ? { n: client.next() } : server);
         const wrong = result.exitCode === 0 ? 'it succeeds' : null;
         return checkOf(`${name} from ${node}`, 'it fails', wrong, printedBy(`canary.${name}`, node, result));
       }),

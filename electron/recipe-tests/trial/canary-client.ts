@@ -15,6 +15,8 @@ const retryPause = 500;
 
 type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe';
 
+type Values = { readonly n?: number; readonly server?: string };
+
 /** What a script has printed, for the author. */
 export function printedBy(name: string, node: string, { stdout, stderr, exitCode, timedOut }: ExecResult): string[] {
   const end = timedOut ? 'did not end in time' : `ended with exit code ${exitCode}`;
@@ -61,12 +63,12 @@ export class CanaryClient {
   }
 
   /** Runs a script once. One that the recipe does not have succeeds, and one on a node that has just ended fails. */
-  async run(name: ScriptName, node: string, values: { n?: number } = {}, signal?: AbortSignal) {
+  async run(name: ScriptName, node: string, values: Values = {}, signal?: AbortSignal) {
     const text = this.canary[name];
     if (text === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
     const given = {
-      ...(['prepare', 'list', 'probe'].includes(name) ? {} : { drill: this.drill }),
-      ...(values.n === undefined ? {} : { n: String(values.n) }),
+      ...(['write', 'has', 'remove'].includes(name) ? { drill: this.drill } : {}),
+      ...Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)])),
     };
     const script = { text, user: this.canary.user, kind: 'client', values: given } as const;
     const result = await this.lab.run(node, script, scriptTimeout, signal).catch(asFailure);
@@ -75,7 +77,7 @@ export class CanaryClient {
   }
 
   /** Runs a script on one node after the other, until it succeeds. @returns what it has printed; null at the limit */
-  async succeed(name: ScriptName, values = () => ({}), nodes?: readonly string[]): Promise<string | null> {
+  async succeed(name: ScriptName, values = (): Values => ({}), nodes?: readonly string[]): Promise<string | null> {
     let printed: string | null = null;
     let attempts = 0;
     await this.#retry(async () => {

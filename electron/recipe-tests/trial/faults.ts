@@ -2,17 +2,20 @@ import { LabError } from '../../../shared/errors.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { canWrite, type Writability } from '../../../shared/verdict/can-write.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { headlineOf } from '../../runs/proofs/prediction.ts';
 import type { Shape, Trying } from '../case.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';
-import { secondsSince, type Check } from '../report.ts';
+import { secondsSince } from '../report.ts';
 import { CanaryClient } from './canary-client.ts';
-import { judgeFault, lackWords, lostWords, type Rows } from './judge.ts';
+import { judgeFault, lackWords, lostWords, type Evidence, type Rows } from './judge.ts';
 import { silentStatuses } from './status-run.ts';
-import { watchWrites } from './watch-writes.ts';
+import { watchWrites, type Watched } from './watch-writes.ts';
 
 /** The headline with its second line, for the details of a check. */
-export const headlineWords = ({ verdict: { text, detail } }: TestedLab): string =>
-  detail === '' ? `"${text}"` : `"${text}" (${detail})`;
+export function headlineWords({ view }: Pick<TestedLab, 'view'>): string {
+  const { text, detail } = headlineOf(view);
+  return detail === '' ? `"${text}"` : `"${text}" (${detail})`;
+}
 
 /** A healthy lab, in which a write has reached all copies. @throws LabError if there is no such write, or of the deploy */
 export async function writtenLab({ file, bench, note }: Trying, shape: Shape): Promise<CanaryClient> {
@@ -46,33 +49,31 @@ export async function tryLoss(
   await lab.act(action, nodes);
   // A new leader has needed the quorum that the old one may only not have missed yet.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
-  const check = await watched(client, before, !needsNewLeader && !(isFirstStep && before.can));
-  await reportFault(trying, client, { what, ...check }, [said]);
+  const watched = await watchWrites(client, !needsNewLeader && !(isFirstStep && before.can));
+  await reportFault(trying, client, { what, before, said: [said] }, watched);
 }
 
 /** Compares the writes with what the verdict says now, after a fault that it does not predict. */
 export async function tryState(trying: Trying, client: CanaryClient, what: string): Promise<void> {
   trying.note(what);
-  const check = await watched(client, null, !canWrite(client.lab.view, []).can);
-  await reportFault(trying, client, { what, ...check }, []);
+  const watched = await watchWrites(client, !canWrite(client.lab.view, []).can);
+  await reportFault(trying, client, { what, before: null, said: [] }, watched);
 }
 
-async function reportFault(trying: Trying, client: CanaryClient, check: Check, said: readonly string[]) {
-  const details = [
-    ...said,
-    `Afterwards it was ${headlineWords(client.lab)}.`,
-    ...(check.result === 'failed' ? client.lastFailure : []),
-  ];
-  trying.report({ ...check, details });
+interface Fault extends Pick<Evidence, 'before'> {
+  readonly what: string;
+  /** Lines about the verdict before it. */
+  readonly said: readonly string[];
+}
+
+async function reportFault(trying: Trying, client: CanaryClient, { what, before, said }: Fault, watched: Watched) {
+  const { writes, pause, last, view } = watched;
+  const now = canWrite(view, []);
+  const rows = writes === 'stop' || last === null ? {} : { rows: await rowsAfter(client, last, now) };
+  const outcome = judgeFault({ before, now, writes, pause, ...rows });
+  const printed = outcome.result === 'failed' ? client.lastFailure : [];
+  trying.report({ what, ...outcome, details: [...said, `Afterwards it was ${headlineWords(watched)}.`, ...printed] });
   for (const silent of await silentStatuses(trying.file, client.lab)) trying.report(silent);
-}
-
-async function watched(client: CanaryClient, before: Writability | null, mayStopLater: boolean) {
-  client.lastFailure = [];
-  const { writes, pause, last } = await watchWrites(client, mayStopLater);
-  const now = canWrite(client.lab.view, []);
-  if (writes === 'stop' || last === null) return judgeFault({ before, now, writes, pause });
-  return judgeFault({ before, now, writes, pause, rows: await rowsAfter(client, last, now) });
 }
 
 async function rowsAfter(client: CanaryClient, last: number, now: Writability): Promise<Rows> {

@@ -4,7 +4,7 @@ import type { Shape, Trying } from '../case.ts';
 import type { Roles } from '../lab/roles.ts';
 import type { Check } from '../report.ts';
 import type { CanaryClient } from './canary-client.ts';
-import { putBack, tryLoss, writtenLab } from './faults.ts';
+import { headlineWords, putBack, tryLoss, writtenLab } from './faults.ts';
 
 /** A state of a lab in which the verdict is put to the test. */
 export interface State {
@@ -66,6 +66,7 @@ export async function tryRounds(given: Trying, state: State): Promise<void> {
   for (let isLast = false; !isLast;) {
     const client = await writtenLab(trying, state.shape);
     await state.reach?.(done.size === 0 ? trying : again, client);
+    await awaitClaim(trying, state, client);
     const [round, next] = openRounds(trying, state, client, done);
     isLast = next === undefined;
     if (round !== undefined) {
@@ -76,6 +77,18 @@ export async function tryRounds(given: Trying, state: State): Promise<void> {
     if (hasFailed) return;
     await (state.lasts ? trying.bench.discard() : putBack(trying, client));
   }
+}
+
+/** Waits for a verdict that is steady and known. Without one no kill proves anything, which must not look like a pass. */
+async function awaitClaim({ report }: Trying, state: State, { lab, patience }: CanaryClient): Promise<void> {
+  const isHealthy = state.reach === undefined;
+  const isClaim = () => {
+    const now = canWrite(lab.view, []);
+    return lab.isSteady && (now.can || (!isHealthy && now.cause !== 'unknown'));
+  };
+  if (await lab.until(patience, isClaim)) return;
+  const happened = lab.isSteady ? headlineWords(lab) : `it keeps changing, now ${headlineWords(lab)}`;
+  report({ what: 'read the verdict', claimed: 'it is steady', happened, result: isHealthy ? 'failed' : 'warning' });
 }
 
 /** The rounds that are still to do. Reports those that are left out, and adds them to `done`. */

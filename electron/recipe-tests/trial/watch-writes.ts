@@ -1,4 +1,4 @@
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
 import type { Attempt } from '../../drills/measure.ts';
 import { secondsWithoutWrites, worksSteadily } from '../../runs/proofs/writes.ts';
@@ -21,6 +21,8 @@ export interface Watched {
   readonly pause: number;
   /** The last write that was acknowledged. */
   readonly last: number | null;
+  /** The lab at the end. */
+  readonly view: LabView;
 }
 
 /**
@@ -30,6 +32,7 @@ export interface Watched {
  */
 export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<Watched> {
   const { lab, failover } = client;
+  client.lastFailure = [];
   const since = Date.now();
   const lastThird = since + (failover * 2) / 3;
   const writes = new Writes(client);
@@ -58,6 +61,7 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
       writes: inTime ? 'work' : acknowledged(end).length > 0 ? 'late' : 'stop',
       pause: secondsWithoutWrites(writes.attempts, since, Date.now()),
       last: acknowledged(since).at(-1)?.n ?? null,
+      view: lab.view,
     };
   } finally {
     await writes.stop();

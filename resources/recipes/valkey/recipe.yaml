@@ -231,9 +231,7 @@ canary:
     primary=$(primary-address $addresses)
     valkey-cli -e -t 1 -h "$primary" KEYS "quorate:$drill:*" | xargs -r valkey-cli -e -h "$primary" DEL
   # Deleting a key that does not exist is refused like any write, and changes nothing.
-  probe: |
-    primary=$(primary-address $addresses)
-    valkey-cli -e -t 1 -h "$primary" DEL quorate-probe
+  probe: valkey-cli -e -h "$server" DEL quorate-probe
 
 console:
   - valkey-cli INFO replication
