@@ -6,10 +6,10 @@ import { recipeFileNames } from '../../recipe-folders/format/recipe-file.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';
 import { print, type Cli } from '../cli.ts';
 
-/** The folder of a recipe, if this is a folder or its `recipe.yaml`. Otherwise null. */
+/** The folder of a recipe, if this is a folder or one of its two main files. Otherwise null. */
 export function recipeFolderOf(path: string): string | null {
   if (statSync(path).isDirectory()) return path;
-  return recipeFileNames.some((name) => name === basename(path)) ? dirname(path) : null;
+  return [...recipeFileNames, 'Dockerfile'].includes(basename(path)) ? dirname(path) : null;
 }
 
 /** Prints every mistake and warning of a recipe's files. Nothing of them runs. Returns 2 if there is a mistake. */

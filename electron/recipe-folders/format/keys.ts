@@ -133,7 +133,7 @@ const database = section(
   {
     kind: required(
       oneOf('majority', 'primary'),
-      '`majority`: its members vote. `primary`: one copy takes the writes, and a program or a person promotes another.',
+      '`majority` if its members vote, or `primary` if one copy takes the writes and a program or a person promotes another.',
     ),
     status: required(script, 'Prints the status line of this node. It runs once a second while somebody looks.'),
     title: optional(line(40), null, 'Its name on the screen. Default: its id.'),
@@ -295,9 +295,9 @@ const recipe = section(
     name: required(name, 'What `quorate deploy` and lab files call it.'),
     databases: required(
       mapOf(name, database, 'databases by id', { least: 1, most: 4 }),
-      'What is replicated, or votes. Each has a status script.',
+      'The parts of the cluster that replicate or vote, each with a status script.',
     ),
-    bootstrap: required(steps(1), 'Forms the cluster. Each step runs on all founders at once.'),
+    bootstrap: required(steps(1), 'The steps that form the cluster. Each runs on all founders at once.'),
     title: optional(line(40), null, 'Its name on Home. Default: `name`.'),
     summary: optional(line(200), null, 'One sentence about the cluster, for its card.'),
     purpose: optional(line(120), null, 'What the product is for, for somebody who has never heard of it.'),

@@ -19,7 +19,10 @@ const most = { most: 20, least: 1 } as const;
 const keys = section(
   'a setting',
   {
-    type: required(oneOf('integer', 'boolean', 'choice', 'text'), 'A `boolean` reaches scripts as `true` or `false`.'),
+    type: required(
+      oneOf('integer', 'boolean', 'choice', 'text'),
+      'One of `integer`, `boolean`, `choice` and `text`. A `boolean` reaches scripts as `true` or `false`.',
+    ),
     default: required(settingValue, 'The value if the user sets none.'),
     title: optional(line(60), null, 'Its label in forms. Default: its name.'),
     help: optional(line(300), '', 'What it changes.'),

@@ -72,6 +72,10 @@ export function refuseForm(tree: Tree, spot: Spot, what: string, fix: string): v
   spot.refuse(spot.path, tree.at, `${name} must be ${what}, not ${found}.`, fix);
 }
 
+/** The first sentence, for the middle of another one. */
+const gistOf = (help: string) =>
+  help.replace(/(?<!e\.g)\.(?: .*)?$/, '').replace(/^./, (letter) => letter.toLowerCase());
+
 const isNothing = (tree: Tree) => tree.kind === 'leaf' && tree.value === null;
 const inside = (spot: Spot, key: string | number, at: TextPosition): Spot => ({
   ...spot,
@@ -122,7 +126,7 @@ export function section<K extends Section['keys']>(
         if (otherwise !== undefined && (branch === undefined || isNothing(branch.value))) return otherwise.value;
         if (branch !== undefined) return shape.read(branch.value, inside(spot, key, branch.at));
         const path = [...spot.path, key];
-        spot.refuse(path, spot.at, `${nameOf(path)} is missing.`, `Add \`${key}:\`. ${help}`);
+        spot.refuse(path, spot.at, `${nameOf(path)} is missing.`, `Add it (${gistOf(help)}).`);
         return shape.blank;
       });
     },

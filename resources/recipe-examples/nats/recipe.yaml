@@ -1,0 +1,91 @@
+format: 1
+name: nats
+title: NATS JetStream
+summary: One stream with a copy on every node. Its servers elect a leader with Raft.
+nodes: { default: 3, min: 2, max: 5 }
+
+services:
+  nats:
+    run: exec nats-server -c /etc/nats.conf
+
+prepare:
+  - title: Configure the server
+    run: |
+      cat >/etc/nats.conf <<EOF
+      server_name: $node
+      http: 8222
+      jetstream { store_dir: /var/lib/nats }
+      cluster { name: lab, port: 6222, routes: [$(printf '"nats://%s:6222",' $addresses)] }
+      accounts { \$SYS { users: [{ user: admin, password: admin }] } }
+      EOF
+
+founders: all
+bootstrap:
+  - &start
+    title: Start the server
+    run: systemctl enable --now nats
+  - title: Create the stream
+    on: peer
+    run: ask-nats '$JS.API.STREAM.CREATE.LAB' "$(stream-config $addresses)"
+    retry: true
+
+databases:
+  stream:
+    title: Stream LAB
+    kind: majority
+    label: Raft
+    service: nats
+    ports: { peers: 6222, clients: 4222 }
+    forwardsWrites: true
+    status: |
+      [ -d /var/lib/nats ] || exec echo '{"role":"none"}'
+      systemctl is-active -q nats || exec echo '{"role":"stopped"}'
+      ask-http 8222 '/raftz?acc=$G' | jq -c --arg node "$node" 'first(.[][]) // null |
+        if . == null then {role: "joining"} else {
+          role: (if .state == "LEADER" then "leader" elif .leader then "follower" else "candidate" end),
+          id, leader, term, index: .applied, needed: .quorum_needed,
+          members: ([{id, address: $node}] + [.peers | to_entries[] | {id: .key, address: (.value.name // .key)}])} end'
+
+join:
+  - *start
+  - &resize
+    title: Keep a copy of the stream on every node
+    on: peer
+    run: ask-nats '$JS.API.STREAM.UPDATE.LAB' "$(stream-config $addresses)"
+    retry: true
+
+forget:
+  - title: Remove the server from JetStream
+    on: peer
+    run: |
+      said=$(ask-nats '$JS.API.SERVER.REMOVE' "{\"peer\":\"$node\"}" 2>&1) || [[ $said == *'not a member'* ]]
+    retry: true
+  - *resize
+
+canary:
+  failover: 30
+  write: ask-nats "canary.$drill.$n" =
+  refused: [no responders, Connection refused]
+  has: grep -rqaF "canary.$drill.$n=" /var/lib/nats/jetstream/\$G/streams/LAB/msgs
+  list: |
+    ask-nats '$JS.API.STREAM.INFO.LAB' '{"subjects_filter":"canary.>"}' |
+      jq -r '.state.subjects // {} | keys[] | sub("^canary[.](?<drill>.*)[.]"; "\(.drill) ")'
+  remove: ask-nats '$JS.API.STREAM.PURGE.LAB' "{\"filter\":\"canary.$drill.*\"}"
+
+actions:
+  step-down:
+    title: Elect another leader
+    help: The leader of the stream hands over to a follower.
+    on: lab
+    needs: stream
+    steps:
+      - { title: Step down, run: ask-nats '$JS.API.STREAM.LEADER.STEPDOWN.LAB' }
+
+console:
+  - ask-nats lab.greeting hello
+  - ask-nats '$JS.API.STREAM.INFO.LAB' | jq .cluster
+
+connect:
+  - title: NATS
+    port: 4222
+    commands: ['nats --server 127.0.0.1:$port stream info LAB']
