@@ -5,7 +5,7 @@ import type { LabRequest } from '../../shared/model/request.ts';
 import type { Found } from '../engines/found.ts';
 import type { Need, NodeSpec } from '../engines/specs.ts';
 import { label, labLabels } from '../engines/labels.ts';
-import type { Step } from '../steps/step.ts';
+import type { Step, StepOf } from '../steps/step.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import type { LabNow, NetworkRole } from './recipe.ts';
 
@@ -91,7 +91,7 @@ export interface NodeKind {
  * Creates the missing containers of these nodes, and starts all.
  * @param first short name of a node that is started before the others
  */
-export function nodesStep(request: LabRequest, places: readonly NodeAddresses[], kind: NodeKind, first?: string): Step {
+export function nodesStep(request: LabRequest, places: readonly NodeAddresses[], kind: NodeKind, first?: string): StepOf<'nodes'> {
   const one = places.length === 1 ? places[0] : undefined;
   return {
     kind: 'nodes',

@@ -22,6 +22,7 @@ export function ledger(step: Step, lines: EngineLines, lab: string): readonly Le
       return engine(step.networks.map((network) => lines.createNetwork(network)));
     case 'nodes':
       return engine([
+        ...(step.replaces ?? []).map((node) => lines.removeNode(`${lab}-${node}`, false)),
         ...step.nodes.map((node) => lines.createNode(node).join(' && ')),
         ...step.nodes.flatMap(({ name }) => nodeLines(lines.actions, 'start', name)),
       ]);

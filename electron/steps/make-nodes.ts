@@ -12,12 +12,22 @@ import { skipCommand, track } from './track.ts';
  * nodes are never started.
  */
 export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execution: Execution): Promise<void> {
-  const { nodes } = step;
+  const { nodes, replaces = [] } = step;
+  const commands = record.commands.slice(replaces.length);
   const count = nodes.length;
   record.note = execution.engine.traits.note ?? record.note;
+  await allEnded(
+    replaces.map((node, index) =>
+      track(record.commands[index], execution, async () => {
+        await execution.engine.nodes.remove(idOf(execution, node));
+        execution.ids.delete(node);
+        execution.running.delete(node);
+      }),
+    ),
+  );
   const missing = await missingNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
-    const command = record.commands[index];
+    const command = commands[index];
     const id = execution.ids.get(spec.node);
     const networks = missing.get(spec.node) ?? [];
     if (id !== undefined && networks.length === 0) return skipCommand(command);
@@ -27,7 +37,10 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
       });
     return track(command, execution, async () => {
       const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
-      execution.ids.set(spec.node, await createAndRecord(record, spec.name, execution, create));
+      const made = replaces.includes(spec.node)
+        ? create(AbortSignal.timeout(step.timeout))
+        : createAndRecord(record, spec.name, execution, create);
+      execution.ids.set(spec.node, await made);
     });
   });
   await allEnded(creations);
@@ -36,7 +49,7 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
     node,
     start: async () => {
       const isIdle = labels[label.idle] !== undefined;
-      const command = record.commands[count + index];
+      const command = commands[count + index];
       if (execution.running.has(node) || isIdle) await skipCommand(command);
       else await track(command, execution, () => execution.engine.nodes.start(idOf(execution, node)));
       if (isIdle) return;

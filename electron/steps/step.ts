@@ -103,6 +103,8 @@ export type Step =
       readonly kind: 'nodes';
       readonly nodes: readonly NodeSpec[];
       readonly first?: string;
+      /** Short names of nodes whose containers are removed first. Undo keeps their new ones, so that the lab loses no node. */
+      readonly replaces?: readonly string[];
       /** What the other nodes have to be told after an undo has removed these. */
       readonly afterUndo?: readonly NodeCommand[];
     })

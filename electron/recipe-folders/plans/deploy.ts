@@ -1,4 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
 import { commandsStep } from '../../recipes/commands.ts';
@@ -40,33 +41,51 @@ export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly
     ];
   }
   refuseRemoved(lab, open);
+  // Nodes join one after the other, so only the first of them can have begun without leaving a trace.
+  const begun = open.filter((node, index) => hasRun(node) && (index === 0 || hasTrace(view, node)));
   const members = membersIn(file, view);
+  const { before, after } = discardSteps(file, lab, begun);
   return [
     ...start,
-    ...discardSteps(file, lab, open.filter(hasRun)),
-    plan.start(nodes, open, members),
+    ...before,
+    { ...plan.start(nodes), replaces: begun },
+    ...after,
     ...plan.prepare(open, { ...members, all: nodes }),
-    ...plan.join(open, members, true),
+    ...plan.join(open, members),
     joinedStep('healthy', nodes, { before: null, size: nodes.length }),
   ];
 }
 
 /** @throws LabError 'input/invalid' if the cluster cannot take a member now */
 export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string }): readonly Step[] {
+  const { node, found, view } = lab;
   const plan = new Growth(file, lab);
-  const nodes = [lab.node];
   if (!forms(lab.request)) {
-    const all = [...lab.found.nodes.map(({ node }) => node), lab.node].toSorted();
-    return [plan.start(nodes), ...plan.prepare(nodes, founding(all))];
+    const all = [...new Set([...found.nodes.map((one) => one.node), node])].toSorted();
+    return [plan.start([node]), ...plan.prepare([node], founding(all))];
   }
-  refuseJoin(lab);
-  const members = membersIn(file, lab.view);
+  // The node exists if this is a retry.
+  const own = view?.nodes.find(({ name, state }) => name === node && state !== 'created');
+  if (own !== undefined && own.unfinished !== true)
+    return [joinedStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
+  refuseJoin(lab, node);
+  const members = membersIn(file, view);
+  const replaces = own === undefined ? [] : [node];
+  const { before, after } = discardSteps(file, lab, replaces);
   return [
-    plan.start(nodes, nodes, members),
-    ...plan.prepare(nodes, withMember(members, lab.node)),
-    ...plan.join(nodes, members, true),
+    ...before,
+    { ...plan.start([node]), replaces, afterUndo: plan.commands('forget', node, members) },
+    ...after,
+    ...plan.prepare([node], withMember(members, node)),
+    ...plan.join([node], members, true),
   ];
 }
+
+/** Whether a node may have a copy, or is listed by another one. */
+const hasTrace = (view: LabView | null, node: string): boolean =>
+  (view?.databases ?? [])
+    .flatMap(({ replicas }) => replicas)
+    .some((one) => (one.node === node && one.kind !== 'none') || one.servers.some((server) => server.node === node));
 
 /** Until there is a cluster, the first node counts as its leader. */
 const founding = (nodes: readonly string[]): Members => ({ all: nodes, usable: nodes, leader: nodes[0] ?? null });
@@ -92,13 +111,10 @@ class Growth {
     this.#steps = new FileSteps(lab);
   }
 
-  /** @param joining the nodes that `members` have to forget after a cancel */
-  start(nodes: readonly string[], joining: readonly string[] = [], members?: Members): Step {
+  start(nodes: readonly string[]): StepOf<'nodes'> {
     const { file, lab } = this;
     const places = nodes.map((node) => placeOf(node, lab.subnets));
-    const step = nodesStep(lab.request, places, nodeKind(file, lab));
-    if (step.kind !== 'nodes' || members === undefined) return step;
-    return { ...step, afterUndo: joining.flatMap((node) => this.#commands('forget', node, members)) };
+    return nodesStep(lab.request, places, nodeKind(file, lab));
   }
 
   prepare(nodes: readonly string[], members: Members): readonly Step[] {
@@ -125,8 +141,9 @@ class Growth {
       const [first, ...rest] = this.#steps
         .branch()
         .of({ id, steps: this.file.join, nodes: [node], members, label: node });
-      const undo = leavesOnUndo ? [unmark(node), ...this.#commands('leave', node, members)] : [];
-      const waitedFor = leavesOnUndo ? joined : members.all;
+      const undo = leavesOnUndo ? [unmark(node), ...this.commands('leave', node, members)] : [];
+      // Of the members that were there before, only those that work are waited for.
+      const waitedFor = this.lab.view === null ? members.all : joined;
       return [
         ...(first === undefined ? [] : [leavesOnUndo ? { ...first, undo, nothingToUndo: () => false } : first]),
         ...rest,
@@ -139,7 +156,8 @@ class Growth {
     });
   }
 
-  #commands(id: 'leave' | 'forget', node: string, members: Members): readonly NodeCommand[] {
+  /** For an undo. */
+  commands(id: 'leave' | 'forget', node: string, members: Members): readonly NodeCommand[] {
     const steps = new FileSteps(this.lab).of({
       id,
       steps: this.file[id],

@@ -117,9 +117,15 @@ describe('finish', () => {
   it('replaces only the half-joined node', async () => {
     const { finish } = await labOf(raft, led, { unmarked: [3] });
     expect(ids(finish())).toBe(
-      'image networks leave:node-3:1 leave:node-3:2 remove:node-3 forget:node-3:1 left nodes install prepare:1 ' +
+      'image networks leave:node-3:1 leave:node-3:2 nodes forget:node-3:1 left install prepare:1 ' +
         'join:node-3:1 join:node-3:2 mark:node-3 joined:node-3 healthy',
     );
+  });
+
+  it('keeps a node whose turn to join had not come', async () => {
+    const says = (_: string, n: number) => (n === 1 ? raftLine(1, 1, [1]) : { role: 'none' });
+    const { finish } = await labOf(raft, says, { unmarked: [2, 3] });
+    expect(step(finish(), 'nodes', 'nodes').replaces).toEqual(['node-2']);
   });
 
   it('does not erase a node that says nothing about its mark', async () => {
@@ -153,6 +159,12 @@ describe('adding a node', () => {
       'node-2$ env node=node-4 address=10.0.1.14 run-script',
       'node-3$ env node=node-4 address=10.0.1.14 leader=node-3 run-script',
     ]);
+  });
+
+  it('replaces the node of a failed attempt', async () => {
+    const { lab, now } = await labOf(raft, led, { unmarked: [3] });
+    const plan = lab.recipe.addMember({ ...now, node: 'node-3' });
+    expect(ids(plan)).toMatch(/^leave:node-3:1 leave:node-3:2 nodes:node-3 forget:node-3:1 left install/);
   });
 
   it('is refused without a quorum, and while another node is half joined', async () => {

@@ -24,7 +24,7 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
       field: 'node',
       fix: `Destroy ${request.name} instead.`,
     });
-  if (isUntouched(lab, node)) return [removal([node])];
+  if (isUntouched(lab, node)) return [removal(node)];
   const lost = checkRemoval(file, lab);
   const plan = new Departure(file, lab, [node]);
   // Without the mark, `finish` replaces a node whose removal was interrupted.
@@ -36,14 +36,25 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
   return [
     ...(lost === null ? [] : [procedureStep('lost', `Check what only ${node} has`, () => Promise.resolve(lost))]),
     ...(isMarked && !plan.isAway(node) ? [unmarking] : []),
-    ...plan.steps(),
+    ...plan.before(),
+    removal(node),
+    ...plan.after(),
   ];
 }
 
-/** Takes half-joined nodes out of the cluster, and removes them. @throws LabError 'input/invalid' as {@link removeSteps} without `force` */
-export function discardSteps(file: RecipeFile, lab: Lab, nodes: readonly string[]): readonly Step[] {
+/**
+ * Takes half-joined nodes out of the cluster: the steps before and after their containers are replaced.
+ * @throws LabError 'input/invalid' as {@link removeSteps} without `force`
+ */
+export function discardSteps(
+  file: RecipeFile,
+  lab: Lab,
+  nodes: readonly string[],
+): Readonly<Record<'before' | 'after', readonly Step[]>> {
+  if (nodes.length === 0) return { before: [], after: [] };
   for (const node of nodes) checkRemoval(file, { ...lab, node, force: false });
-  return nodes.length === 0 ? [] : new Departure(file, { ...lab, force: false }, nodes).steps();
+  const plan = new Departure(file, { ...lab, force: false }, nodes);
+  return { before: plan.before(), after: plan.after() };
 }
 
 /** Only the recipe's `leave` for a node. */
@@ -57,12 +68,12 @@ function isUntouched({ found, view }: Lab, node: string): boolean {
   return copies.length > 0 && copies.every(({ kind }) => kind === 'none');
 }
 
-const removal = (nodes: readonly string[]): Step => ({
+const removal = (node: string): Step => ({
   kind: 'remove-nodes',
-  id: `remove:${nodes.join()}`,
-  title: `Remove ${listed(nodes)}`,
+  id: `remove:${node}`,
+  title: `Remove ${node}`,
   timeout: 60_000,
-  nodes,
+  nodes: [node],
 });
 
 const waitStep = (id: string, title: string, unmet: StepOf<'wait'>['unmet']): StepOf<'wait'> => ({
@@ -88,11 +99,14 @@ class Departure {
     this.#view = viewOf(lab);
   }
 
-  steps(): readonly Step[] {
+  /** While their containers still exist. */
+  before(): readonly Step[] {
+    return this.nodes.flatMap((node) => [...this.leave(node), ...this.#handOver(node)]);
+  }
+
+  after(): readonly Step[] {
     const { nodes } = this;
     return [
-      ...nodes.flatMap((node) => [...this.leave(node), ...this.#handOver(node)]),
-      removal(nodes),
       ...this.#forget(),
       waitStep('left', `Wait until the others work without ${listed(nodes)}`, (view) => this.#missing(view)),
     ];
