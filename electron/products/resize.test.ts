@@ -107,6 +107,16 @@ it.each(kinds)('%s repeats commands that failed because a database had no leader
   expect(asking).toHaveLength(2);
 });
 
+it.each(kinds)('%s kills a node that is removed by force before it deletes its chassis', (kind) => {
+  const view = ovnView([]);
+  const members = view.members.map((one) => (one.name === 'node-4' ? { ...one, status: 'UNREACHABLE' } : one));
+  const present = { found: found(...four.map((name) => node(name, 'running'))), view: { ...view, members } };
+  const order = recipe(kind)
+    .removeMember({ ...labOf(kind, present), node: 'node-4', force: true })
+    .flatMap((step) => (step.kind === 'power-cut' ? 'kill' : (/chassis-del/.exec(typed([step]).join())?.[0] ?? [])));
+  expect(order).toEqual(['kill', 'chassis-del']);
+});
+
 describe('removing the only copy of a database', () => {
   const all = found(...four.map((name) => node(name, 'running')));
   const central = (...names: readonly string[]) => {

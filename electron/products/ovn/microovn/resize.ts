@@ -1,4 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
+import { endChassisStep } from '../end-chassis.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
@@ -51,25 +52,26 @@ export function removeSteps(lab: OvnLab & { readonly node: string; readonly forc
   const remove = on(peer, 'microovn', 'cluster', 'remove', node, ...(forced ? ['--force'] : []));
   // A daemon that responds removes its own servers from the databases, even with `--force`.
   const leaves = !forced || (runs && member?.status === 'ONLINE');
-  const chain = [
-    ...kick(view, node, leaves),
-    ...(member === undefined ? [] : [remove]),
+  const leave = [...kick(view, node, leaves), ...(member === undefined ? [] : [remove])];
+  const forget = [
     ...(forced ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
     ...(demo
       ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))]
       : []),
   ];
+  const step = (id: string, title: string, chain: readonly NodeCommand[]) =>
+    chain.length === 0
+      ? []
+      : [commandsStep(`${id}:${node}`, title, [chain], { timeout: 90_000, busy: hasNoLeader, explain })];
   const others = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
   return [
-    ...(chain.length === 0
-      ? []
-      : [
-          commandsStep(`leave:${node}`, `Remove ${node} from the cluster`, [chain], {
-            timeout: 90_000,
-            busy: hasNoLeader,
-            explain,
-          }),
-        ]),
+    ...(runs && !leaves
+      ? [
+          ...step('leave', `Remove ${node} from the cluster`, leave),
+          endChassisStep(node),
+          ...step('forget', `Remove ${node} from OVN`, forget),
+        ]
+      : step('leave', `Remove ${node} from the cluster`, [...leave, ...forget])),
     {
       kind: 'remove-nodes',
       id: `remove:${node}`,

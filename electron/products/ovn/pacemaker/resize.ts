@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
+import { endChassisStep } from '../end-chassis.ts';
 import { membership } from './observe/membership.ts';
 import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../../../recipes/database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
@@ -95,18 +96,7 @@ export function removeSteps(lab: OvnLab & { readonly node: string; readonly forc
           ),
         ]
       : []),
-    ...(runs
-      ? [
-          {
-            kind: 'power-cut' as const,
-            id: `end:${node}`,
-            title: `Kill ${node}`,
-            timeout: 30_000,
-            note: 'Otherwise its ovn-controller would create its chassis again.',
-            nodes: [node],
-          },
-        ]
-      : []),
+    ...(runs ? [endChassisStep(node)] : []),
     commandsStep(
       `forget-member:${node}`,
       `Remove ${node} from Pacemaker's memory`,

@@ -5,6 +5,7 @@ import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
 import type { OvnPlace, OvnSubnets, OvnLab } from '../info.ts';
 import { refuseQuorumLoss, serversOn } from '../../../recipes/database-health.ts';
+import { endChassisStep } from '../end-chassis.ts';
 import { hasNoLeader, missingRemoval } from '../health.ts';
 import type { LabNow } from '../../../recipes/recipe.ts';
 import { joinedPacketStep } from '../packet.ts';
@@ -112,6 +113,7 @@ export function removeSteps(lab: OvnLab & { readonly node: string; readonly forc
   }
   return [
     graceful ? leaveStep(peer, node, view) : kickStep(peer, node, view),
+    ...(force && places.some((other) => other.node === node) ? [endChassisStep(node)] : []),
     commandsStep(
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
