@@ -8,6 +8,7 @@ import { linksInTurn, type EngineLinks, type LinkWork } from '../../links.ts';
 import type { EngineTraits } from '../../traits.ts';
 import type { DockerApi } from '../api.ts';
 import { inspectNode, listNodes } from '../list.ts';
+import { kill } from '../nodes.ts';
 import { listNetworks } from '../networks.ts';
 import { checkKernel } from './check-kernel.ts';
 import {
@@ -94,6 +95,8 @@ export class SidecarLinks implements EngineLinks {
       const links = lasting(held?.links ?? []);
       if (lab !== null && held !== undefined && links.length > 0)
         await createSidecar(this.api, this.kind, { ...sidecarFor(lab, node, links, held.image), isApart: true });
+      // Otherwise its servers would reach the other side of a cut for a moment.
+      if (node.state === 'running') await kill(this.api, id);
       await allEnded(old.map((sidecar) => removeSidecar(this.api, sidecar.id)));
     });
   }
