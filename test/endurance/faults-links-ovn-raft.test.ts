@@ -1,12 +1,33 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { partitionLab } from '../../electron/links/change-links.ts';
 import { labLinks } from '../../shared/links/reach.ts';
 import { proofLimit } from '../../shared/model/proof.ts';
 import { summaryOf } from '../../shared/verdict/summary.ts';
+import { until } from '../engine/until.ts';
 import { between } from './hunt/link-changes.ts';
-import { linkFaultSuite } from './link-fault-suite.ts';
+import { linkFaultSuite, type LinkedLab } from './link-fault-suite.ts';
 
 const ovn = { recipe: 'ovn-raft', settings: { electionTimer: 1000 }, database: 'nb' };
+
+/** After a restore, chance decides where the Southbound's leader and the active northd are, and with them what a bridge does. */
+async function allOnLeader({ sh, leader, followers }: LinkedLab): Promise<void> {
+  const southbound = 'ovn-appctl -t /var/run/ovn/ovnsb_db.ctl';
+  const leads = async (node: string) =>
+    (await sh(node, `${southbound} cluster/status OVN_Southbound`)).includes('Role: leader');
+  const moved = async () => {
+    if (await leads(leader)) return true;
+    for (const node of followers)
+      if (await leads(node)) await sh(node, `${southbound} cluster/failure-test transfer-leadership`);
+    await setTimeout(2000);
+    return null;
+  };
+  await until(moved, () => `${leader} does not lead the Southbound`, 120_000);
+  for (const node of followers) await sh(node, 'ovn-appctl -t ovn-northd pause');
+  const isActive = async () => (await sh(leader, 'ovn-appctl -t ovn-northd status')).includes('active') || null;
+  await until(isActive, () => `northd on ${leader} is not active`, 60_000);
+  for (const node of followers) await sh(node, 'ovn-appctl -t ovn-northd resume');
+}
 
 linkFaultSuite({
   ...ovn,
@@ -18,6 +39,7 @@ linkFaultSuite({
       await lab.survives(lab.leader, false);
     },
     'a follower is a bridge, and can be elected': async (lab) => {
+      await allOnLeader(lab);
       await between(lab, [lab.leader], [lab.followers[1]]);
       await lab.shows({ headline: /^Can lose only/ });
       await lab.survives(lab.leader, true);
