@@ -33,7 +33,7 @@ test.for([
   },
   {
     lie: 'a status that hides that no replica can be promoted',
-    change: ['valkey', '$config["replica-priority"] == "0"', 'false'],
+    change: ['valkey', '$info.slave_priority == "0"', 'false'],
     only: 'verdict/test-2',
     failed: /^verdict\/test-2 \| kill node-\d \(primary\) \| writes go on \| no write for/,
   },

@@ -16,7 +16,8 @@ async function tryWrites(trying: Trying): Promise<void> {
   const { lab } = client;
   const check = (what: string, claimed: string, wrong: string | null) =>
     trying.report(checkOf(what, claimed, wrong, client.lastFailure));
-  check('prepare, a second time', 'it succeeds', (await client.succeed('prepare')) === null ? 'it fails' : null);
+  if (client.canary.prepare !== null)
+    check('prepare, a second time', 'it succeeds', (await client.succeed('prepare')) === null ? 'it fails' : null);
   for (const node of lab.usable)
     check(`write from ${node}`, 'all copies get it', await whyNotStored(client, await client.write([node])));
 

@@ -83,9 +83,11 @@ function isExpected({ lab, roles }: CanaryClient, expected: FileTest['expect']):
 }
 
 const expectedWords = (expected: FileTest['expect']): string =>
-  typeof expected === 'number'
-    ? `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`
-    : { followers: 'it can lose only followers', 'no-writes': 'no writes', split: 'split' }[expected];
+  expected === 0
+    ? 'there is a node that it cannot lose'
+    : typeof expected === 'number'
+      ? `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`
+      : { followers: 'it can lose only followers', 'no-writes': 'no writes', split: 'split' }[expected];
 
 async function awaitExpected({ report, note }: Trying, client: CanaryClient, test: FileTest): Promise<void> {
   const { lab } = client;

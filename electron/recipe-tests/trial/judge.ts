@@ -1,5 +1,6 @@
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import type { Writability } from '../../../shared/verdict/can-write.ts';
+import type { Cause } from '../../../shared/verdict/needs.ts';
 import type { Check } from '../report.ts';
 import type { Watched } from './watch-writes.ts';
 
@@ -34,7 +35,8 @@ export function judgeFault(evidence: Evidence): Omit<Check, 'what'> {
   return { claimed, ...(evidence.writes === 'stop' ? withoutWrites(evidence) : withWrites(evidence)) };
 }
 
-const stateWords = (now: Writability) => (now.can ? 'writes work' : now.cause === 'split' ? 'split' : 'no writes');
+const causeWords: Partial<Record<Cause, string>> = { split: 'split', unknown: 'it is not known' };
+const stateWords = (now: Writability) => (now.can ? 'writes work' : (causeWords[now.cause] ?? 'no writes'));
 const stopWords = ({ maybe }: Extract<Writability, { can: false }>) => (maybe ? 'writes may stop' : 'writes stop');
 
 function withoutWrites({ before, now, pause }: Evidence): Outcome {

@@ -50,21 +50,23 @@ databases:
     ports: 6379
     promotedBy: { title: Sentinel, needs: sentinel }
     status: |
-      if ! server=$(valkey-cli --json <<<$'ROLE\nCONFIG GET replica-priority min-replicas-to-write' 2>&1) || [[ $server != '['* ]]; then
+      # Starting valkey-cli would cost more than all the rest, so bash connects itself, and reads until +PONG.
+      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 1 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
+      if ! ask 6379 'INFO replication' 'CONFIG GET min-replicas-to-write'; then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
         systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
-        echo "$server" >&2
+        echo 'Valkey does not respond.' >&2
         exit 1
       fi
+      server=$reply known=true
       # A Sentinel only promotes a replica that it knows, and it looks for new ones every 10 s.
-      known=null
-      [[ $server == '["master"'* ]] || known=$(timeout 0.5 valkey-cli -e -p 26379 --json SENTINEL REPLICAS lab 2>/dev/null) || known=null
-      jq -sc --arg address "$address" --argjson known "$known" '. as [$role, $config] |
-        {needsFollowers: ($config["min-replicas-to-write"] | tonumber), facts: {"Replica priority": $config["replica-priority"]}} +
-        if $role[0] == "master" then {role: "leader", index: $role[1]}
-        else {role: "follower", leader: $role[1], connected: ($role[3] == "connected"), index: (if $role[4] < 0 then null else $role[4] end),
-          passedOver: (if $config["replica-priority"] == "0" then "its replica-priority is 0"
-            elif $known != null and all($known[]; .ip != $address) then "Sentinel has not found it yet" else null end)} end' <<<"$server"
+      if [[ $server == *role:slave* ]] && ask 26379 'SENTINEL REPLICAS lab' && [[ $reply != *"$address:6379"* ]]; then known=false; fi
+      jq -Rsc --argjson known $known 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
+        if $info.role == null then error(.[0]) end |
+        {needsFollowers: (.[index("min-replicas-to-write") + 2] | tonumber), index: ($info.master_repl_offset | tonumber)} +
+        if $info.role == "master" then {role: "leader"}
+        else {role: "follower", leader: $info.master_host, connected: ($info.master_link_status == "up"), facts: {Priority: $info.slave_priority},
+          passedOver: (if $info.slave_priority == "0" then "its replica-priority is 0" elif $known then null else "Sentinel has not found it yet" end)} end' <<<"$server"
   sentinel:
     title: Sentinel
     label: majority
@@ -75,21 +77,24 @@ databases:
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: |
-      if ! server=$(valkey-cli -p 26379 --json <<<$'SENTINEL MYID\nSENTINEL PRIMARY lab\nSENTINEL SENTINELS lab\nINFO sentinel' 2>&1) || [[ $server != '"'* ]]; then
+      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 1 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
+      if ! ask 26379 'SENTINEL MYID' 'INFO sentinel' 'SENTINEL PRIMARY lab' 'SENTINEL SENTINELS lab'; then
         systemctl -q is-enabled sentinel || exec echo '{"role":"none"}'
         systemctl -q is-active sentinel || exec echo '{"role":"stopped"}'
-        echo "$server" >&2
+        echo 'Sentinel does not respond.' >&2
         exit 1
       fi
+      # The primary and each other Sentinel are a list of keys and values, each after a line with its length.
       # After a pause of 2 s, a Sentinel distrusts its clock for 30 s (TILT), and reports no primary as down.
-      jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | (split("\n")[:3] | map(fromjson)) as [$id, $primary, $others] | {
-        role: (if $tilt then "candidate" else "follower" end), word: (if $tilt then "tilt" else "sentinel" end),
+      jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | split("\r\n*") | map(split("\r\n")) | .[0][1] as $id |
+        [.[1:][] | [range(2; length - 2; 4) as $at | {(.[$at]): .[$at + 2]}] | add | values] | .[0] as $primary | .[1:] as $others | {
+        role: (if $tilt then "candidate" else "follower" end), word: (if $tilt then "tilt" else null end),
         id: $id, term: ($primary["config-epoch"] | tonumber),
         members: ([{id: $id, address: $address}] +
           [$others[] | {id: .runid, address: .ip, reachable: (.flags | contains("s_down") or contains("disconnected") | not)}]),
         needed: ([($primary.quorum | tonumber), (($others | length) + 1) / 2 + 1 | floor] | max),
         warning: (if $tilt then "Sentinel was paused, and is in TILT mode for 30 s" else null end),
-        facts: {Primary: $primary.ip, Quorum: $primary.quorum}}' <<<"$server"
+        facts: {Primary: $primary.ip, Quorum: $primary.quorum}}' <<<"$reply"
 
 prepare:
   - title: Configure Valkey and Sentinel
