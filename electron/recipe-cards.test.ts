@@ -81,6 +81,28 @@ describe('a lab', () => {
     expect((await recipeOfLab(own)).changed).toContain('is gone');
   });
 
+  it('follows a folder that was moved before its deploy', async () => {
+    const [own, first, moved] = [new OwnRecipes(), folderWith(mine()), folderWith(mine())];
+    await own.approve(first);
+    rmSync(first, { recursive: true });
+    await own.deploy(moved);
+    await own.restart();
+    expect((await recipeOfLab(own)).card?.version?.folder).toBe(moved);
+  });
+
+  it('tells in `inspect` whether its version was tested, and that it has changed', async () => {
+    const own = new OwnRecipes();
+    const folder = await deployed(own);
+    const { hash } = await own.look(folder);
+    expect((await own.quorate('inspect', 'a')).stdout).toContain('of its recipe has not been tested on this machine');
+    const result = { passed: false, scope: 'quick' as const, endedAt: 1, cases: 2, failed: ['Healthy'], warnings: [] };
+    await own.client.call('recipe.keepTest', { hash, result });
+    writeFiles(folder, titled('Second'));
+    expect((await own.quorate('inspect', 'a')).stdout).toMatch(
+      /has failed `quorate recipe test`: Healthy.\nThe recipe in .* has changed/,
+    );
+  });
+
   it('adds a node with the image of the others, without its folder, the state folder or the same parent image', async () => {
     const own = new OwnRecipes();
     rmSync(await deployed(own), { recursive: true });

@@ -49,7 +49,9 @@ it('serves Home before an engine is found, and reports changes of its health', a
     if (healths.length === 2) second.resolve();
   });
   const cards = await client.call('recipe.list', {});
-  expect(cards.map(({ kind, image, defaultNodes }) => ({ kind, image, defaultNodes }))).toEqual([
+  const builtIn = cards.filter(({ version }) => version === undefined);
+  expect(cards.find(({ kind }) => kind === 'etcd')).toMatchObject({ image: 'unknown', version: { origin: 'shipped' } });
+  expect(builtIn.map(({ kind, image, defaultNodes }) => ({ kind, image, defaultNodes }))).toEqual([
     { kind: 'microovn', image: 'unknown', defaultNodes: 3 },
     { kind: 'ovn-raft', image: 'unknown', defaultNodes: 3 },
     { kind: 'ovn-active-backup', image: 'unknown', defaultNodes: 3 },

@@ -61,12 +61,14 @@ export function knownRecipeOf<R extends Pick<Recipe, 'version'>>(
   }
 }
 
-/** The catalogue for a file in this folder, which can name a recipe as `./folder`. */
+/** The catalogue for reading one file in this folder, which can name a recipe as `./folder`. */
 export function beside<R>(recipes: Catalogue<R>, base: string): Catalogue<R> {
+  let all: readonly R[] | undefined;
   return {
     get: (name) => recipes.get(name),
     keys: () => recipes.keys(),
-    values: () => recipes.values(),
+    // A walkthrough asks for each of its lines.
+    values: () => (all ??= [...recipes.values()]),
     folders: recipes.folders,
     base,
   };

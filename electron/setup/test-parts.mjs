@@ -5,7 +5,8 @@ import { join, sep } from 'node:path';
  * @typedef {object} Part tests with real containers that run together
  * @property {string} name
  * @property {string} files patterns for paths below `test/` without `.test.ts` or `.spec.ts`, separated by white space. `*` is any text
- * @property {string} [images] folders of the node images that are built beforehand. Without it, those of all recipes
+ * @property {string} [images] folders in `resources/images` or `resources/recipes` whose images are built beforehand. Without it, those of all
+ *   built-in recipes
  * @property {string} [packages] Debian packages, apart from those for node images and the browser
  */
 

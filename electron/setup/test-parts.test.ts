@@ -52,7 +52,7 @@ it('has a file for each name in `npm test`, so that none leaves it by being rena
 });
 
 it('names only images that exist', () => {
-  const folders = readdirSync(join(root, 'resources', 'images'));
+  const folders = ['images', 'recipes'].flatMap((kind) => readdirSync(join(root, 'resources', kind)));
   expect(all.flatMap(({ images }) => wordsOf(images)).filter((name) => !folders.includes(name))).toEqual([]);
 });
 

@@ -15,6 +15,7 @@ export const shortHash = (hash: string): string => hash.slice(0, 12);
 
 /** One version of a recipe that is a folder. */
 export interface RecipeVersion {
+  /** The SHA-256 of its files. */
   readonly hash: string;
   /** `shipped` with Quorate, `added` to the list, read from a `folder` without being added, or only known from a `lab` or snapshot. */
   readonly origin: 'shipped' | 'added' | 'folder' | 'lab';
@@ -29,19 +30,31 @@ export const isOwn = ({ version }: { readonly version?: RecipeVersion }): boolea
   version !== undefined && version.origin !== 'shipped';
 
 /** What is kept of a run of `quorate recipe test`. */
-export const recipeTestResult = v.object({
-  passed: v.boolean(),
+export interface RecipeTestResult {
+  /** Whether no case has failed. */
+  readonly passed: boolean;
   /** `quick` and `part` (`--only`) have left out cases. A pass of those does not replace the result of a run with more cases. */
-  scope: v.picklist(['full', 'quick', 'part']),
+  readonly scope: 'full' | 'quick' | 'part';
   /** Milliseconds since 1970. */
-  endedAt: v.number(),
+  readonly endedAt: number;
   /** How many cases have run. */
-  cases: v.number(),
+  readonly cases: number;
   /** Titles of the cases that have failed. */
-  failed: v.array(v.string()),
-  warnings: v.array(v.string()),
+  readonly failed: readonly string[];
+  /** E.g. where the verdict promises too little. */
+  readonly warnings: readonly string[];
+}
+
+const texts = v.pipe(v.array(v.string()), v.readonly());
+
+export const recipeTestResult: v.GenericSchema<RecipeTestResult> = v.object({
+  passed: v.boolean(),
+  scope: v.picklist(['full', 'quick', 'part']),
+  endedAt: v.number(),
+  cases: v.number(),
+  failed: texts,
+  warnings: texts,
 });
-export type RecipeTestResult = v.InferOutput<typeof recipeTestResult>;
 
 /** Which recipe to look at. */
 export const recipeSource = v.union([

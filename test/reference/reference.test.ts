@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recipes } from '../../electron/products/index.ts';
+import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 import { idleProgram } from '../fakes/cli/command-line.ts';
 import { commandsPage } from './commands-page.ts';
 import { exitCodesPage } from './exit-codes-page.ts';
@@ -11,7 +11,7 @@ import { warningsPage } from './warnings-page.ts';
 
 const types = readJsonTypes({ Inspection: 'electron/cli/labs/inspection.ts', WireError: 'shared/errors.ts' });
 
-const infos = [...recipes.values()].map(({ info }) => info);
+const infos = quorateRecipes.values().map(({ info }) => info);
 
 const pages: Readonly<Record<string, () => string>> = {
   commands: () => commandsPage(idleProgram()),

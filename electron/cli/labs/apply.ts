@@ -12,14 +12,13 @@ import { note, print, requireConsent, type Cli } from '../cli.ts';
 import { readDeployInput } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { readPresentLab, type ReadLab } from './present-lab.ts';
-import { withApproval } from '../recipes/approve.ts';
+import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { withLabVersion } from './lab-version.ts';
 
-export interface ApplyOptions {
+export interface ApplyOptions extends ApprovalOptions {
   readonly name?: string;
   readonly dryRun?: true;
   readonly interrupted?: 'repeat' | 'skip';
-  readonly yes?: true;
 }
 
 /**

@@ -16,7 +16,7 @@ async function printed(entities: readonly EntityView[], more: Partial<LabView> =
     databases: [],
     members: [],
     warnings: [],
-    request: {},
+    request: { recipe: 'ovn-raft' },
     entities: { source: 'crm_mon on node-1', observedAt: 1, answers: true, entities },
     ...more,
   };

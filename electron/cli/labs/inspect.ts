@@ -16,6 +16,8 @@ import { followUpLines } from './follow-ups.ts';
 import { headlineLines } from './headline.ts';
 import { inspectionOf, type Inspection } from './inspection.ts';
 import { linkLines } from './link-lines.ts';
+import type { LabRecipe } from '../../../shared/rpc/rpc.ts';
+import { recipeLines } from './recipe-lines.ts';
 import { warningLines } from './warning-lines.ts';
 import { knownRecipeOf } from '../../recipes/catalogue.ts';
 
@@ -24,8 +26,15 @@ export async function inspect(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
-  const inspection = inspectionOf(view, followUps, knownRecipeOf(cli.recipes, view.request)?.info);
+  const inspection = inspectionOf(view, followUps, await recipeOfLab(cli, view));
   print(cli, inspection, () => [...viewLines(inspection), ...followUpLines(lab, followUps)]);
+}
+
+/** The call also asks the engine for the recipe's image, which a lab of a built-in recipe need not wait for. */
+async function recipeOfLab(cli: Cli, { name: lab, request }: LabView): Promise<LabRecipe> {
+  const builtIn = request.recipeVersion === undefined ? knownRecipeOf(cli.recipes, request) : undefined;
+  if (builtIn !== undefined) return { card: { ...builtIn.info, image: 'unknown' } };
+  return cli.client.call('lab.recipe', { lab }, cli.signal);
 }
 
 function viewLines(view: Inspection): string[] {
@@ -34,6 +43,7 @@ function viewLines(view: Inspection): string[] {
   return [
     `${view.name} (${view.recipeTitle}), ${view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
     ...headlineLines(view),
+    ...recipeLines(view.recipe),
     '',
     ...table([
       ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES'],

@@ -3,6 +3,7 @@ import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import { findRecipe } from '../../requests/request.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
+import { testWords } from './recipe-lines.ts';
 import { lookAt } from '../recipes/approve.ts';
 import { isPath } from '../recipes/recipe-path.ts';
 import { shortHash } from '../../../shared/model/recipe-folder.ts';
@@ -56,9 +57,8 @@ function recipeLines(card: RecipeCard): string[] {
 
 function versionLines({ version }: RecipeCard): string[] {
   if (version === undefined || version.origin === 'shipped') return [];
-  return [
-    `  Added by you: version ${shortHash(version.hash)}${version.folder === undefined ? '' : `, from ${version.folder}`}`,
-  ];
+  const from = version.folder === undefined ? '' : ` from ${version.folder}`;
+  return [`  Added by you${from}. Version ${shortHash(version.hash)} ${testWords(version)}.`];
 }
 
 /** An action with its usage, description and settings. */

@@ -18,6 +18,15 @@ export const guides: Readonly<Record<string, Guide>> = {
     notes: ['`quorate COMMAND --help` describes a command.'],
   },
   recipes: { examples: { recipes: 'everything that you can deploy', 'recipes postgres': 'its settings and actions' } },
+  'recipe add': {
+    notes: [
+      'Quorate keeps a copy, so the folder is no longer needed. Add it again after a change: labs that exist keep their version. Without a terminal, the command needs `--yes`.',
+    ],
+    examples: {
+      'recipe add ./nats': 'then `quorate deploy nats`',
+      'recipe add ./nats --trust': 'as its author: no question for later changes',
+    },
+  },
   'recipe test': {
     notes: [
       'Deploys labs named `recipe-test-…`, kills nodes while the canary writes, and removes the labs. A full test takes minutes. Only a pass of all cases is recorded for this version.',
@@ -37,6 +46,7 @@ export const guides: Readonly<Record<string, Guide>> = {
       'deploy microovn': 'with the defaults',
       'deploy ovn-raft --name demo --nodes 5': 'with a name and five nodes',
       'deploy lxd --set form=false': 'nodes that you join by hand',
+      'deploy ./my-recipe': 'a recipe of your own, after you have approved it',
       'deploy demo.quorate.yaml --replace': 'from a lab file, once more',
     },
   },

@@ -19,8 +19,8 @@ export interface Granted {
   readonly may: 'nothing' | 'nodes' | 'all';
   /** The needs that reach the host, as far as the user has named them. */
   readonly allowed: readonly string[];
-  /** It is in a trusted folder, and has no approval of its own yet. */
-  readonly byTrust?: true;
+  /** Its record lacks the folder in which it is now: it is new in a trusted folder, or was moved. */
+  readonly isUnrecorded?: boolean;
 }
 
 const needsOf = ({ file }: Version) => file.needs.map(({ need }) => need);
@@ -41,8 +41,9 @@ export class Approvals {
         needs.every((need) => one.needs.includes(need)),
     );
     const allowed = [...(own?.allowed ?? []), ...(trust?.allowed ?? [])];
-    if (own !== undefined && own.partial !== true) return { may: 'all', allowed };
-    if (trust !== undefined) return { may: 'all', allowed, byTrust: true };
+    const isMoved = (this.versions.seenIn(version) ?? own?.folder) !== own?.folder;
+    if (own !== undefined && own.partial !== true) return { may: 'all', allowed, isUnrecorded: isMoved };
+    if (trust !== undefined) return { may: 'all', allowed, isUnrecorded: true };
     return { may: own === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
   }
 
@@ -125,7 +126,7 @@ export class Approvals {
     );
     if (isOwnLab) return;
     const version = this.versions.ofLab(request.recipe, hash, carriers);
-    const { may, allowed, byTrust } = this.of(version);
+    const { may, allowed, isUnrecorded } = this.of(version);
     if (may === 'nothing') throw unapproved(version);
     const isVirtual = (node: NodeSpec) => hasMachines(request) && (request.on === 'vm' || node.vm === true);
     const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
@@ -140,8 +141,8 @@ export class Approvals {
           recipeVersion: hash,
         },
       );
-    // The build needs a copy, since the folder can change before it begins.
-    if (byTrust) await this.approve(version, {});
+    // The build needs a copy, since the folder can change before it begins. And the lab tells when that folder changes.
+    if (isUnrecorded) await this.approve(version, {});
   }
 
   /** The files of a shipped or approved version with this image. No others are ever built. @throws LabError 'image/unavailable' */

@@ -1,4 +1,5 @@
 import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
+import { largestRecipeFile } from '../format/recipe-file.ts';
 import { problemIn } from './folder-files.ts';
 
 /** The image that the nodes of all recipes are based on: a folder of `resources/images`. */
@@ -22,6 +23,11 @@ export const withParent = (text: string, tag: string): string => text.replaceAll
 
 /** Everything in a Dockerfile that Quorate does not build, or that would break its nodes. Earlier stages can begin with any image. */
 export function checkDockerfile(text: string): readonly FolderProblem[] {
+  // All of it is shown before an approval.
+  if (Buffer.byteLength(text) > largestRecipeFile)
+    return [
+      problemIn('Dockerfile', `It has more than ${largestRecipeFile / 1024} KiB.`, 'Move long commands to scripts.'),
+    ];
   const lines = text.split('\n');
   const all = instructionsOf(lines);
   const from = all.findLast(({ word }) => word === 'FROM');

@@ -50,6 +50,7 @@ const lockLimit = 60_000;
 /** What the user has approved, in the state folder: `recipes.json`, and the files of each version in a folder named by its hash. */
 export class KeptRecipes {
   readonly #file: StateFile;
+  #last: { readonly text: string | null; readonly records: Records } | undefined;
 
   constructor(private readonly folder: string) {
     this.#file = new StateFile(join(folder, 'recipes.json'));
@@ -57,7 +58,9 @@ export class KeptRecipes {
 
   /** As they are now, whichever process has written them. What cannot be read approves nothing. */
   records(): Records {
-    return readRecords(textAt(this.#file.path)).records;
+    const text = textAt(this.#file.path);
+    if (this.#last?.text !== text) this.#last = { text, records: readRecords(text).records };
+    return this.#last.records;
   }
 
   /** Calls back after each change by any process. @returns a function that stops this */

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { shortHash, type FolderProblem, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
@@ -190,11 +190,8 @@ export class Versions {
 const problemLine = ({ file, line, message }: FolderProblem): string => `${file}:${line}: ${message}`;
 
 function foldersIn(folder: string | null): readonly string[] {
-  try {
-    const entries = folder === null ? [] : readdirSync(folder, { withFileTypes: true });
-    return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).toSorted();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
+  if (folder === null || !existsSync(folder)) return [];
+  return readdirSync(folder)
+    .filter((name) => existsSync(join(folder, name, 'recipe.yaml')))
+    .toSorted();
 }

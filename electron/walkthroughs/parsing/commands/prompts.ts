@@ -26,7 +26,11 @@ export function looksLikeCommand(text: string, { recipe, recipes }: Pick<Reading
   const [first = ''] = line.split(/\s/, 1);
   const own =
     recipe?.console.some((command) => command.split(' ')[0] === first) === true ||
-    [...recipes.values()].some((one) => one.programs?.test(first) === true);
+    // What a user has added must not change how the walkthroughs of other recipes are read.
+    [...recipes.values()].some(
+      ({ version, info, programs: known }) =>
+        (version === undefined || info.kind === recipe?.kind) && known?.test(first) === true,
+    );
   return (prompt.test(line) && line.replace(prompt, '') !== '') || own || (programs.test(line) && !/^\//.test(line));
 }
 
