@@ -24,10 +24,10 @@ export const everyCommit = {
   files: `
     engine/contract engine/other-engines engine/cli-lab engine/terminals
     engine/recipe-ovn-raft engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker
-    engine/recipe-lxd engine/recipe-incus
+    engine/recipe-lxd engine/recipe-incus engine/recipe-etcd
     engine/recipe-postgres engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/recipe-openattic
     e2e/first-lab e2e/toy e2e/first-run e2e/electron`,
-  images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic net',
+  images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd net',
   packages: `${podman} ${keyring}`,
 };
 
@@ -87,7 +87,8 @@ export const parts = [
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
-  { name: 'etcd', files: 'endurance/recipe-test-etcd engine/recipe-etcd-*', images: 'etcd' },
+  { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd' },
+  { name: 'recipe-folders', files: 'engine/recipe-etcd-* endurance/kill-etcd', images: 'etcd net' },
   { name: 'valkey', files: 'endurance/recipe-test-valkey', images: 'valkey' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd valkey' },
   { name: 'hunt', files: 'endurance/hunt*' },

@@ -207,7 +207,12 @@ export interface Replica extends Observed {
   readonly peers?: readonly string[];
   readonly servers: readonly KnownServer[];
   /** What else the status script of a recipe folder reports, for the side panel. */
-  readonly facts?: readonly { readonly label: string; readonly value: string }[];
+  readonly facts?: readonly {
+    /** E.g. `Revision`. */
+    readonly label: string;
+    /** As text, also if the script has printed a number. */
+    readonly value: string;
+  }[];
   /** Where a backup copies from. Missing for active copies, and in databases with votes. */
   readonly sync?: Sync;
 }

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
+import { allRecipes } from '../../electron/all-recipes.ts';
 import { ConnectedEngine } from '../../electron/engines/routing/connected-engine.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { recipes } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { expectNobodyInside } from '../engine/killed-backend.ts';
@@ -20,7 +20,7 @@ export class KillLab {
   readonly #watch = new EngineWatch();
 
   constructor(kind: string, name = `kill-${kind}`) {
-    const recipe = recipes.get(kind);
+    const recipe = allRecipes().get(kind);
     if (recipe === undefined) throw new Error(`No recipe ${kind}.`);
     this.name = name;
     this.recipe = recipe;

@@ -17,7 +17,7 @@ afterAll(async () => {
 });
 
 // `test/engine/hosts.test.ts` has ovn-raft.
-const others = [...recipes.keys()].filter((recipe) => recipe !== 'ovn-raft');
+const others = [...recipes.keys(), 'etcd'].filter((recipe) => recipe !== 'ovn-raft');
 testLabsOn(
   `incus:${remote}`,
   others.map((recipe) => ({ recipe, nodes: 2 })),

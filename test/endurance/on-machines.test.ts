@@ -53,6 +53,7 @@ testLabsOn('vm', [
   { recipe: 'ovn-raft', nodes: 2, settings: ['datapath=kernel'], more: forwardsInKernel },
   { recipe: 'microovn', nodes: 2, settings: ['datapath=kernel'], more: forwardsInKernel },
   { recipe: 'ovn-active-backup', nodes: 2 },
+  { recipe: 'etcd', nodes: 2, settings: ['electionTimeout=5000'] },
   { recipe: 'lxd', nodes: 2, settings: ['instances=true', 'offlineThreshold=600'], more: runsInstances('lxc') },
   { recipe: 'incus', nodes: 2, settings: ['instances=true', 'offlineThreshold=600'], more: runsInstances('incus') },
   { recipe: 'ovn-pacemaker', nodes: 2, settings: ['address=haproxy'] },

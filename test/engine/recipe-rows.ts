@@ -25,6 +25,7 @@ const commands: Readonly<Record<string, RowCommands>> = {
     write: (row) => `psql -h node-1 -U app -c 'CREATE TABLE IF NOT EXISTS ${row} ()'`,
     read: "psql app -c '\\dt'",
   },
+  etcd: { write: (row) => `etcdctl put rows/${row} ''`, read: 'etcdctl get --prefix --keys-only rows/' },
   openattic: { write: (row) => `oaconfig pools create ${row} 100 "$(hostname)"`, read: 'oaconfig pools' },
 };
 

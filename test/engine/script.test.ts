@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
+import { allRecipes } from '../../electron/all-recipes.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { followers } from '../../shared/verdict/activity.ts';
 import { hasVotes } from '../../shared/model/database.ts';
@@ -15,7 +16,7 @@ afterEach(async () => {
   lab = null;
 });
 
-test.each([...recipes.keys()])(
+test.each([...recipes.keys(), 'etcd'])(
   'the exported script of %s deploys a lab without Quorate',
   { timeout: 240_000 },
   async (kind) => {
@@ -26,7 +27,7 @@ test.each([...recipes.keys()])(
 
     const view = await answer<LabView>('inspect', lab ?? '');
     expect(view.state).toBe('complete');
-    const count = recipes.get(kind)?.info.defaultNodes ?? 0;
+    const count = allRecipes().get(kind)?.info.defaultNodes ?? 0;
     expect(view.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual(
       Array.from({ length: count }, (_, index) => `node-${index + 1} running`),
     );

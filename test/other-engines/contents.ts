@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
+import { allRecipes } from '../../electron/all-recipes.ts';
 import { detectEngine, notReady } from '../../electron/engines/discovery/detect.ts';
 import type { DockerApi } from '../../electron/engines/docker/api.ts';
 import { hasImage } from '../../electron/engines/docker/images.ts';
@@ -37,7 +38,7 @@ export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Pr
 /**
  * Copies the node images that an engine lacks from the Docker of the machine, which builds them first if necessary. Removes the copies of
  * images that the machine no longer has.
- * @param names folders of `resources/images`
+ * @param names folders of `resources/images`, or recipes
  */
 export async function copyImages(
   machine: Host,
@@ -50,8 +51,9 @@ export async function copyImages(
   });
   if (engine === null) throw notReady(health);
   try {
-    const images = new Images({ engine, resources });
-    for (const name of names) {
+    const recipes = allRecipes();
+    const images = new Images({ engine, resources, others: recipes.images });
+    for (const name of names.map((one) => recipes.get(one)?.image ?? one)) {
       if (await hasImage(to.api, await images.tag(name))) continue;
       await copyImage(machine, to.api, await images.ensure(name, () => undefined, AbortSignal.timeout(900_000)));
     }

@@ -10,14 +10,14 @@ import { allTrials, labLife } from './lab-life.ts';
 import type { OtherEngine } from './other-engine.ts';
 
 /** The images that {@link everyRecipe} needs. */
-export const allImages = [...nodeImages(recipes), netImage];
+export const allImages = [...nodeImages(recipes), 'etcd', netImage];
 
 /** With the default of MicroOVN, each election would take 16 s. */
 const settings: Readonly<Record<string, readonly string[]>> = { microovn: ['electionTimer=1000'] };
 
 /** Tests the life of a lab of each recipe, and what else differs between engines. */
 export function everyRecipe(other: () => OtherEngine): void {
-  for (const kind of recipes.keys()) labLife(other, kind, settings[kind] ?? [], allTrials);
+  for (const kind of [...recipes.keys(), 'etcd']) labLife(other, kind, settings[kind] ?? [], allTrials);
   // Its load balancer is the only node that does not run as root.
   labLife(other, 'ovn-pacemaker', ['address=haproxy'], ['snapshot']);
 

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { recipes } from '../../electron/products/index.ts';
+import { allRecipes } from '../../electron/all-recipes.ts';
 import type { LabView, NodeView } from '../../shared/model/lab.ts';
 import { expectLogsOf, run } from '../endurance/place-suite.ts';
 import { answer, quorate } from '../engine/quorate.ts';
@@ -35,7 +35,7 @@ export function labLife(
   settings: readonly string[],
   trials: readonly Trial[],
 ): void {
-  const recipe = recipes.get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
+  const recipe = allRecipes().get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
   const lab = `other-${kind}`;
   const { write, read } = rowCommands(kind);
   let isDeployed = false;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { toWireError } from '../../../shared/errors.ts';
 import type { ExecResult } from '../../engines/node-access.ts';
 import type { NodeSockets } from '../../nodes/node-sockets.ts';
@@ -10,15 +10,19 @@ const scripts = { prepare: 'prepare', write: 'write', has: 'has', list: 'list', 
 const canary: FileCanary = { ...scripts, database: 'db', failover: 10, user: null, refused: ['READONLY'] };
 
 /** @param to the node of the remote; null for the one that is written to */
-function connect(result: Partial<ExecResult>, to: string | null = null) {
+function connect(result: Partial<ExecResult>, to: string | null = null, took = 0) {
   const ran: string[] = [];
+  const timeouts: number[] = [];
   const from: ClientNode = {
     request: { name: 'a', recipe: 'mine', nodes: 2, memoryMiB: 256, settings: {} },
     subnets: { mgmt: '10.0.1' },
     nodes: ['node-1', 'node-2'],
     node: 'node-2',
     sockets: {} as NodeSockets,
-    exec: async (node, words, { environment: { drill = '', n = '' } = {} }) => {
+    exec: async (node, words, { timeout, environment: { drill = '', n = '' } = {} }) => {
+      timeouts.push(timeout);
+      await Promise.resolve();
+      if (took > 0) vi.advanceTimersByTime(took);
       ran.push(`${node} ${words.at(-1)} ${drill} ${n}`.trim());
       return { exitCode: 0, stdout: '', stderr: '', timedOut: false, ...result };
     },
@@ -26,7 +30,7 @@ function connect(result: Partial<ExecResult>, to: string | null = null) {
   const client = scriptClient(canary, from);
   const remote = client.remotes.find(({ node }) => node === to) ?? expect.fail('There is no such remote.');
   const none = () => {};
-  return { ran, connection: client.connect(remote, { serves: none, arrived: none, ended: none }) };
+  return { ran, timeouts, connection: client.connect(remote, { serves: none, arrived: none, ended: none }) };
 }
 
 it('writes from its own node, and asks each copy on its node', async () => {
@@ -44,9 +48,21 @@ it('writes from its own node, and asks each copy on its node', async () => {
 it.each([
   [{ exitCode: 1, stdout: "READONLY You can't write\n" }, 'source/unreadable', "READONLY You can't write"],
   [{ exitCode: 1, stderr: 'connection lost\n' }, 'source/silent', 'connection lost'],
-  [{ exitCode: 124, stdout: 'READONLY', timedOut: true }, 'source/silent', 'No response within 2 s.'],
+  [{ exitCode: 124, stdout: 'READONLY', timedOut: true }, 'source/silent', 'No response within 8 s.'],
 ])('only takes a failed write for refused if the recipe knows its words: %j', async (result, code, message) => {
   expect(await connect(result).connection.write('d1', 1).catch(toWireError)).toMatchObject({ code, message });
+});
+
+it.each([
+  [30, 2000],
+  [1200, 5000],
+  [5000, 8000],
+])('gives a client whose writes take %i ms a limit of %i ms', async (took, limit) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { connection, timeouts } = connect({}, null, took);
+  for (const n of [1, 2]) await connection.write('d1', n);
+  expect(timeouts).toEqual([8000, limit]);
 });
 
 it('reads the list with each separator, and refuses other lines', () => {

@@ -15,8 +15,32 @@ import { addressOf, lastLine, scriptWords, valuesOfNodes } from '../run-script.t
 /** The number that stands for the mark of a series. Writes begin with 1. */
 const markNumber = '0';
 
-/** How many times as long as a write the other scripts may take. They run rarely, and read or remove many rows. */
-const slower = 3;
+/** How many times as long as usual the other scripts may take, and a write of a slow client. */
+const slower = 4;
+
+/** The time limits of one client, in ms. A client that starts slowly, or a busy machine, must not look like a cluster that does not respond. */
+class Limits {
+  readonly #took: number[] = [];
+
+  constructor(private readonly usual: number) {}
+
+  get longest(): number {
+    return slower * this.usual;
+  }
+
+  /** Several times as long as its fastest write of late. */
+  get write(): number {
+    const fitting = Math.ceil((slower * Math.min(...this.#took)) / 1000) * 1000;
+    return Math.min(this.longest, Math.max(this.usual, fitting));
+  }
+
+  /** Measures a write. */
+  async time(write: Promise<unknown>): Promise<void> {
+    const startedAt = Date.now();
+    await write;
+    if (this.#took.push(Date.now() - startedAt) > 10) this.#took.shift();
+  }
+}
 
 /**
  * A test client that runs the scripts of a recipe's canary. It keeps no connection: each write is a process on the client's node, which finds the
@@ -25,19 +49,19 @@ const slower = 3;
 export function scriptClient(canary: FileCanary, from: ClientNode): TestClient {
   const entry: Remote = { address: `the recipe's client on ${from.node}`, node: null };
   const copies = from.nodes.map((node): Remote => ({ address: addressOf(node, from.subnets), node }));
+  const limits = new Limits(timeoutsOf(from).request);
   return {
     remotes: [entry, ...copies],
     local: entry,
     isCostly: true,
     connect: ({ node }, events) => {
       queueMicrotask(() => events.serves(node === null ? 'forwarder' : 'copy'));
-      return connectionOn(node ?? from.node, canary, from);
+      return connectionOn(node ?? from.node, canary, from, limits);
     },
   };
 }
 
-function connectionOn(node: string, canary: FileCanary, from: ClientNode): Connection {
-  const limit = timeoutsOf(from).request;
+function connectionOn(node: string, canary: FileCanary, from: ClientNode, limits: Limits): Connection {
   const run = async (script: Script, values: Record<string, string>, timeout: number): Promise<ExecResult> => {
     const environment = { ...valuesOfNodes(from.nodes, from.subnets), ...values };
     // Emulated machines get more time than this.
@@ -51,7 +75,7 @@ function connectionOn(node: string, canary: FileCanary, from: ClientNode): Conne
     if (result.timedOut) throw new LabError('source/silent', `No response within ${timeout / 1000} s.`);
     return result;
   };
-  const succeed = async (script: Script, values: Record<string, string>, timeout = slower * limit) => {
+  const succeed = async (script: Script, values: Record<string, string>, timeout = limits.longest) => {
     const result = await run(script, values, timeout);
     if (result.exitCode !== 0) throw failureOf(result, canary.refused);
     return result.stdout;
@@ -59,14 +83,14 @@ function connectionOn(node: string, canary: FileCanary, from: ClientNode): Conne
   return {
     mark: async (drill) => {
       if (canary.prepare !== null) await succeed(canary.prepare, {});
-      await succeed(canary.write, { drill, n: markNumber });
+      await limits.time(succeed(canary.write, { drill, n: markNumber }));
     },
     write: async (drill, n) => {
-      await succeed(canary.write, { drill, n: String(n) }, limit);
+      await limits.time(succeed(canary.write, { drill, n: String(n) }, limits.write));
       return true;
     },
     read: async (drill, n) => {
-      const result = await run(canary.has, { drill, n: String(n) }, limit);
+      const result = await run(canary.has, { drill, n: String(n) }, limits.write);
       // `grep` says no without a word. A client that cannot connect has something to say.
       if (result.exitCode !== 0 && result.stderr.trim() !== '') throw failureOf(result, []);
       return result.exitCode === 0;

@@ -1,0 +1,111 @@
+import { expect, it, vi } from 'vitest';
+import type { DrillView } from '../../shared/model/drill.ts';
+import type { ExperimentReport } from '../../shared/model/experiment.ts';
+import type { ProofView } from '../../shared/model/proof.ts';
+import { commandOf } from '../../shared/verdict/remedy.ts';
+import { run, seen } from '../endurance/place-suite.ts';
+import { etcdLab, leaderIn } from './etcd-lab.ts';
+import { killedAfter } from './killed-backend.ts';
+import { answer, startQuorate } from './quorate.ts';
+
+/** What a recipe folder gets from Quorate without a line of its own. The tests share one lab. */
+const lab = etcdLab('life');
+vi.setConfig({ testTimeout: 480_000 });
+
+const never = new Promise(() => {});
+const three = ['node-1', 'node-2', 'node-3'];
+const canaryKeys = () => lab.on('node-1', 'etcdctl get --prefix --keys-only quorate/');
+
+/** Waits for a warning, and runs its first remedy. */
+async function followAdvice(code: string): Promise<void> {
+  const { warnings } = await seen(lab.name, (view) => view.warnings.some((one) => one.code === code));
+  const remedy = warnings.find((one) => one.code === code)?.remedies?.[0] ?? expect.fail(`${code} has no remedy.`);
+  await run(...commandOf(lab.name, remedy).split(' ').slice(1));
+  await lab.healthy();
+}
+
+it('keeps what was written to a lab whose deploy was killed', async () => {
+  const deploy = ['deploy', 'etcd', '--name', lab.name, '--set', 'quota=4'];
+  await killedAfter((title) => title === 'Start a cluster of one member', never, ...deploy);
+  await lab.write('node-1', 'early');
+  await killedAfter((title) => title === 'Start etcd (node-2)', never, 'finish', lab.name);
+  await lab.do('finish');
+  await lab.healthy();
+  expect(await lab.voters('node-3')).toEqual(three);
+  expect(await lab.rows('node-2')).toEqual(['early']);
+});
+
+it('takes a node out of the cluster again if adding it is cancelled', async () => {
+  const { child, ended } = startQuorate(['member', 'add', lab.name]);
+  child.stderr.on('data', (bytes: Buffer) => bytes.includes('Start etcd (node-4)') && child.kill('SIGINT'));
+  expect((await ended).exitCode).toBe(130);
+  expect(await lab.on('node-1', 'etcdctl member list | wc -l')).toBe('3');
+  expect((await lab.healthy()).nodes.map(({ name }) => name)).toEqual(three);
+});
+
+it('advises the action that ends the space alarm', async () => {
+  await lab.do('do', 'fill');
+  await lab.says('Clients cannot write to etcd');
+  await followAdvice('status/outage');
+  await lab.write('node-1', 'roomy');
+});
+
+it('advises starting a stopped service, and knows no role of a server that hangs', async () => {
+  await lab.on('node-2', 'systemctl stop etcd');
+  await followAdvice('replica/stopped');
+  await lab.on('node-3', 'pkill -STOP -x etcd');
+  const { databases, warnings } = await lab.says('Cannot lose another node');
+  await lab.on('node-3', 'pkill -CONT -x etcd');
+  expect(databases[0]?.replicas[2]).toMatchObject({ kind: 'unknown', role: null });
+  expect(warnings).toContainEqual(expect.objectContaining({ code: 'status/failed', node: 'node-3' }));
+});
+
+it('has no quorum on a member that is restarted alone', async () => {
+  for (const node of three) await lab.do('kill', node);
+  await lab.do('start', 'node-1');
+  await lab.says('etcd has no quorum');
+  for (const node of three.slice(1)) await lab.do('start', node);
+  await lab.healthy();
+});
+
+it.each(['kill', 'process'])('loses no write in a drill with the fault %s', async (fault) => {
+  await lab.healthy();
+  const drill = await answer<DrillView>('drill', lab.name, '--fault', fault, '--restore');
+  expect(drill).toMatchObject({ target: { led: true }, writes: { lost: [] }, left: null });
+  expect(drill.writes.longestGap).toBeGreaterThan(400);
+  expect(drill.reads.map(({ node }) => node).toSorted()).toEqual(three);
+  expect(await canaryKeys()).toBe('');
+});
+
+it('follows a partition, and loses no write in it', async () => {
+  const leader = leaderIn(await lab.healthy());
+  await lab.do('partition', leader);
+  expect(leaderIn(await lab.says('Cannot lose another node'))).not.toBe(leader);
+  await lab.do('heal');
+  await lab.healthy();
+  const report = await answer<ExperimentReport>('experiment', lab.name, 'split-brain');
+  expect(report).toMatchObject({ verdict: 'kept', complete: true, left: [], writes: { lost: 0, refusedPresent: 0 } });
+  expect(report.writes.unknown).toBeGreaterThan(0);
+  expect(await canaryKeys()).toBe('');
+});
+
+it('proves its headline', async () => {
+  await lab.healthy();
+  const { judgement, trials } = await answer<ProofView>('prove', lab.name, '--yes');
+  expect([judgement, trials.map(({ happened }) => happened)]).toEqual(['right', ['writes', 'writes', 'writes']]);
+});
+
+it('goes back to a snapshot, and takes a node afterwards', async () => {
+  await lab.do('snapshot take', 'saved');
+  await lab.write('node-1', 'unsaved');
+  await lab.do('snapshot restore', 'saved', '--yes');
+  await lab.do('member add');
+  expect(await lab.rows('node-4')).toEqual(['early', 'roomy']);
+});
+
+it('removes a dead node', async () => {
+  await lab.do('kill', 'node-2');
+  await lab.says('Cannot lose another node');
+  await lab.do('member remove', 'node-2', '--yes');
+  expect(await lab.voters('node-1')).toEqual(['node-1', 'node-3', 'node-4']);
+});
