@@ -81,6 +81,14 @@ describe('a lab', () => {
     expect((await recipeOfLab(own)).changed).toContain('is gone');
   });
 
+  it('shows a placeholder for the label with its recipe, which its script has in full', async () => {
+    const [own, folder] = [new OwnRecipes(), folderWith(mine())];
+    await own.approve(folder);
+    const { steps } = await own.deploy(folder);
+    expect(steps.find(({ id }) => id === 'networks')?.commands[0]?.line).toContain('file=<recipe.yaml as JSON>');
+    expect((await own.client.call('lab.script', { lab: 'a' })).script).toMatch(/network create .*run: join-it/);
+  });
+
   it('follows a folder that was moved before its deploy', async () => {
     const [own, first, moved] = [new OwnRecipes(), folderWith(mine()), folderWith(mine())];
     await own.approve(first);

@@ -2,7 +2,7 @@ import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { CommandView, StepState, StepView } from '../../shared/model/run.ts';
 import type { EngineLines } from '../engines/traits.ts';
-import { ledger, type LedgerCommand } from './ledger.ts';
+import { abridged, ledger, type LedgerCommand } from './ledger.ts';
 import { Secrets } from './secrets.ts';
 import type { Step } from './step.ts';
 
@@ -99,7 +99,7 @@ export class ExecutionRecord {
   #fresh(step: Step): StepRecord {
     const printsSecret =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
-    const commands = ledger(step, this.lines, this.lab).map((command, index) =>
+    const commands = ledger(abridged(step), this.lines, this.lab).map((command, index) =>
       freshCommand(command, printsSecret[index] ?? false),
     );
     return {

@@ -1,5 +1,6 @@
 import { assertNever } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
+import { label } from '../engines/labels.ts';
 import type { EngineLines } from '../engines/traits.ts';
 import { commandLine } from './command-line.ts';
 import type { Step } from './step.ts';
@@ -10,6 +11,17 @@ export interface LedgerCommand {
   readonly on: string;
   /** As a user would type it there, with `$NAME` for captured words. */
   readonly line: string;
+}
+
+/** The step for progress, errors and the history: with a placeholder for the label that has a whole file. Scripts have the file. */
+export function abridged(step: Step): Step {
+  if (step.kind !== 'networks') return step;
+  const networks = step.networks.map((network) =>
+    label.recipeFile in network.labels
+      ? { ...network, labels: { ...network.labels, [label.recipeFile]: '<recipe.yaml as JSON>' } }
+      : network,
+  );
+  return { ...step, networks };
 }
 
 /** The commands that a step will run, in the order of its plan. */
