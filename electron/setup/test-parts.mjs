@@ -89,6 +89,7 @@ export const parts = [
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd' },
   { name: 'recipe-folders', files: 'engine/recipe-etcd-* endurance/kill-etcd', images: 'etcd net' },
+  { name: 'patroni', files: 'endurance/recipe-test-patroni', images: 'patroni' },
   { name: 'valkey', files: 'endurance/recipe-test-valkey', images: 'valkey' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd valkey' },
   { name: 'hunt', files: 'endurance/hunt*' },

@@ -1,0 +1,424 @@
+format: 1
+name: patroni
+title: Patroni
+purpose: Keeps PostgreSQL available, and promotes a standby when the primary fails.
+summary: PostgreSQL with automatic failover. Patroni keeps the leader lock in etcd, which runs on the same nodes.
+nodes: { default: 3, max: 7 }
+memoryMiB: 384
+needs:
+  other-users: PostgreSQL refuses to run as root, and the supervisor must be able to stop it.
+programs: [patronictl, patroni, psql, pg_ctl, pg_isready, pgbench, etcdctl]
+
+settings:
+  ttl:
+    title: Leader lock
+    help: A standby is promoted when the lock was not renewed for this long. Patroni itself uses 30 s.
+    type: integer
+    default: 20
+    min: 20
+    max: 60
+    unit: s
+  synchronous:
+    title: Synchronous mode
+    help: Commits wait for one standby. Only that one can be promoted.
+    type: boolean
+    default: false
+
+services:
+  etcd: { run: exec etcd --config-file /etc/etcd.yaml }
+  patroni:
+    # /run is empty at each start.
+    run: |
+      mkdir -p -m 1777 /run/postgresql
+      exec as-user postgres patroni /etc/patroni/config.yml
+
+logs:
+  postgresql: { path: /var/log/postgresql/postgresql.log, user: postgres }
+
+ports:
+  8008: Patroni
+
+databases:
+  postgres:
+    title: PostgreSQL
+    label: streaming
+    kind: primary
+    service: patroni
+    user: postgres
+    kill: pkill -KILL -F /var/lib/postgresql/data/postmaster.pid
+    ports: 5432
+    words: { leader: primary, follower: standby, term: timeline }
+    promotedBy: { title: Patroni, needs: etcd }
+    status: |
+      data=/var/lib/postgresql/data
+      # On a busy machine, one late response does not mean that Patroni hangs.
+      patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=null
+      # With "xlog", Patroni has just asked PostgreSQL. Otherwise psql does, because PostgreSQL keeps running without Patroni.
+      server=$patroni
+      if [[ $patroni != *'"xlog"'* ]] && ! server=$(psql -XAtc "SELECT json_build_object(
+          'role', CASE WHEN pg_is_in_recovery() THEN 'replica' ELSE 'primary' END,
+          'replication_state', (SELECT status FROM pg_stat_wal_receiver))"); then
+        if pg_isready -q; then exit 1; fi
+        [[ $patroni != *'"creating replica"'* ]] || exec echo '{"role":"joining","word":"creating replica"}'
+        [ -e $data/PG_VERSION ] || systemctl -q is-enabled patroni || exec echo '{"role":"none"}'
+        [[ $patroni == *'"pause": true'* ]] || exec echo '{"role":"stopped"}'
+        exec echo '{"role":"stopped","warning":"Patroni is paused, and does not start PostgreSQL","repair":"resume"}'
+      fi
+      source= config={}
+      [[ $(<$data/postgresql.conf) =~ primary_conninfo[^$'\n']*host=([0-9.]+) ]] && source=${BASH_REMATCH[1]}
+      [ ! -s $data/patroni.dynamic.json ] || config=$(<$data/patroni.dynamic.json)
+      exec jq -nc --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" '
+        def on: . == true or . == "on" or . == "quorum";
+        ($config.synchronous_mode | on) as $synchronous
+        | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
+        | (now - ($patroni.dcs_last_seen // 0) > ($config.loop_wait // 10) + ($config.retry_timeout // 10)) as $withoutEtcd
+        | {term: $server.timeline, cluster: $patroni.database_system_identifier,
+           index: ($server.xlog | .location // .received_location // .replayed_location),
+           facts: {"Synchronous mode": $synchronous, "Failsafe mode": ($config.failsafe_mode | on), "Restart pending": $patroni.pending_restart}}
+        + if $server.role == "primary" then {
+            role: "leader",
+            needsFollowers: (if $synchronous and ($config.synchronous_mode_strict | on) then 1 else 0 end)}
+          + if $patroni == null then {warning: "PostgreSQL takes writes, but Patroni does not respond. Without it, the leader lock expires"}
+            elif $patroni.pause then {warning: "Patroni is paused, so no standby is promoted", repair: "resume"}
+            elif $withoutEtcd then {warning: "Patroni does not reach etcd"}
+            else {} end
+          else {
+            role: "follower", word: (if $confirms then "sync standby" else null end),
+            leader: $source, connected: ($server.replication_state == "streaming"),
+            passedOver: (if $patroni == null then "its Patroni does not respond"
+              elif $patroni.pause then "Patroni is paused"
+              elif $withoutEtcd then "its Patroni does not reach etcd"
+              elif $patroni.tags.nofailover then "it has the tag nofailover"
+              elif ($patroni.tags.failover_priority // 1) <= 0 then "its failover_priority is 0"
+              elif $synchronous and ($confirms | not) then "it is not the synchronous standby"
+              else null end)} end'
+  etcd:
+    kind: majority
+    label: Raft
+    ports: { peers: 2380, clients: 2379 }
+    forwardsWrites: true
+    words: { id: Member ID }
+    status: |
+      [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
+      systemctl -q is-active etcd || exec echo '{"role":"stopped"}'
+      # The peer port always responds. After a start, the client port waits for a quorum; later it can only be slow.
+      members() { ask-http 2380 /members; }
+      status() { ask-http 2379 /v3/maintenance/status '{}'; }
+      starts() { [[ $(grep -oE 'Running: |ready to serve client' /var/log/services/etcd/current | tail -n 1) == Running* ]]; }
+      json=$(members || members)
+      json+=$(status || if starts; then echo '{}'; else status; fi)
+      # Ids are decimal numbers here, and hexadecimal in etcdctl.
+      while [[ $json =~ (id|leader)\":\"?([0-9]{17,})\"? ]]; do
+        printf -v hex '%s":"%x"' "${BASH_REMATCH[@]:1}"
+        json=${json//"${BASH_REMATCH[0]}"/$hex}
+      done
+      exec jq -sc '. as [$members, $s] | if $s.error then error($s.error) end | {
+        role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
+               elif $s.leader == $s.header.member_id then "leader" else "follower" end),
+        id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader, term: ($s.raftTerm | tonumber? // null),
+        members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
+        outage: (if $s.errors // [] | any(contains("NOSPACE")) then "etcd has raised the alarm NOSPACE" else null end)}' <<<"$json"
+
+prepare:
+  - title: Configure etcd and Patroni
+    run: |
+      cat >/etc/etcd.yaml <<EOF
+      name: $node
+      data-dir: /var/lib/etcd
+      listen-peer-urls: http://0.0.0.0:2380
+      listen-client-urls: http://0.0.0.0:2379
+      initial-advertise-peer-urls: http://$address:2380
+      advertise-client-urls: http://$address:2379
+      initial-cluster-token: $lab
+      enable-grpc-gateway: true
+      EOF
+      cat >/etc/patroni/config.yml <<EOF
+      scope: lab
+      name: $node
+      log: { format: "%(levelname)s: %(message)s" }
+      restapi: { listen: "0.0.0.0:8008", connect_address: "$address:8008" }
+      etcd3: { hosts: "${addresses// /:2379,}:2379" }
+      tags: { nofailover: false }
+      EOF
+      # Each node with this section may create the cluster, and the fastest would be the primary.
+      [ "$node" != "$leader" ] || cat >>/etc/patroni/config.yml <<EOF
+      bootstrap:
+        initdb: [data-checksums, no-sync, locale: C.UTF-8]
+        dcs:
+          ttl: $ttl
+          loop_wait: 2
+          retry_timeout: 6
+          synchronous_mode: $synchronous
+          postgresql: { use_pg_rewind: true, parameters: { shared_buffers: 32MB } }
+      EOF
+      cat >>/etc/patroni/config.yml <<EOF
+      postgresql:
+        listen: 0.0.0.0:5432
+        connect_address: $address:5432
+        data_dir: /var/lib/postgresql/data
+        use_unix_socket: true
+        basebackup: { checkpoint: fast }
+        parameters:
+          unix_socket_directories: /run/postgresql
+          logging_collector: "on"
+          log_directory: /var/log/postgresql
+          log_filename: postgresql.log
+          jit: "off"
+        pg_hba:
+          - local all all trust
+          - local replication all trust
+          - host all all all scram-sha-256
+          - host replication all all scram-sha-256
+      EOF
+
+founders: all
+bootstrap:
+  - title: Start etcd
+    run: |
+      list=
+      for member in $members; do list+=",${member%=*}=http://${member#*=}:2380"; done
+      echo "initial-cluster: ${list#,}" >>/etc/etcd.yaml
+      systemctl enable --now etcd
+  - { title: Wait for etcd, run: etcdctl endpoint health, retry: true }
+  - title: Make a password
+    on: peer
+    run: od -An -N12 -tx1 /dev/urandom | tr -d ' '
+    save: password
+  - &start-patroni
+    title: Start Patroni
+    run: |
+      (umask 077; echo "*:*:*:postgres:$password" >/root/.pgpass)
+      cat >>/etc/patroni/config.yml <<EOF
+        authentication:
+          superuser: { username: postgres, password: "$password" }
+          replication: { username: replicator, password: "$password" }
+      EOF
+      systemctl enable --now patroni
+  - title: Wait until Patroni has created the cluster
+    on: peer
+    run: until curl -sfo /dev/null 127.0.0.1:8008/primary; do sleep 0.5; done
+    timeout: 180
+
+join:
+  # etcd refuses this until all members have been connected for 5 s.
+  - title: Add a learner to etcd
+    on: peer
+    run: etcdctl member add "$node" --learner --peer-urls="http://$address:2380" | sed -n 's/^ETCD_INITIAL_CLUSTER=//p'
+    save: cluster
+    retry: [unhealthy cluster]
+    timeout: 30
+  - title: Start etcd
+    run: |
+      printf 'initial-cluster: %s\ninitial-cluster-state: existing\n' "$cluster" >>/etc/etcd.yaml
+      systemctl enable --now etcd
+  - title: Promote the learner
+    on: peer
+    run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:2380" | cut -d, -f1)"
+    retry: [in sync with leader]
+  - { title: Read the password, on: peer, run: 'cut -d: -f5 /root/.pgpass', save: password }
+  - *start-patroni
+
+leave:
+  # patronictl ends with 0 if Patroni refuses, so its output decides, here and in the actions.
+  - title: Hand over, if it is the primary
+    run: |
+      [ "$node" = "$leader" ] || exit 0
+      said=$(patronictl switchover --force --leader "$node" | grep -v '^[+|]')
+      echo "$said"
+      [[ $said != *'Switchover failed'* || $said == *'status unknown'* ]]
+    retry: [no good candidates, can not find sync_standby]
+    timeout: 120
+  - { title: Stop Patroni, run: systemctl disable --now patroni }
+  - title: Remove the member of etcd
+    on: peer
+    run: |
+      list=$(etcdctl member list)
+      for id in $(awk -F, -v url="//$address:2380" 'index($4, url) { print $1 }' <<<"$list"); do
+        etcdctl member remove "$id"
+      done
+    # If the leader is removed, it can stop before it has responded.
+    retry: [unhealthy cluster, deadline exceeded, leader changed, server stopped, timed out]
+
+forget:
+  # Otherwise patronictl waits for the old address. A Patroni that runs gets the members from etcd.
+  - title: Update the addresses of etcd
+    on: others
+    run: |
+      sed -i "s/^etcd3:.*/etcd3: { hosts: \"${addresses// /:2379,}:2379\" }/" /etc/patroni/config.yml
+
+actions:
+  switchover:
+    title: Make this node the primary
+    help: Patroni stops the primary cleanly, and promotes this standby. No commit is lost.
+    whichNode: The standby to promote.
+    on: node
+    needs: postgres
+    steps:
+      - title: Switch over
+        timeout: 120
+        run: |
+          said=$(patronictl switchover --force --leader "$leader" --candidate "$node" | grep -v '^[+|]')
+          echo "$said"
+          [[ $said != *'Switchover failed'* || $said == *'status unknown'* ]]
+      - &promoted
+        title: Wait until it takes writes
+        run: until [ "$(psql -XAtc 'SELECT pg_is_in_recovery()')" = f ]; do sleep 0.5; done
+  failover:
+    title: Fail over to this node
+    help: Promotes this standby when Patroni does not, e.g. while it is paused, or without a synchronous standby.
+    whichNode: The standby to promote.
+    loses: The commits that this standby has not received.
+    on: node
+    needs: etcd
+    steps:
+      - title: Fail over
+        timeout: 120
+        run: |
+          said=$(patronictl failover --force --candidate "$node" | grep -v '^[+|]')
+          echo "$said"
+          [[ $said != *'Failover failed'* || $said == *'status unknown'* ]]
+      - *promoted
+  pause:
+    title: Pause Patroni
+    help: For maintenance. Until you resume, Patroni neither promotes a standby nor starts PostgreSQL.
+    group: Patroni
+    on: lab
+    needs: etcd
+    steps:
+      - title: Pause
+        timeout: 120
+        run: |
+          said=$(patronictl pause --wait)
+          echo "$said"
+          [[ $said != *Failed* ]]
+  resume:
+    title: Resume Patroni
+    help: Failovers are automatic again.
+    group: Patroni
+    on: lab
+    needs: etcd
+    steps:
+      - title: Resume
+        timeout: 120
+        run: |
+          said=$(patronictl resume --wait)
+          echo "$said"
+          [[ $said != *Failed* ]]
+  synchronous:
+    title: Set synchronous mode
+    help: Commits wait for one standby, and only that one can be promoted.
+    group: Patroni
+    on: lab
+    needs: etcd
+    settings:
+      enabled:
+        { title: Synchronous mode, help: Otherwise a failover can lose the last commits., type: boolean, default: true }
+      strict: { title: Strict, help: Commits also wait while there is no standby., type: boolean, default: false }
+    steps:
+      - title: Change the configuration
+        run: patronictl edit-config --force -s "synchronous_mode=$enabled" -s "synchronous_mode_strict=$strict"
+  failsafe:
+    title: Set failsafe mode
+    help: Without etcd, the primary goes on as long as every other Patroni responds to it.
+    group: Patroni
+    on: lab
+    needs: etcd
+    settings:
+      enabled:
+        { title: Failsafe mode, help: Otherwise the primary demotes itself without etcd., type: boolean, default: true }
+    steps:
+      - { title: Change the configuration, run: patronictl edit-config --force -s "failsafe_mode=$enabled" }
+  nofailover:
+    title: Set the tag nofailover
+    help: Patroni never promotes a node with this tag.
+    group: Patroni
+    on: node
+    settings:
+      enabled: { title: Never promote it, help: Otherwise it can become the primary., type: boolean, default: true }
+    steps:
+      - title: Change the tag
+        run: |
+          sed -i -E "s/nofailover: \w+/nofailover: $enabled/" /etc/patroni/config.yml
+          grep "nofailover: $enabled" /etc/patroni/config.yml
+          systemctl reload patroni
+  rejoin:
+    title: Follow the new primary
+    help: Restarts a Patroni that hangs. It then demotes the old primary, and rewinds it.
+    whichNode: The primary without the leader lock.
+    loses: The commits that only this node has.
+    repairs: old primary
+    group: Repair
+    on: node
+    steps:
+      - title: Check the leader lock
+        on: leader
+        run: |
+          holder=$(etcdctl get --print-value-only /service/lab/leader)
+          [ "$holder" = "$leader" ] || { echo "$leader does not hold the leader lock: ${holder:-nobody} does." >&2; exit 1; }
+      - title: Restart Patroni
+        run: |
+          if systemctl -q is-active patroni; then systemctl kill --signal=KILL patroni; fi
+          systemctl enable --now patroni
+      - &streams
+        title: Wait until it replicates
+        run: until [ "$(psql -XAtc 'SELECT status FROM pg_stat_wal_receiver' 2>/dev/null)" = streaming ]; do sleep 0.5; done
+        timeout: 180
+  reinit:
+    title: Copy the data again
+    help: Replaces the data of this standby by a new copy, e.g. if it cannot be rewound.
+    whichNode: The standby to copy to.
+    loses: All data of PostgreSQL on this node.
+    group: Repair
+    on: node
+    needs: postgres
+    steps:
+      - title: Reinitialize
+        timeout: 180
+        run: |
+          said=$(patronictl reinit --force --wait lab "$node" | grep -v '^[+|]')
+          echo "$said"
+          [[ $said == *Success* ]]
+      - *streams
+
+# libpq finds the primary among the addresses. Each dead one costs a second, so in a fixed order two of them would stop all writes.
+canary:
+  database: postgres
+  failover: 50
+  prepare: |
+    psql -Xq "host=${addresses// /,} target_session_attrs=read-write load_balance_hosts=random connect_timeout=1" \
+      -c 'SELECT pg_advisory_xact_lock(0); CREATE TABLE IF NOT EXISTS quorate_canary (drill text, n int)'
+  write: |
+    psql -Xq "host=${addresses// /,} target_session_attrs=read-write load_balance_hosts=random connect_timeout=1" \
+      -v ON_ERROR_STOP=1 -v drill="$drill" -v n="$n" <<<"INSERT INTO quorate_canary VALUES (:'drill', :n)"
+  refused: [connection to server at, read-only transaction]
+  has: |
+    psql -XAt -v ON_ERROR_STOP=1 -v drill="$drill" -v n="$n" <<<"SELECT n FROM quorate_canary WHERE drill = :'drill' AND n = :n" | grep .
+  list: |
+    psql -XAt "host=${addresses// /,} target_session_attrs=read-write load_balance_hosts=random connect_timeout=1" \
+      -v ON_ERROR_STOP=1 <<<"SELECT 'TABLE quorate_canary' WHERE to_regclass('quorate_canary') IS NOT NULL \gexec"
+  remove: |
+    psql -Xq "host=${addresses// /,} target_session_attrs=read-write load_balance_hosts=random connect_timeout=1" -v ON_ERROR_STOP=1 \
+      -v drill="$drill" <<<"SELECT format('DELETE FROM quorate_canary WHERE drill = %L', :'drill') WHERE to_regclass('quorate_canary') IS NOT NULL \gexec"
+  probe: psql -X "host=$server target_session_attrs=read-write" -c ''
+
+console:
+  - patronictl list
+  - patronictl history
+  - patronictl show-config
+  - etcdctl get --prefix /service/lab/
+  - psql -x -c 'SELECT * FROM pg_stat_replication'
+
+connect:
+  - title: PostgreSQL
+    port: 5432
+    commands:
+      ['PGPASSWORD=$(quorate exec -n $lab $node -- cut -d: -f5 /root/.pgpass) psql -h 127.0.0.1 -p $port -U postgres']
+  - { title: Patroni, port: 8008, commands: ['curl 127.0.0.1:$port/cluster'] }
+  - { title: etcd, port: 2379, commands: ['etcdctl --endpoints 127.0.0.1:$port get --prefix /service/lab/'] }
+
+tests:
+  - { title: Only one standby is synchronous, nodes: 5, set: { synchronous: true }, expect: 1 }
+  - { title: Patroni is paused, do: pause, expect: followers, repair: resume }
+  - { title: etcd is stopped on the primary, on: leader, run: systemctl stop etcd, expect: 0 }
+  - { title: No standby may be promoted, on: followers, do: nofailover, expect: followers }
+  - { title: Patroni hangs on the primary, on: leader, run: systemctl kill --signal=STOP patroni, expect: split }
