@@ -38,6 +38,11 @@ test('a lab of a fixed size has no cases for members, and none with five nodes',
   expect(ids.filter((id) => /members|five/.test(id))).toEqual([]);
 });
 
+test('a primary that a person has to replace is not removed', () => {
+  const { ids } = planned({ only: ['members'] }, { ...simulatedRecipe('primary'), leave: [] });
+  expect(ids).toEqual(['members/add', 'members/remove-follower', 'members/remove-dead', 'members/verdict']);
+});
+
 test('only all cases, with all their kills, are a full test', () => {
   const choices = [{ only: ['lab', 'file/scripts'] }, { quick: true }, { only: groups, quick: true }, { only: groups }];
   expect(choices.map((choice) => planned(choice).scope)).toEqual(['part', 'quick', 'quick', 'full']);

@@ -31,12 +31,13 @@ const ofRecipe: readonly ErrorCode[] = [
   'step/timeout',
   'input/invalid',
   'source/unreadable',
+  'node/not-running',
 ];
 
 /** Runs the cases of a plan on labs of their own, and removes these labs, also after a cancel. */
 export async function runRecipeTest(plan: TestPlan, options: TestOptions): Promise<TestOutcome> {
   const began = Date.now();
-  await removeAbandonedLabs(options.backend, (lab) => options.onProgress(null, `removing ${lab} of an earlier test`));
+  await removeAbandonedLabs(options.backend, (words) => options.onProgress(null, words));
   const names = await reserveNames();
   const test = new RecipeTest(options, () => names.next());
   const ended = await test.run(plan).then(

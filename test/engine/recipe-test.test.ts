@@ -101,6 +101,6 @@ test('the next test removes what a killed one has left', long, async () => {
   child.kill('SIGKILL');
   await ended;
   expect(await left()).not.toEqual([]);
-  expect((await recipeTest('valkey', '--only', 'file')).stderr).toContain(`removing ${lab} of an earlier test`);
+  expect((await recipeTest('valkey', '--only', 'file')).stderr).toContain(`Removing ${lab} of an earlier test`);
   expect(await left()).toEqual([]);
 });

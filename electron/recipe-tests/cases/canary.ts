@@ -1,5 +1,6 @@
 import { allEnded } from '../../lib/all-ended.ts';
-import { checkOf, shapeOf, type Case, type Trying } from '../case.ts';
+import { checkOf, type Case, type Trying } from '../case.ts';
+import { shapeOf } from '../lab/shape.ts';
 import { mustRun, stopServices } from '../lab/services.ts';
 import { CanaryClient, printedBy } from '../trial/canary-client.ts';
 import { putBack, writtenLab } from '../trial/faults.ts';

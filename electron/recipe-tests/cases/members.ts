@@ -1,5 +1,6 @@
 import { mainDatabase, type RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
-import { checkOf, shapeOf, type Case, type Shape, type Trying } from '../case.ts';
+import { checkOf, type Case, type Trying } from '../case.ts';
+import { shapeOf, type Shape } from '../lab/shape.ts';
 import type { CanaryClient } from '../trial/canary-client.ts';
 import { writtenLab } from '../trial/faults.ts';
 import { lackWords, lostWords } from '../trial/judge.ts';
@@ -11,21 +12,30 @@ const shapeFor = (file: RecipeFile): Shape => shapeOf(file, Math.min(file.nodes.
 /** Each removal begins with one node more than the lab was deployed with. They share a lab, so that what they leave behind adds up. */
 export function memberCases(file: RecipeFile): readonly Case[] {
   if (file.join.length === 0 || file.nodes.max === file.nodes.min) return [];
-  const { leaderless, words } = mainDatabase(file);
+  const { words } = mainDatabase(file);
+  const role = firstRemoved(file);
+  // A single node cannot outvote the dead one.
+  const dead =
+    shapeFor(file).nodes === 1 ? [] : [{ id: 'members/remove-dead', title: 'Remove a dead node', run: removeDead }];
+  const twice = { id: 'members/leave-twice', title: 'Remove a node that has left already', run: leaveTwice };
   return [
     { id: 'members/add', title: 'Add a node', run: async (trying) => void (await grown(trying)) },
     {
-      id: 'members/remove-leader',
-      title: leaderless ? 'Remove a node' : `Remove the ${words.leader}`,
-      run: removeLeader,
+      id: `members/remove-${role}`,
+      title: `Remove ${role === 'leader' ? 'the' : 'one'} ${words[role]}`,
+      run: removeRunning,
     },
-    // A single node cannot outvote the dead one.
-    ...(shapeFor(file).nodes === 1
-      ? []
-      : [{ id: 'members/remove-dead', title: 'Remove a dead node', run: removeDead }]),
-    { id: 'members/leave-twice', title: 'Remove a node that has left already', run: leaveTwice },
+    ...dead,
+    ...(file.leave.length === 0 ? [] : [twice]),
     { id: 'members/verdict', title: 'Healthy, after nodes were added and removed', run: tryAfterwards },
   ];
+}
+
+/** The leader, if there is one. Quorate refuses to remove a primary that cannot hand over by itself. */
+function firstRemoved(file: RecipeFile): 'leader' | 'follower' {
+  const { kind, leaderless, promotedBy } = mainDatabase(file);
+  const handsOver = kind === 'majority' ? !leaderless : promotedBy !== null && file.leave.length > 0;
+  return handsOver ? 'leader' : 'follower';
 }
 
 /** Reports whether the lab works after a change, with all its earlier writes on all copies. */
@@ -66,9 +76,9 @@ async function remove(trying: Trying, client: CanaryClient, node: string, what: 
   await checkChange(trying, client, what);
 }
 
-async function removeLeader(trying: Trying): Promise<void> {
+async function removeRunning(trying: Trying): Promise<void> {
   const client = await grown(trying);
-  const node = client.roles.pick('leader');
+  const node = client.roles.pick(firstRemoved(trying.file));
   await remove(trying, client, node, `remove ${client.roles.named(node)}`);
 }
 
@@ -100,6 +110,6 @@ async function tryAfterwards(trying: Trying): Promise<void> {
   const shape = shapeFor(trying.file);
   const { view } = await trying.bench.healthy(shape);
   const isAsDeployed = view.nodes.every(({ name }, at) => name === `node-${at + 1}`);
-  if (isAsDeployed || view.nodes.length > shape.nodes) await removeLeader(trying);
+  if (isAsDeployed || view.nodes.length > shape.nodes) await removeRunning(trying);
   await tryRounds(trying, { shape, fault: 'members' });
 }

@@ -1,5 +1,6 @@
 import type { FileDatabase, RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
-import { shapeOf, type Case, type Trying } from '../case.ts';
+import type { Case, Trying } from '../case.ts';
+import { shapeOf } from '../lab/shape.ts';
 import { Roles } from '../lab/roles.ts';
 import { stopServices } from '../lab/services.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';

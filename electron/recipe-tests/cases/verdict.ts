@@ -1,6 +1,7 @@
 import { listed } from '../../../shared/text/sentences.ts';
 import { mainDatabase, type RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
-import { shapeOf, type Case, type Trying } from '../case.ts';
+import type { Case, Trying } from '../case.ts';
+import { shapeOf } from '../lab/shape.ts';
 import { stopServices } from '../lab/services.ts';
 import type { CanaryClient } from '../trial/canary-client.ts';
 import { tryLoss, tryState } from '../trial/faults.ts';

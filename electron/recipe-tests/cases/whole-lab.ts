@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import { checkOf, shapeOf, type Case, type Trying } from '../case.ts';
+import { checkOf, type Case, type Trying } from '../case.ts';
+import { shapeOf } from '../lab/shape.ts';
 import type { CanaryClient } from '../trial/canary-client.ts';
 import { writtenLab } from '../trial/faults.ts';
 import { lostWords } from '../trial/judge.ts';

@@ -3,7 +3,7 @@ import type { RequestInput } from '../../../shared/model/request.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { whyUnhealthy } from '../../../shared/verdict/health.ts';
 import type { RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
-import type { Shape } from '../case.ts';
+import type { Shape } from './shape.ts';
 import { finished, removeLab, type Backend } from './backend.ts';
 import { TestedLab } from './tested-lab.ts';
 

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { LabError } from '../../../shared/errors.ts';
+import { LabError, toWireError } from '../../../shared/errors.ts';
 import { currentOwner } from '../../engines/owner.ts';
 import { takeProcessLock } from '../../state/process-lock.mjs';
 import { removeLab, type Backend } from './backend.ts';
@@ -28,7 +28,7 @@ export async function reserveNames(): Promise<LabNames> {
 }
 
 /** Removes the labs and snapshots of this user's tests that no longer run, because they were killed or kept their labs. */
-export async function removeAbandonedLabs(backend: Backend, onLab: (lab: string) => void): Promise<void> {
+export async function removeAbandonedLabs(backend: Backend, note: (words: string) => void): Promise<void> {
   const [{ nodes, networks }, snapshots] = await Promise.all([
     backend.engine.list(),
     backend.client.call('snapshot.list', {}),
@@ -39,8 +39,11 @@ export async function removeAbandonedLabs(backend: Backend, onLab: (lab: string)
     const release = run === undefined ? null : await takeProcessLock(run, patience);
     if (release === null) continue;
     try {
-      onLab(lab);
+      note(`Removing ${lab} of an earlier test.`);
       await removeLab(backend, lab);
+    } catch (error) {
+      // It is not in the way of this test.
+      note(`warning: ${lab} could not be removed: ${toWireError(error).message}`);
     } finally {
       release();
     }

@@ -1,6 +1,7 @@
 import { listed } from '../../../shared/text/sentences.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
-import type { Shape, Trying } from '../case.ts';
+import type { Trying } from '../case.ts';
+import type { Shape } from '../lab/shape.ts';
 import type { Roles } from '../lab/roles.ts';
 import type { Check } from '../report.ts';
 import type { CanaryClient } from './canary-client.ts';
