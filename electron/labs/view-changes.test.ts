@@ -206,3 +206,18 @@ test('reports the bad links of the first view, each change of them, and their en
     ['link', 'heal', 'all links', { is: '' }],
   ]);
 });
+
+test('reports the quorum of a database without a leader', () => {
+  const changes = new ViewChanges();
+  const actions = (...states: Parameters<typeof cluster>[0]) => {
+    const group = cluster(states, false);
+    const replicas = group.replicas.map((one) => (one.answers ? { ...one, kind: 'voter' as const } : one));
+    const databases = [{ ...group, replicas, traits: { ...group.traits, leaderless: true as const } }];
+    return changesIn(changes, { databases }).map(({ action }) => action);
+  };
+  expect([actions('up', 'up', 'up'), actions('up', 'up', 'silent'), actions('up', 'silent', 'silent')]).toEqual([
+    ['quorum'],
+    [],
+    ['no-quorum'],
+  ]);
+});

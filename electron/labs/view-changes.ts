@@ -53,7 +53,10 @@ export class ViewChanges {
         attributes: { database: id, ...term, ...attributes },
       });
       const drafts: Draft[] = [];
-      if (quorum.state !== 'unknown') {
+      if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
+        const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
+        if (this.#swap(`quorum ${id}`, action) !== action) drafts.push(draft(action, {}));
+      } else if (quorum.state !== 'unknown') {
         const isSplit = quorum.state === 'split';
         const leader = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
         const was = this.#swap(`leader ${id}`, leader);

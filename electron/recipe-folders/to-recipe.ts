@@ -35,6 +35,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       ...(file.connect.length === 0 ? {} : { connections: file.connect }),
       privileges: privilegesOf(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
       canResize,
+      objects: false,
     },
     image,
     check: (request) => checkSize(file, request),

@@ -113,7 +113,11 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
   }
   if (down !== null) {
     const isUnknown = lab.nodes.every(({ state }) => state === 'unreachable');
-    const note = isKnown ? `${verdict.text}.` : isUnknown ? words.row.mayRun : words.row.others(running, all);
+    const note = isKnown
+      ? verdict.text.replace(/(?<!…)$/, '.')
+      : isUnknown
+        ? words.row.mayRun
+        : words.row.others(running, all);
     const isFine = isKnown && verdict.mark === 'ok';
     return {
       ...base,

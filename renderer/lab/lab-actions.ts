@@ -64,12 +64,12 @@ export function labActions(
   });
   const databases = view.databases.map((database): Action => ({
     id: `database:${database.id}`,
-    title: words.leaderByNode(database.short),
+    title: (database.traits.leaderless ? words.show : words.leaderByNode)(database.short),
     group: words.groups.databases,
     run: () => lab.selectDatabase(database.id),
   }));
   const screen: readonly Action[] = [
-    ...(lab.canvas === 'cluster' ? layersOf(view) : []).map(([layer, title]): Action => ({
+    ...(lab.canvas === 'cluster' ? layersOf(view, lab.recipe) : []).map(([layer, title]): Action => ({
       id: `layer:${layer}`,
       title: (lab.layers[layer] ? words.hide : words.show)(words.layer(title)),
       group: words.groups.canvas,

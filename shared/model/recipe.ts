@@ -17,6 +17,8 @@ export interface RecipeInfo {
   readonly maxNodes?: number;
   /** False if there are no tunnels between the nodes, although the labs have a logical network. */
   readonly tunnels?: false;
+  /** False if its labs never have objects (`LabView.entities`), so that the canvas does not wait for any. */
+  readonly objects?: false;
   /** Default memory limit of a node in MiB. Default: 256. */
   readonly memoryMiB?: number;
   readonly databases: readonly DatabaseInfo[];

@@ -64,7 +64,7 @@ export class CanvasState {
     const names = $derived(byHost(lab.cards).join('\n'));
     const links = $derived(lab.layers.replication ? lab.links : []);
     const ends = $derived(JSON.stringify(links.map(({ from, to }): Ends => ({ from, to }))));
-    const hasBoard = $derived(lab.layers.logical && lab.view !== null && drawsEntities(lab.view));
+    const hasBoard = $derived(lab.layers.logical && lab.view !== null && drawsEntities(lab.view, lab.recipe));
     const objects = $derived(lab.view?.entities?.entities.length ?? 0);
     const below = $derived.by(() => {
       if (hasBoard) return boardRoom(objects, lab.cards.size).below;

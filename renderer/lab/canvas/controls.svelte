@@ -19,7 +19,7 @@
   const lab = getLab();
   const canvas = getCanvas();
   /** Only the layers that this lab has. */
-  const layers = $derived(layersOf(lab.view));
+  const layers = $derived(layersOf(lab.view, lab.recipe));
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
     const elects = lab.view?.databases.some(hasVotes) !== false;

@@ -218,7 +218,7 @@
     <ViewportPortal target="front">
       <FaultLabels />
       <ArrowLabels />
-      {#if beneath !== null && drawsEntities(beneath)}<Entities />{/if}
+      {#if beneath !== null && drawsEntities(beneath, lab.recipe)}<Entities />{/if}
     </ViewportPortal>
   </SvelteFlow>
   <Controls zoom={viewport.zoom} {zoomBy} {fit} />

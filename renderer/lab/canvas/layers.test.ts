@@ -17,6 +17,7 @@ test('offers only the layers that a lab has, with names that fit the lab', () =>
   expect(titles(view(['mgmt', 'underlay'], 'nb'))).toEqual(['mgmt', 'Tunnels', 'Logical']);
   expect(titles(view(['mgmt'], 'dqlite'))).toEqual(['mgmt', 'Objects']);
   expect(titles(view(['api', 'mgmt'], 'dqlite'))).toEqual(['Networks', 'Objects']);
+  expect(layersOf(view(['mgmt'], 'own'), { objects: false })).toEqual([['management', 'mgmt']]);
 });
 
 test('a lab that only replicates has no layer for the contents of its database, and hides its network at first', () => {

@@ -1,5 +1,6 @@
 import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { labWords } from '../words.ts';
 import { hasLogical } from './logical/logical.ts';
 import { busNetworks } from './wires.ts';
@@ -7,13 +8,16 @@ import { busNetworks } from './wires.ts';
 /** What users can show and hide in the Cluster view. */
 export type Layer = 'replication' | 'management' | 'tunnels' | 'logical';
 
+type Recipe = Pick<RecipeInfo, 'objects'> | undefined;
+
 const words = labWords.layers;
 
 /** Whether the layer below the nodes shows the objects of the product. The contents of a replicated database are only in the side panel. */
-export const drawsEntities = (view: LabView): boolean => !hasLogical(view) && view.entities?.replicated !== true;
+export const drawsEntities = (view: LabView, recipe: Recipe): boolean =>
+  recipe?.objects !== false && !hasLogical(view) && view.entities?.replicated !== true;
 
 /** The layers of a lab, with their titles. Before the first view, the most common ones. */
-export function layersOf(view: LabView | null): readonly (readonly [Layer, string])[] {
+export function layersOf(view: LabView | null, recipe?: Recipe): readonly (readonly [Layer, string])[] {
   const networks = view?.networks ?? [];
   const buses = busNetworks(networks);
   const hasTunnels = view === null || view.tunnels.length > 0 || networks.length > buses.length;
@@ -23,7 +27,7 @@ export function layersOf(view: LabView | null): readonly (readonly [Layer, strin
     ['management', buses.length > 1 ? words.networks : (buses[0]?.title ?? words.management)],
     ...(hasTunnels ? ([['tunnels', words.tunnels]] as const) : []),
     ...(view === null || hasLogical(view) ? ([['logical', words.logical]] as const) : []),
-    ...(view !== null && drawsEntities(view) ? ([['logical', labWords.entities.layer]] as const) : []),
+    ...(view !== null && drawsEntities(view, recipe) ? ([['logical', labWords.entities.layer]] as const) : []),
   ];
 }
 

@@ -79,7 +79,7 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
       if (event.action === 'heal') close(Date.parse(event.timestamp));
       const last = bars.at(-1);
       if (event.action === 'leader' || event.action === 'active') leader = event.attributes['node'] ?? '';
-      const isReelected = event.action === 'term' && last?.to === null && last.kind === 'lead';
+      const isReelected = event.action === 'term' && last?.to === null && last.kind === 'lead' && leader !== '';
       const next = barOf(
         isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: leader } } : event,
       );
@@ -108,6 +108,7 @@ function barOf(event: LabEvent): Bar | null {
     const node = attributes['node'] ?? '';
     return bar('lead', term === '' ? node : words.inTerm(node, term));
   }
+  if (action === 'quorum') return bar('lead', words.quorum);
   if (action === 'split') return bar('gap', words.split(attributes['nodes'] ?? ''));
   const label = words.nobody[action];
   return label === undefined ? null : bar('gap', label);

@@ -45,8 +45,8 @@ export function eventSentence(event: LabEvent): string {
   if (type === 'database' && action === 'leader') return words.leads(name, of('node'), term);
   if (type === 'database' && action === 'split') return words.splits(name, of('nodes'));
   if (type === 'database' && action === 'active') return words.isActive(name, of('node'));
-  const nobody = words.nobody[action];
-  if (type === 'database' && nobody !== undefined) return words.leaderless(name, nobody, term);
+  const state = action === 'quorum' ? words.quorum : words.nobody[action];
+  if (type === 'database' && state !== undefined) return words.leaderless(name, state, term);
   if (type === 'database') return words.change(name, of('node'), action, of('was'), attributes['is'] ?? of('term'));
   if (type === 'entity' && action === 'on') return words.isOn(name, of('is'));
   if (type === 'run' && action === 'step') return words.runDid(name, attributes['title'] ?? of('step'));

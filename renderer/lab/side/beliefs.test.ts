@@ -105,3 +105,17 @@ it('explains how many replicas are missing for an election', () => {
   expect(explain(lost)).toBe('1 copy responds, 2 are needed to elect a leader.');
   expect(explain(database(gone))).toBe('No copy of OVN NB responds.');
 });
+
+it('in a database without a leader, only a node outside the group stands out', () => {
+  const member = (node: string, kind: Replica['kind']) => replica(node, { kind, leader: null });
+  const group = database(member('node-1', 'voter'), member('node-2', 'voter'), member('node-3', 'candidate'));
+  const leaderless: DatabaseView = { ...group, traits: { ...group.traits, leaderless: true } };
+  expect(beliefs(leaderless).map(({ names, disagrees }) => [names, disagrees])).toEqual([
+    ['in the group', false],
+    ['in the group', false],
+    ['outside the group', true],
+  ]);
+  expect(explain(leaderless)).toBe(
+    'node-3 is outside the group. OVN NB works without a leader. It has 2 votes, and needs 2.',
+  );
+});

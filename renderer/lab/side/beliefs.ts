@@ -13,7 +13,7 @@ export interface Belief {
    * `none`: it has no replica.
    */
   readonly state: 'answers' | 'asking' | 'silent' | 'gone' | 'none';
-  /** `itself`, `nobody`, or a node. Null if it does not respond, or is a replica without a vote that does not know the leader. */
+  /** `itself`, `nobody`, or a node; in a database without a leader, whether it is in the group. Null if it does not respond, or is a replica without a vote that does not know the leader. */
   readonly names: string | null;
   readonly term: number | null;
   /** Whether it asks for votes in this term. */
@@ -53,8 +53,19 @@ function nameOf(named: string, replica: Replica): string | null {
   return named === replica.node ? words.itself : named;
 }
 
+/** Where nobody leads, a server only knows whether it belongs to the group. */
+function inGroup(replica: Replica): Belief {
+  const { node, kind, term, observedAt } = replica;
+  const cell = { node, observedAt, asks: false };
+  if (!answering(replica)) return { ...cell, state: silence(replica), names: null, term: null, disagrees: false };
+  const disagrees = kind === 'candidate';
+  const names = replica.votes === false ? null : disagrees ? words.outside : words.inside;
+  return { ...cell, state: 'answers', names, term, disagrees };
+}
+
 /** One cell for each replica, in the same order. */
 export function beliefs(database: DatabaseView): readonly Belief[] {
+  if (database.traits.leaderless === true) return database.replicas.map(inGroup);
   const votes = hasVotes(database);
   const { leaders, leader: quorumLeader } = quorumOf(database);
   // Terms do not always decide, e.g. between the coordinators on both sides of a cut. Then the reachable one counts.
@@ -98,6 +109,12 @@ function explainActivity(database: DatabaseView): string | null {
   return sentences.length === 0 ? null : sentences.join(' ');
 }
 
+function explainGroup(database: DatabaseView, outside: readonly string[]): string {
+  const { voting, needed } = quorumOf(database);
+  const others = outside.length === 0 ? [] : [words.areOutside(outside)];
+  return [...others, words.group(database.short, voting.length, needed)].join(' ');
+}
+
 /** Explains why the replicas of a database disagree. Null if they agree, or some have not responded yet. */
 export function explain(database: DatabaseView): string | null {
   const cells = beliefs(database).filter((cell) => cell.state !== 'none');
@@ -106,6 +123,7 @@ export function explain(database: DatabaseView): string | null {
   if (cells.some((cell) => cell.state === 'asking')) return null;
   if (responding.length === 0) return cells.length === 0 ? null : words.nobodyAnswers(database.short);
   if (!hasVotes(database)) return explainActivity(database);
+  if (database.traits.leaderless === true) return explainGroup(database, nodesOf(disagreeing));
   if (disagreeing.length === 0) return null;
   const claims = responding.filter((cell) => cell.names === words.itself);
   const winner = claims.find((cell) => !cell.disagrees);

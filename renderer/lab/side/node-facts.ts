@@ -23,7 +23,8 @@ export function replicaRows(view: LabView, node: string): readonly ReplicaRow[] 
     const replica = database.replicas.find((one) => one.node === node);
     if (replica === undefined) return [];
     const cell = beliefs(database).find((one) => one.node === node);
-    return [{ database, replica, disagrees: cell?.disagrees === true, names: cell?.names ?? null }];
+    const names = database.traits.leaderless === true ? null : (cell?.names ?? null);
+    return [{ database, replica, disagrees: cell?.disagrees === true, names }];
   });
 }
 

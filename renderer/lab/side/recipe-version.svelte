@@ -42,7 +42,7 @@
 
 <Section
   title={words.title}
-  note={changed === undefined ? '' : words.changed}
+  note={changed === undefined ? shortHash(hash) : words.changed}
   folded={changed === undefined && !(isOwn && test?.passed === false)}
 >
   <div class="parts">

@@ -60,7 +60,9 @@
 
 <PanelHead title={database.title} note={databaseWords(database)} onClose={() => lab.deselect()} />
 <Warnings warnings={view.warnings.filter((warning) => warning.database === database.id)} />
-<Section title={words.leaderByNode}><Matrix databases={[database]} /></Section>
+<Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}
+  ><Matrix databases={[database]} /></Section
+>
 {#if quorum.votes}
   <Section title={words.votes}><Facts facts={votes} /></Section>
 {:else}

@@ -43,7 +43,8 @@
       key: name,
       title: name,
       code: address,
-      note: incident?.words ?? words.running,
+      // The card adds a time.
+      note: incident?.words.replace(/ for$/, '') ?? words.running,
     })),
   );
   const networks = $derived(

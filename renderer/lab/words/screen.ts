@@ -50,7 +50,10 @@ export const screenWords = {
     more: (number: number) => `${String(number)} more`,
     bar: (title: string, label: string, from: number, to: number | null) =>
       `${title}: ${label}, from ${clockTime(from)}${to === null ? '' : ` to ${clockTime(to)}`}`,
-    nobody: { 'no-leader': 'no leader', 'none-active': 'none active' } as Readonly<Record<string, string>>,
+    nobody: { 'no-leader': 'no leader', 'none-active': 'none active', 'no-quorum': 'no quorum' } as Readonly<
+      Record<string, string>
+    >,
+    quorum: 'has a quorum',
     split: (nodes: string) => `split: ${nodes}`,
     inTerm: (words: string, term: string) => `${words} · term ${term}`,
     node: {

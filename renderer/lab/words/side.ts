@@ -15,6 +15,7 @@ export const sideWords = {
     sentence: (words: string) => `${words}.`,
     noVote: 'No database loses a vote.',
     leaderByNode: 'Leader according to each node',
+    groupByNode: 'What each node reports',
     showInLogs: 'Show in Logs',
     client: {
       title: 'As a client',
@@ -219,6 +220,11 @@ export const sideWords = {
   beliefs: {
     itself: 'itself',
     nobody: 'nobody',
+    inside: 'in the group',
+    outside: 'outside the group',
+    areOutside: (who: readonly string[]) => `${listed(who)} ${who.length > 1 ? 'are' : 'is'} outside the group.`,
+    group: (database: string, votes: number, needed: number) =>
+      `${database} works without a leader. It has ${count(votes, 'vote')}, and needs ${String(needed)}.`,
     nobodyAnswers: (database: string) => `No copy of ${database} responds.`,
     stillNames: (who: readonly string[], whom: string, silent: boolean) =>
       `${listed(who)} still ${who.length > 1 ? 'name' : 'names'} ${whom}${silent ? ', which does not respond' : ''}.`,
