@@ -51,8 +51,9 @@ databases:
     promotedBy: { title: Patroni, needs: etcd }
     status: |
       data=/var/lib/postgresql/data
-      # On a busy machine, one late response does not mean that Patroni hangs.
-      patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=null
+      # This runs once a second, and an HTTP client would take longer to start than all the rest. The last line of the response is JSON.
+      { printf 'GET /patroni HTTP/1.0\r\n\r\n' >&3 && while read -r -t 1.8 patroni <&3; do :; done; } 2>/dev/null 3<>/dev/tcp/127.0.0.1/8008 || :
+      [[ ${patroni-} == {*} ]] || patroni=null
       # With "xlog", Patroni has just asked PostgreSQL. Otherwise psql does, because PostgreSQL keeps running without Patroni.
       server=$patroni
       if [[ $patroni != *'"xlog"'* ]] && ! server=$(psql -XAtc "SELECT json_build_object(
@@ -65,7 +66,7 @@ databases:
         exec echo '{"role":"stopped","warning":"Patroni is paused, and does not start PostgreSQL","repair":"resume"}'
       fi
       source= config={}
-      [[ $(<$data/postgresql.conf) =~ primary_conninfo[^$'\n']*host=([0-9.]+) ]] && source=${BASH_REMATCH[1]}
+      [[ $server != *'"replica"'* ]] || ! [[ $(<$data/postgresql.conf) =~ primary_conninfo[^$'\n']*host=([0-9.]+) ]] || source=${BASH_REMATCH[1]}
       [ ! -s $data/patroni.dynamic.json ] || config=$(<$data/patroni.dynamic.json)
       exec jq -nc --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" '
         def on: . == true or . == "on" or . == "quorum";
@@ -100,13 +101,20 @@ databases:
     words: { id: Member ID }
     status: |
       [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
-      systemctl -q is-active etcd || exec echo '{"role":"stopped"}'
+      ask() {
+        reply=
+        { printf '%s HTTP/1.0\r\nContent-Length: 0\r\n\r\n' "$2" >&3 && while read -r -t 1 reply <&3 && [[ $reply != [[{]* ]]; do :; done; } \
+          2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1" && [[ $reply == [[{]*[]}] ]]
+      }
+      members() { ask 2380 'GET /members'; }
+      status() { ask 2379 'POST /v3/maintenance/status'; }
+      silent() { echo 'etcd does not respond.' >&2 && exit 1; }
       # The peer port always responds. After a start, the client port waits for a quorum; later it can only be slow.
-      members() { ask-http 2380 /members; }
-      status() { ask-http 2379 /v3/maintenance/status '{}'; }
       starts() { [[ $(grep -oE 'Running: |ready to serve client' /var/log/services/etcd/current | tail -n 1) == Running* ]]; }
-      json=$(members || members)
-      json+=$(status || if starts; then echo '{}'; else status; fi)
+      members || if systemctl -q is-active etcd; then members || silent; else exec echo '{"role":"stopped"}'; fi
+      json=$reply
+      status || if starts; then reply={}; else status || silent; fi
+      json+=$reply
       # Ids are decimal numbers here, and hexadecimal in etcdctl.
       while [[ $json =~ (id|leader)\":\"?([0-9]{17,})\"? ]]; do
         printf -v hex '%s":"%x"' "${BASH_REMATCH[@]:1}"
