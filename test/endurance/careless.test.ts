@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { recipes } from '../../electron/products/index.ts';
+import { allRecipes } from '../../electron/all-recipes.ts';
 import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/storage/shipped.ts';
 import { tasksOf } from '../../electron/walkthroughs/tasks.ts';
@@ -13,6 +13,7 @@ import { until } from '../engine/until.ts';
 import { learnerTerminals } from './learner-terminals.ts';
 
 const names = await shippedNames();
+const recipes = allRecipes();
 
 // The progress belongs to this test, not to the user.
 const folder = mkdtempSync(join(tmpdir(), 'careless-'));

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { recipes } from '../../electron/products/index.ts';
+import { allRecipes } from '../../electron/all-recipes.ts';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/rpc/rpc-server.ts';
 import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
@@ -9,6 +9,7 @@ import { createWorkbench } from '../../electron/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 const names = await shippedNames();
+const recipes = allRecipes();
 
 const workbench = createWorkbench();
 const [near, far] = memoryTransports();

@@ -52,7 +52,9 @@ const usual: Readonly<Record<string, readonly string[] | undefined>> = {
     'online,offline,unreachable,evacuated,blocked,pending,standby,maintenance,no response,no database'.split(','),
   'members.role': 'leader,voter,stand-by,spare,pending,DC,member,host'.split(','),
   'replicas.role':
-    'leader,follower,candidate,voter,stand-by,spare,primary,standby,active,backup,standalone,DC,member'.split(','),
+    'leader,follower,candidate,voter,learner,stand-by,spare,primary,standby,replica,active,backup,standalone,DC,member'.split(
+      ',',
+    ),
   'entities.state': 'Running,Stopped,Frozen,Error,Created,Pending,Errored,Started,Promoted,Unpromoted,UP,DOWN'.split(
     ',',
   ),

@@ -11,7 +11,11 @@ export const course: readonly { readonly title: string; readonly names: readonly
     names: ['ovn-leaders', 'watch-an-election', 'active-backup', 'pacemaker', 'pacemaker-haproxy', 'four-ways'],
   },
   { title: 'LXD: run a cluster, and recover it', names: ['lxd-by-hand', 'lxd-resources', 'lxd-quorum'] },
-  { title: 'PostgreSQL: replicate and fail over', names: ['postgres-failover', 'split-brain', 'shared-database'] },
+  {
+    title: 'PostgreSQL: replicate and fail over',
+    names: ['postgres-failover', 'split-brain', 'shared-database', 'patroni-without-etcd'],
+  },
+  { title: 'etcd and Valkey: know their traps', names: ['etcd-traps', 'sentinel-lost-writes'] },
 ];
 
 /** The steps that had another title in a release: by the name of the walkthrough, today's id for each earlier one. */

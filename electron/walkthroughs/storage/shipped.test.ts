@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Walkthrough } from '../../../shared/walkthrough/walkthrough.ts';
-import { recipes } from '../../products/index.ts';
+import { allRecipes } from '../../all-recipes.ts';
 import { readCondition } from '../checks/conditions.ts';
 import { readWalkthrough } from '../parsing/read-walkthrough.ts';
 import { currentProgress } from './shipped-progress.ts';
@@ -10,6 +10,7 @@ import { checksOf } from '../tasks.ts';
 import { course } from './course.ts';
 
 const names = await shippedNames();
+const recipes = allRecipes();
 
 async function shipped(name: string): Promise<Walkthrough> {
   const { walkthrough, problems } = readWalkthrough(await textOf(await pathOf(name)), recipes);

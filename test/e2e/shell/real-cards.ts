@@ -1,3 +1,4 @@
+import { allRecipes } from '../../../electron/all-recipes.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/storage/shipped.ts';
@@ -14,11 +15,13 @@ export const realRecipes: readonly RecipeCard[] = [...recipes.values()].map(({ i
   image: 'ready',
 }));
 
+const withFolders = allRecipes();
+
 /** The shipped walkthroughs by their names, in the order of the course. */
 export const shipped = new Map(
   await Promise.all(
     (await shippedNames()).map(async (name) => {
-      const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
+      const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), withFolders);
       if (walkthrough === null) throw new Error(`${name} cannot be read.`);
       return [name, walkthrough] as const;
     }),
@@ -27,7 +30,7 @@ export const shipped = new Map(
 
 /** Their cards, before any was started. */
 export const courseCards: readonly WalkthroughCard[] = [...shipped].map(([name, walkthrough]) => ({
-  ...cardOf(name, walkthrough, recipes, true),
+  ...cardOf(name, walkthrough, withFolders, true),
   progress: null,
 }));
 
