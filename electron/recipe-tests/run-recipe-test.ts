@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { LabError, toWireError, type ErrorCode } from '../../shared/errors.ts';
 import { allEnded } from '../lib/all-ended.ts';
 import type { Case } from './case.ts';
@@ -67,6 +68,8 @@ class RecipeTest {
   async run({ basics, series }: TestPlan): Promise<void> {
     const { jobs, signal } = this.options;
     const both = AbortSignal.any([signal, this.#stop.signal]);
+    // The scripts of all labs listen to it, and Node warns about more than ten.
+    setMaxListeners(Infinity, both);
     const newBench = () => new Bench({ ...this.options, nextName: this.nextName, signal: both });
     const first = newBench();
     const benches = [first, ...Array.from({ length: jobs - 1 }, newBench)];

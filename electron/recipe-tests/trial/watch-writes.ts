@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
 import type { Attempt } from '../../drills/measure.ts';
@@ -39,10 +40,11 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
   const acknowledged = (from: Millis, to = Number.POSITIVE_INFINITY) =>
     writes.attempts.filter(({ ok, endedAt }) => ok === true && endedAt !== null && endedAt >= from && endedAt <= to);
   const work = () => worksSteadily(writes.attempts, since, Date.now(), patience * lab.factor);
-  /** The verdict is steady, and says what the writes show. In a split, some writes work. */
+  /** The verdict is steady and known, and says what the writes show. In a split, some writes work. */
   const agrees = (doWork: boolean) => {
     const now = canWrite(lab.view, []);
-    return lab.isSteady && (now.can ? doWork : now.cause === 'split' || !doWork);
+    if (!lab.isSteady || now.can) return lab.isSteady && doWork;
+    return now.cause === 'split' || (now.cause !== 'unknown' && !doWork);
   };
   const writeUntil = (limit: number, isMet: () => boolean) =>
     lab.until(limit, () => {
@@ -75,7 +77,10 @@ class Writes {
   readonly #stop = new AbortController();
   readonly #errors: unknown[] = [];
 
-  constructor(private readonly client: CanaryClient) {}
+  constructor(private readonly client: CanaryClient) {
+    // Each open write listens to it, and Node warns about more than ten.
+    setMaxListeners(Infinity, this.#stop.signal);
+  }
 
   /** Starts the next write if it is due. @throws the error of an earlier one that says nothing about the lab, e.g. of the engine */
   keepUp(pace: number): void {
