@@ -11,6 +11,8 @@ const pauses = { write: canaryPace, read: 400, perRow: 0.25, unconnected: 500 } 
 
 /** How many times as long a client pauses whose requests are processes. */
 const costlyFactor = 2.5;
+/** In ms, before that factor. */
+const longestCostlyPause = 1000;
 
 type Write = ClientHistory['writes'][number];
 type Read = ClientHistory['reads'][number];
@@ -117,7 +119,8 @@ export class NodeClient {
       }
       end('acknowledged');
       this.lastGoodWrite = ms;
-      return pauses.write;
+      // On a busy machine, processes must leave time for the servers.
+      return this.#factor === 1 ? pauses.write : Math.min(longestCostlyPause, Math.max(pauses.write, now() - ms));
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       const [wasSent, wasAnswered] = [this.#sentAt !== null, error.code === 'source/unreadable'];

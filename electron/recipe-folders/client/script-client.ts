@@ -28,9 +28,10 @@ class Limits {
     return slower * this.usual;
   }
 
-  /** Several times as long as its fastest write of late. */
+  /** Several times as long as its median write of late. */
   get write(): number {
-    const fitting = Math.ceil((slower * Math.min(...this.#took)) / 1000) * 1000;
+    const median = this.#took.toSorted((a, b) => a - b)[this.#took.length >> 1] ?? Infinity;
+    const fitting = Math.ceil((slower * median) / 1000) * 1000;
     return Math.min(this.longest, Math.max(this.usual, fitting));
   }
 

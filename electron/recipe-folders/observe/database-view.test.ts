@@ -53,6 +53,13 @@ describe('a majority with a leader', () => {
     expect(await verdict(new StatusLab(raft, 5), says, 4, 5)).toEqual(['Cannot lose another node', '']);
   });
 
+  it('finds members that are only listed by their ids, and keeps a dead one as a member', async () => {
+    const lab = new StatusLab(raft);
+    const says = (_: string, n: number) => ({ ...raftLine(n, 1), members: [1, 2, 3].map((one) => ({ id: `id${one}` })) });
+    expect(await verdict(lab, says, 3)).toEqual(['Cannot lose another node', '']);
+    expect((await lab.now()).view.state).toBe('complete');
+  });
+
   it.each(['none', 'joining'])('does not count a listed voter that says "%s"', async (role) => {
     const says = (_: string, n: number) => (n === 3 ? { role } : raftLine(n, 1));
     expect(await verdict(new StatusLab(raft), says)).toEqual(['Cannot lose another node', '3']);

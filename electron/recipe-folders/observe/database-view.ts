@@ -130,9 +130,10 @@ function asVoter({ leaderless }: FileDatabase, node: string, status: Status, all
   const { role, members = [] } = status;
   const votes = role !== 'joining' && role !== 'learner';
   const servers = members.map((member): KnownServer => {
-    const at = nodeAt(member.address, all);
-    const id = member.id ?? all.find(({ name }) => name === at)?.report?.id ?? at ?? member.address;
-    return { id, address: member.address, node: at, role: member.votes === false ? 'learner' : 'voter' };
+    const { address = '' } = member;
+    const at = nodeAt(address, all) ?? nodeWithId(member.id, all);
+    const id = member.id ?? all.find(({ name }) => name === at)?.report?.id ?? at ?? address;
+    return { id, address, node: at, role: member.votes === false ? 'learner' : 'voter' };
   });
   const kind: ReplicaKind = !votes
     ? 'joining'
@@ -176,11 +177,15 @@ function asCopy(node: string, status: Status, all: readonly NodeReport[]): Pick<
   };
 }
 
+/** The node that has last reported this id as its own. */
+const nodeWithId = (id: string | undefined, all: readonly NodeReport[]): string | null =>
+  all.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
+
 /** The node that a status names as its leader, by an id or an address. */
 function leaderOf({ leader, members = [] }: Status, all: readonly NodeReport[]): string | null {
   if (leader === undefined) return null;
   const listed = members.find(({ id }) => id === leader);
-  return all.find(({ report }) => report?.id === leader)?.name ?? nodeAt(listed?.address ?? leader, all);
+  return nodeWithId(leader, all) ?? nodeAt(listed?.address ?? leader, all);
 }
 
 /**

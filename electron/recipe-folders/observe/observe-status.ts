@@ -1,3 +1,4 @@
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
@@ -92,17 +93,11 @@ class StatusWatch implements Watch {
           ? [database.service ?? database.id]
           : [],
       );
-    // A group without a leader may only list those that are in it now.
-    const otherMembers = seen.flatMap(({ database, view }) =>
-      view.replicas.flatMap(({ node, kind }) =>
-        kind === 'joining' || (database.leaderless && kind !== 'none') ? [node] : [],
-      ),
-    );
     return {
       databases: seen.map(({ view }) => view),
       services: new Map(names.map((node) => [node, [...new Set(servicesOn(node))]])),
       answers: new Map(names.map((node) => [node, answersOf(reportsOf(node))])),
-      otherMembers,
+      otherMembers: seen.flatMap(({ view }) => unlistedMembers(view)),
       unfinished,
       warnings: [...nodeWarnings(lab.request.name, unfinished), ...seen.flatMap(({ warnings }) => warnings)],
     };
@@ -142,6 +137,15 @@ class StatusWatch implements Watch {
     } else if (news === null) this.lab.confirmed();
     else publish();
   }
+}
+
+/** The nodes that may be members although the list of voters does not name them. */
+function unlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
+  // A group without a leader may only list those that are in it now, and a silent node may be a server that is only known by its id.
+  const hasNameless = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
+  return replicas
+    .filter(({ kind, answers }) => kind === 'joining' || (kind !== 'none' && traits.leaderless) || (hasNameless && !answers))
+    .map(({ node }) => node);
 }
 
 /** A node responds if any of its status scripts does. */

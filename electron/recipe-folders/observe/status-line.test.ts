@@ -24,7 +24,7 @@ it.each([
     'printed an invalid line: "id" must be a string; use `tostring` in jq',
   ],
   ['{"role":"leader","members":["node-1"]}', 'printed an invalid line: "members.0" must be an object'],
-  ['{"role":"leader","members":[{"id":"a"}]}', 'printed an invalid line: "members.0.address" is missing'],
+  ['{"role":"leader","members":[{"votes":true}]}', 'printed an invalid line: "members.0" needs an address or an id'],
   ['{"role":"leader","needed":0}', 'printed an invalid line: "needed" must be a whole number from 1 on'],
 ])('says what is wrong with %j', (output, problem) => {
   expect(readStatusLine(output)).toEqual({ problem });

@@ -23,12 +23,15 @@ const whole = (least: number) => {
   return v.pipe(v.number(message), v.integer(message), v.minValue(least, message));
 };
 
-const member = v.strictObject({
-  address: text(200),
-  id: v.optional(id),
-  votes: v.optional(flag),
-  reachable: v.optional(flag),
-});
+const member = v.pipe(
+  v.strictObject({
+    address: v.optional(text(200)),
+    id: v.optional(id),
+    votes: v.optional(flag),
+    reachable: v.optional(flag),
+  }),
+  v.check((one) => one.address !== undefined || one.id !== undefined, 'needs an address or an id'),
+);
 
 const schema = v.strictObject({
   role: v.picklist(statusRoles, `must be one of ${statusRoles.join(', ')}`),
