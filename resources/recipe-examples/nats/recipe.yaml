@@ -11,8 +11,9 @@ services:
 prepare:
   - title: Configure the server
     run: |
+      # For some minutes, JetStream ignores a server with the name of a removed one.
       cat >/etc/nats.conf <<EOF
-      server_name: $node
+      server_name: $node-$(date +%s)
       http: 8222
       jetstream { store_dir: /var/lib/nats }
       cluster { name: lab, port: 6222, routes: [$(printf '"nats://%s:6222",' $addresses)] }
@@ -44,7 +45,7 @@ databases:
         if . == null then {role: "joining"} else {
           role: (if .state == "LEADER" then "leader" elif .leader then "follower" else "candidate" end),
           id, leader, term, index: .applied, needed: .quorum_needed,
-          members: ([{id, address: $node}] + [.peers | to_entries[] | {id: .key, address: (.value.name // .key)}])} end'
+          members: ([{id, address: $node}] + [.peers | to_entries[] | {id: .key, address: ((.value.name | select(. != "")) // .key)}])} end'
 
 join:
   - *start
@@ -53,12 +54,20 @@ join:
     on: peer
     run: ask-nats '$JS.API.STREAM.UPDATE.LAB' "$(stream-config $addresses)"
     retry: true
+  # A new server reads its peers from the log, and only a new leader writes the present ones there.
+  - &step-down
+    title: Elect another leader
+    on: peer
+    run: ask-nats '$JS.API.STREAM.LEADER.STEPDOWN.LAB'
+    retry: true
 
 forget:
   - title: Remove the server from JetStream
     on: peer
     run: |
-      said=$(ask-nats '$JS.API.SERVER.REMOVE' "{\"peer\":\"$node\"}" 2>&1) || [[ $said == *'not a member'* ]]
+      id=$(ask-http 8222 /raftz | jq -r --arg node "$node" '.[][].peers | to_entries[] |
+        select(.value.name // "" | startswith($node + "-")) | .key')
+      [ -z "$id" ] || ask-nats '$JS.API.SERVER.REMOVE' "{\"peer_id\":\"$id\"}"
     retry: true
   - *resize
 
@@ -78,8 +87,7 @@ actions:
     help: The leader of the stream hands over to a follower.
     on: lab
     needs: stream
-    steps:
-      - { title: Step down, run: ask-nats '$JS.API.STREAM.LEADER.STEPDOWN.LAB' }
+    steps: [*step-down]
 
 console:
   - ask-nats lab.greeting hello
