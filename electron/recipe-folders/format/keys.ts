@@ -1,29 +1,11 @@
-import { raftWords, type RoleWords } from '../../../shared/model/database.ts';
 import { memoryLimits, nodeLimits } from '../../../shared/model/request.ts';
 import type { Need } from '../../engines/specs.ts';
-import type { FileAction, FileDatabase, FilePort, FileStep, FileTest, RecipeFile } from './recipe-file.ts';
+import { name, nodeCount, port, sentence, texts, title, user } from './common-keys.ts';
+import { database, databaseOf } from './database-keys.ts';
+import type { FileAction, FilePort, FileStep, FileTest, RecipeFile } from './recipe-file.ts';
 import { settings, variableName } from './settings.ts';
 import { listOf, mapOf, mapped, optional, required, section, shortOrLong, type Shape } from './shape.ts';
 import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from './values.ts';
-
-export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
-
-/** Of a recipe, a database, a service, a log or an action. The names of labs begin with that of their recipe, and have 32 characters. */
-export const namePattern = /^[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
-
-const name = word('name', namePattern, nameRule);
-const title = line(80);
-const sentence = line(300);
-const texts = listOf(line(200), 'a list of texts', { least: 1, most: 20 });
-const port = integer(1, 65535);
-const nodeCount = integer(nodeLimits.min, nodeLimits.usual);
-const userName = word('user name', /^[a-z_][a-z0-9_-]{0,31}$/, 'the name of a user in the image, e.g. `nobody`');
-const user = (of: string) =>
-  optional(
-    mapped(userName, (one) => (one === 'root' ? null : one)),
-    null,
-    `The user of ${of}. Default: root.`,
-  );
 
 const needNames = Object.keys({
   'low-ports': 0,
@@ -83,33 +65,6 @@ const service = section(
   { synonyms: { command: 'run', exec: 'run', ExecStart: 'run' } },
 );
 
-const roleWord = line(24);
-const words = section('`words`', {
-  leader: optional(roleWord, null, 'The copy that takes the writes. Default: `leader`, or `primary` for that kind.'),
-  leaders: optional(roleWord, null, 'Its plural, if that is irregular.'),
-  follower: optional(roleWord, null, 'Any other copy. Default: `follower`, or `replica` for the kind `primary`.'),
-  term: optional(roleWord, null, 'What counts the leaders, e.g. `epoch`. Default: `term`.'),
-  id: optional(roleWord, null, 'The heading for the id of a server. Default: `Server ID`.'),
-});
-
-function wordsOf(kind: FileDatabase['kind'], given: typeof words.blank): RoleWords {
-  const leader = given.leader ?? (kind === 'primary' ? 'primary' : raftWords.leader);
-  const term = given.term ?? raftWords.term;
-  return {
-    leader,
-    leaders: given.leaders ?? `${leader.replace(/(?<=[^aeiou])y$/, 'ie')}s`,
-    follower: given.follower ?? (kind === 'primary' ? 'replica' : raftWords.follower),
-    term,
-    inTerm: `${term === 'timeline' ? 'on' : 'in'} ${term}`,
-    id: given.id ?? raftWords.id,
-  };
-}
-
-const ports = section('the `ports` of a database', {
-  peers: required(port, 'The TCP port for elections and replication.'),
-  clients: optional(port, null, 'The TCP port for clients.'),
-});
-
 const connection = section(
   'an entry of `connect`',
   {
@@ -122,64 +77,6 @@ const connection = section(
   },
   { synonyms: { command: 'commands', name: 'title' } },
 );
-
-const promotedBy = section('`promotedBy`', {
-  title: required(line(40), 'The program that promotes a follower.'),
-  needs: optional(name, null, 'The `majority` database without whose quorum it promotes nothing.'),
-});
-
-const database = section(
-  'a database',
-  {
-    kind: required(
-      oneOf('majority', 'primary'),
-      '`majority` if its members vote, or `primary` if one copy takes the writes and a program or a person promotes another.',
-    ),
-    status: required(script, 'Prints the status line of this node. It runs once a second while somebody looks.'),
-    title: optional(line(40), null, 'Its name on the screen. Default: its id.'),
-    short: optional(line(16), null, 'Its name on the cards of nodes. Default: the title.'),
-    label: optional(line(24), null, 'How it replicates, e.g. `Raft`. Default: its kind.'),
-    service: optional(
-      name,
-      null,
-      'The service that runs its server. Drills kill it, and tests stop it. Default: the one with the same name.',
-    ),
-    kill: optional(script, null, 'Kills its server with SIGKILL, if that is not the process of `service`.'),
-    user: user('`status` and `kill`'),
-    words: optional(words, words.blank, 'What the product calls its roles.'),
-    ports: optional(
-      shortOrLong(
-        mapped(port, (one) => ({ peers: one, clients: one })),
-        { ...ports, what: 'a map' },
-      ),
-      null,
-      'For faults of single ports, captures and `forward`. One number if peers and clients use the same port.',
-    ),
-    leaderless: optional(truth, false, 'For `majority`: its members elect no leader.'),
-    forwardsWrites: optional(truth, false, 'For `majority`: every server takes writes, and passes them to the leader.'),
-    withoutQuorum: optional(
-      oneOf('freezes'),
-      null,
-      'For `majority`: clients can still write without its quorum, but nothing is promoted.',
-    ),
-    promotedBy: optional(promotedBy, null, 'For `primary`: the program that promotes. Without it, a person does.'),
-    promote: optional(name, null, 'For `primary` without `promotedBy`: the action that promotes its node.'),
-  },
-  { synonyms: { type: 'kind', name: 'title', port: 'ports', healthcheck: 'status', probe: 'status' } },
-);
-
-function databaseOf([id, written]: readonly [string, typeof database.blank]): FileDatabase {
-  const { kind } = written;
-  const title = written.title ?? id;
-  return {
-    ...written,
-    id,
-    title,
-    short: written.short ?? title,
-    label: written.label ?? kind,
-    words: wordsOf(kind, written.words),
-  };
-}
 
 const portName = word('port', /^[1-9]\d{0,4}(?:\/(?:tcp|udp))?$/, 'a number, e.g. `8008` or `7946/udp`');
 
@@ -292,7 +189,7 @@ const recipe = section(
   'a recipe',
   {
     format: required({ ...integer(1, 1), what: '`1`' }, 'The version of this format: 1.'),
-    name: required(name, 'What `quorate deploy` and lab files call it.'),
+    name: required(name, 'What the command line and lab files call it.'),
     databases: required(
       mapOf(name, database, 'databases by id', { least: 1, most: 4 }),
       'The parts of the cluster that replicate or vote, each with a status script.',
@@ -334,9 +231,13 @@ const recipe = section(
     join: optional(steps(), [], 'Adds one node to the cluster. Without it, the size of a lab is fixed.'),
     leave: optional(steps(), [], 'Runs before a node is removed. Steps on the node itself are skipped if it is dead.'),
     forget: optional(steps(), [], 'Runs on the remaining nodes after a node is removed.'),
-    actions: optional(mapOf(name, action, 'actions by id', { most: 40 }), [], 'Entries for menus and `quorate do`.'),
-    canary: optional(canary, null, 'The test client. Drills, proofs, experiments and `quorate recipe test` need it.'),
-    tests: optional(listOf(test, 'a list of tests', { most: 30 }), [], 'More states for `quorate recipe test`.'),
+    actions: optional(
+      mapOf(name, action, 'actions by id', { most: 40 }),
+      [],
+      'Entries for menus and the command line.',
+    ),
+    canary: optional(canary, null, 'The test client. Drills, proofs, experiments and the test of the recipe need it.'),
+    tests: optional(listOf(test, 'a list of tests', { most: 30 }), [], 'More states for the test of the recipe.'),
     console: optional(
       listOf(line(300), 'a list of commands', { most: 12 }),
       [],
@@ -345,7 +246,7 @@ const recipe = section(
     connect: optional(
       listOf(connection, 'a list', { most: 4 }),
       [],
-      "How clients on the user's machine connect through `quorate forward`. The commands are shown, and never run.",
+      "How clients on the user's machine connect to a forwarded port. The commands are shown, and never run.",
     ),
     ports: optional(
       mapOf(portName, line(24), 'names by port', { most: 20 }),

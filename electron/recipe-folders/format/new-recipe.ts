@@ -3,7 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { plainLines } from '../../files/decode-text.ts';
 import { packageRoot } from '../../package-root.ts';
-import { namePattern, nameRule } from './keys.ts';
+import { namePattern, nameRule } from './common-keys.ts';
 import { recipeSchemaPath } from './schema.ts';
 import { shown } from './shape.ts';
 

@@ -85,7 +85,7 @@ function refused(mistakes: readonly Mistake[]): ReadRecipe {
 
 /** For a file in which every key would be a mistake. */
 function whyNoRecipe(yaml: YamlText): Mistake | null {
-  const example = '`quorate recipe new NAME` writes one to start from.';
+  const example = 'The page "Your own recipes" of the manual has an example.';
   const has = (key: string) => yaml.map?.has(key) === true;
   const format: unknown = yaml.map?.get('format');
   if (typeof format === 'number' && format >= 2)

@@ -7,6 +7,6 @@ export const recipeSchemaPath = 'resources/recipe.schema.json';
 export const recipeSchema = {
   $schema: 'https://json-schema.org/draft/2020-12/schema',
   title: 'Quorate recipe',
-  description: 'A kind of lab for `quorate deploy ./FOLDER`. File name: recipe.yaml',
+  description: 'A kind of lab, in a folder with its Dockerfile. File name: recipe.yaml',
   ...recipeShape.schema,
 };

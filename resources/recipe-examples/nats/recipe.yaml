@@ -45,7 +45,7 @@ databases:
         if . == null then {role: "joining"} else {
           role: (if .state == "LEADER" then "leader" elif .leader then "follower" else "candidate" end),
           id, leader, term, index: .applied, needed: .quorum_needed,
-          members: ([{id, address: $node}] + [.peers | to_entries[] | {id: .key, address: ((.value.name | select(. != "")) // .key)}])} end'
+          members: ([{id, address: $node}] + [.peers | to_entries[] | {id: .key, address: .value.name}])} end'
 
 join:
   - *start

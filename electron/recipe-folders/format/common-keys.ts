@@ -1,0 +1,25 @@
+import { nodeLimits } from '../../../shared/model/request.ts';
+import { listOf, mapped, optional } from './shape.ts';
+import { integer, line, word } from './values.ts';
+
+/** Follows "Use". */
+export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
+
+/** Of a recipe, a database, a service, a log or an action. The names of labs begin with that of their recipe, and have 32 characters. */
+export const namePattern = /^[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
+
+export const name = word('name', namePattern, nameRule);
+export const title = line(80);
+export const sentence = line(300);
+export const texts = listOf(line(200), 'a list of texts', { least: 1, most: 20 });
+export const port = integer(1, 65535);
+export const nodeCount = integer(nodeLimits.min, nodeLimits.usual);
+const userName = word('user name', /^[a-z_][a-z0-9_-]{0,31}$/, 'the name of a user in the image, e.g. `nobody`');
+
+/** The key `user`, which is null for root. @param of what runs as that user */
+export const user = (of: string) =>
+  optional(
+    mapped(userName, (one) => (one === 'root' ? null : one)),
+    null,
+    `The user of ${of}. Default: root.`,
+  );

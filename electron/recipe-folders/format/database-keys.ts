@@ -1,0 +1,91 @@
+import { raftWords, type RoleWords } from '../../../shared/model/database.ts';
+import { name, port, user } from './common-keys.ts';
+import type { FileDatabase } from './recipe-file.ts';
+import { mapped, optional, required, section, shortOrLong } from './shape.ts';
+import { line, oneOf, script, truth } from './values.ts';
+
+const roleWord = line(24);
+const words = section('`words`', {
+  leader: optional(roleWord, null, 'The copy that takes the writes. Default: `leader`, or `primary` for that kind.'),
+  leaders: optional(roleWord, null, 'Its plural, if that is irregular.'),
+  follower: optional(roleWord, null, 'Any other copy. Default: `follower`, or `replica` for the kind `primary`.'),
+  term: optional(roleWord, null, 'What counts the leaders, e.g. `epoch`. Default: `term`.'),
+  id: optional(roleWord, null, 'The heading for the id of a server. Default: `Server ID`.'),
+});
+
+function wordsOf(kind: FileDatabase['kind'], given: typeof words.blank): RoleWords {
+  const leader = given.leader ?? (kind === 'primary' ? 'primary' : raftWords.leader);
+  const term = given.term ?? raftWords.term;
+  return {
+    leader,
+    leaders: given.leaders ?? `${leader.replace(/(?<=[^aeiou])y$/, 'ie')}s`,
+    follower: given.follower ?? (kind === 'primary' ? 'replica' : raftWords.follower),
+    term,
+    inTerm: `${term === 'timeline' ? 'on' : 'in'} ${term}`,
+    id: given.id ?? raftWords.id,
+  };
+}
+
+const ports = section('the `ports` of a database', {
+  peers: required(port, 'The TCP port for elections and replication.'),
+  clients: optional(port, null, 'The TCP port for clients.'),
+});
+
+const promotedBy = section('`promotedBy`', {
+  title: required(line(40), 'The program that promotes a follower.'),
+  needs: optional(name, null, 'The `majority` database without whose quorum it promotes nothing.'),
+});
+
+export const database = section(
+  'a database',
+  {
+    kind: required(
+      oneOf('majority', 'primary'),
+      '`majority` if its members vote, or `primary` if one copy takes the writes and a program or a person promotes another.',
+    ),
+    status: required(script, 'Prints the status line of this node. It runs once a second while somebody looks.'),
+    title: optional(line(40), null, 'Its name on the screen. Default: its id.'),
+    short: optional(line(16), null, 'Its name on the cards of nodes. Default: the title.'),
+    label: optional(line(24), null, 'How it replicates, e.g. `Raft`. Default: its kind.'),
+    service: optional(
+      name,
+      null,
+      'The service that runs its server. Drills kill it, and tests stop it. Default: the one with the same name.',
+    ),
+    kill: optional(script, null, 'Kills its server with SIGKILL, if that is not the process of `service`.'),
+    user: user('`status` and `kill`'),
+    words: optional(words, words.blank, 'What the product calls its roles.'),
+    ports: optional(
+      shortOrLong(
+        mapped(port, (one) => ({ peers: one, clients: one })),
+        { ...ports, what: 'a map' },
+      ),
+      null,
+      'For faults of single ports, captures and `forward`. One number if peers and clients use the same port.',
+    ),
+    leaderless: optional(truth, false, 'For `majority`: its members elect no leader.'),
+    forwardsWrites: optional(truth, false, 'For `majority`: every server takes writes, and passes them to the leader.'),
+    withoutQuorum: optional(
+      oneOf('freezes'),
+      null,
+      'For `majority`: clients can still write without its quorum, but nothing is promoted.',
+    ),
+    promotedBy: optional(promotedBy, null, 'For `primary`: the program that promotes. Without it, a person does.'),
+    promote: optional(name, null, 'For `primary` without `promotedBy`: the action that promotes its node.'),
+  },
+  { synonyms: { type: 'kind', name: 'title', port: 'ports', healthcheck: 'status', probe: 'status' } },
+);
+
+/** A database with the defaults that depend on its id and kind. */
+export function databaseOf([id, written]: readonly [string, typeof database.blank]): FileDatabase {
+  const { kind } = written;
+  const title = written.title ?? id;
+  return {
+    ...written,
+    id,
+    title,
+    short: written.short ?? title,
+    label: written.label ?? kind,
+    words: wordsOf(kind, written.words),
+  };
+}
