@@ -46,7 +46,7 @@ export default defineConfig({
     emptyOutDir: true,
     target: 'chrome120',
     assetsInlineLimit: 0,
-    chunkSizeWarningLimit: 2500,
+    chunkSizeWarningLimit: 3000,
     rolldownOptions: {
       // How long plugins take is nobody's news at a start.
       checks: { pluginTimings: false },

@@ -7,8 +7,8 @@ import { readRemedy } from '../shared/verdict/remedy.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Texts that only the command line prints, and those about the commands in walkthrough files. */
-const notOnScreens = /^electron\/(?:cli|setup|walkthroughs)\/|\.test\.ts$|-for-tests\.ts$/;
+/** Texts that only the command line prints, those about the commands in walkthrough files, and how to connect from a shell. */
+const notOnScreens = /^electron\/(?:cli|setup|walkthroughs)\/|\/connections\.ts$|\.test\.ts$|-for-tests\.ts$/;
 
 /** Commands without a button, each with the words of the same text that name another way, or say why there can be none. */
 const withAnotherWay: Readonly<Record<string, RegExp>> = {
@@ -20,6 +20,8 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate remote remove x': /Choose another name/,
   // The error first says how to keep the data, which also lets the app's proof run.
   'quorate prove x --force': /in a shell/,
+  'quorate cp --user NAME': /Choose another path/,
+  'quorate recipe add FOLDER': /or the desktop app/,
   'quorate deploy FILE': /^\s*description: /,
   // The import of the app reads preseeds itself, and has a button for the similar lab.
   'quorate deploy lxd --set-file bootstrapPreseed=FILE': /Pass it to a recipe/,

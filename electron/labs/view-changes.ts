@@ -55,7 +55,8 @@ export class ViewChanges {
       const drafts: Draft[] = [];
       if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
         const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
-        if (this.#swap(`quorum ${id}`, action) !== action) drafts.push(draft(action, {}));
+        // A group that has never formed has lost nothing.
+        if ((this.#swap(`quorum ${id}`, action) ?? 'no-quorum') !== action) drafts.push(draft(action, {}));
       } else if (quorum.state !== 'unknown') {
         const isSplit = quorum.state === 'split';
         const leader = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');

@@ -27,7 +27,7 @@ export async function copyEnded(attached: Attached, node: string): Promise<void>
   if (code === null) throw new LabError('node/not-running', `${node} stopped during the copy.`);
   if (code === 0) return;
   const fix = words.includes('Permission denied')
-    ? { fix: 'Copy as the owner of the files, with `quorate cp --user NAME`.' }
+    ? { fix: 'Choose another path, or copy as the owner of the files with `quorate cp --user NAME`.' }
     : {};
   throw new LabError('command/failed', `The copy has failed on ${node}.`, { detail: words, ...fix });
 }

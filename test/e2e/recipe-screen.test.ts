@@ -124,6 +124,22 @@ test('a lab has its own version of a recipe, and says whether that was tested or
   for (const text of [changed, 'The leader is paused']) await expect(section.getByText(text)).toBeVisible();
 });
 
+test('a group without a leader is healthy, and the error of a status script is quoted', async ({ page }) => {
+  const view = labView({ ...healthy, leaders: { cluster: null, nb: null, sb: null } });
+  const databases = view.databases.slice(0, 1).map((one) => ({
+    ...one,
+    traits: { ...one.traits, leaderless: true as const },
+    replicas: one.replicas.map((replica) => ({ ...replica, kind: 'voter' as const, leader: null })),
+  }));
+  const quote = { node: 'node-3', text: 'jq: error: <b>' };
+  const warnings = [{ code: 'status/failed' as const, message: 'The status script fails on node-3.', quote }];
+  const door = await openView(page, { ...view, databases, warnings });
+  door.send('labRecipe', { card: { ...recipe, objects: false } });
+  await expect(page.locator('[data-database]')).toContainText(/3 of 3 voting.*needs no leader/s);
+  await expect(page.getByRole('checkbox', { name: 'Objects' })).toBeHidden();
+  await expect(page.getByRole('complementary').getByRole('blockquote')).toHaveText(quote.text);
+});
+
 test('axe finds no problem in the review of a recipe', async ({ page }, info) => {
   await openHome(page, [recipe, ownCard('mine', failedTest)]);
   await expectAccessible(page, 'own recipes');

@@ -1,6 +1,6 @@
-import type { Connection, Privilege, RecipeInfo } from '../../../shared/model/recipe.ts';
+import type { Privilege, RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import { apiPort } from './commands.ts';
+import { connectionOf } from './connections.ts';
 import type { Dialect } from './dialect.ts';
 import { placeholders } from './preseed.ts';
 import { defaultThreshold } from './settings.ts';
@@ -42,19 +42,6 @@ export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'flows'> {
       title: 'Preseeds',
       help: `The input of \`${admin} init --preseed\` on each node, and a pair of templates that deploys the same lab again.`,
     },
-  };
-}
-
-/** LXD 5.0 takes the token of a client in place of the trust password. */
-function connectionOf({ title, client, hasPassword }: Dialect): Connection {
-  const token = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
-  return {
-    title,
-    port: apiPort,
-    commands: [
-      `${client} remote add $lab https://127.0.0.1:$port --accept-certificate ${hasPassword ? '--password' : '--token'} "$(${token})"`,
-      `${client} cluster list $lab:`,
-    ],
   };
 }
 

@@ -22,15 +22,12 @@
   const layers = $derived(layersOf(lab.view, lab.recipe));
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
-    const elects = lab.view?.databases.some(hasVotes) !== false;
+    const voting = lab.view?.databases.filter(hasVotes);
+    const elects = voting?.some(({ traits }) => traits.leaderless !== true) !== false;
     const copies = lab.view?.databases.find((one) => !hasVotes(one))?.traits.words;
     return [
-      ...(elects
-        ? ([
-            ['leader', 'leads'],
-            ['voter', 'votes'],
-          ] as const)
-        : []),
+      ...(elects ? ([['leader', 'leads']] as const) : []),
+      ...(voting?.length === 0 ? [] : ([['voter', 'votes']] as const)),
       ...(copies ? ([['active', copies.leader]] as const) : []),
       ['standby', copies?.follower ?? 'stand-by'],
       ...(kinds.has('spare') ? ([['spare', 'spare']] as const) : []),

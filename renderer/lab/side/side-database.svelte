@@ -32,7 +32,13 @@
     // If replicas respond without a term, the product has no terms.
     ...(quorum.term === null && database.replicas.some(({ answers }) => answers)
       ? []
-      : [{ name: words.term, value: quorum.term === null ? words.unknown : String(quorum.term), plain: true }]),
+      : [
+          {
+            name: capitalised(database.traits.words.term),
+            value: quorum.term === null ? words.unknown : String(quorum.term),
+            plain: true,
+          },
+        ]),
     ...(database.electionTimer === null
       ? []
       : [{ name: words.electionTimer, value: words.ms(database.electionTimer), plain: true }]),
@@ -49,7 +55,7 @@
       if (following === null || replica.sync === undefined) return [];
       const { from, node, exclude } = replica.sync;
       const behind = behindWords(replica.sync);
-      const rows = behind === null ? sync.notMeasured : sync.behindWords(behind);
+      const rows = behind === null ? sync.lagNotMeasured : sync.behindWords(behind);
       const syncText =
         following.state === 'outOfSync' ? sync.outOfSync(following.why) : sync.follows(node ?? from, rows);
       const without = exclude.length === 0 ? '' : `; ${sync.without(exclude.join(', '))}`;

@@ -79,6 +79,9 @@
           title={cell.leader}>{@render leads()}</span
         >
       {:else if isEmpty}<Glyph kind="none" size={14} /><span>{words.nobodyHolds}</span>
+      {:else if cell.traits.leaderless && cell.quorum.state !== 'unknown'}<Glyph kind="voter" size={14} /><span
+          >{words.leaderless}</span
+        >
       {:else}<Glyph kind="unknown" size={14} /><span>{cell.quorum.asking ? words.askingFor : words.noResponse}</span
         >{/if}
     </span>

@@ -33,6 +33,7 @@ export const screenWords = {
     noResponse: 'no response yet',
     repairs: 'Repairs',
     why: 'Show the cause',
+    leaderless: 'needs no leader',
     nobodyHolds: 'no node has a copy',
     more: (number: number, bad: number) =>
       `${String(number)} more${bad === 0 ? ', all healthy' : `, ${String(bad)} with problems`}`,

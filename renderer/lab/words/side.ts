@@ -36,7 +36,6 @@ export const sideWords = {
     voters: 'Voters',
     answer: 'Responding',
     needed: 'Needed',
-    term: 'Term',
     electionTimer: 'Election timer',
     unknown: 'unknown',
     nobody: 'nobody',
@@ -205,6 +204,7 @@ export const sideWords = {
     notSeen: 'not connected',
     behind: 'Behind',
     notMeasured: 'not measured',
+    lagNotMeasured: 'lag not measured',
     exclude: 'Excluded',
     without: (tables: string) => `without ${tables}`,
     /** Of one backup, e.g. `from node-1, 0 rows behind`. */

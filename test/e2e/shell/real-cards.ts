@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { allRecipes } from '../../../electron/all-recipes.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
@@ -8,14 +9,17 @@ import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
 import { askedLabs } from '../../../shared/walkthrough/rights.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 
+/** Without those that the user of this machine has added. */
+const withFolders = allRecipes({ state: join(import.meta.dirname, '..', '..', 'output', 'no-recipes') });
+
 /** The shipped recipes, as Home gets them. */
-export const realRecipes: readonly RecipeCard[] = [...recipes.values()].map(({ info, canary }) => ({
+export const realRecipes: readonly RecipeCard[] = [...withFolders.values()].map(({ info, canary, version }) => ({
   ...info,
   ...(canary === undefined ? {} : { drills: { database: canary.database } }),
-  image: 'ready',
+  ...(version === undefined
+    ? { image: 'ready' }
+    : { image: 'to-build', version: { hash: version, origin: 'shipped' } }),
 }));
-
-const withFolders = allRecipes();
 
 /** The shipped walkthroughs by their names, in the order of the course. */
 export const shipped = new Map(
