@@ -18,9 +18,11 @@ import { recipes } from '../electron/products/index.ts';
 import { checkPreseed } from '../electron/products/lxd/check-preseed.ts';
 import { lxdDialect } from '../electron/products/lxd/dialect.ts';
 import { checkFile } from '../electron/check-file.ts';
+import { readStatusLine } from '../electron/recipe-folders/observe/status-line.ts';
 import { readLabFile } from '../electron/requests/lab-file.ts';
 import { readWalkthrough } from '../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { JsonStream } from '../shared/ovsdb/json-stream.ts';
+import { controlCharacter } from '../shared/text/printable.ts';
 import { nodeAt, packetOf, tcpFrame, udpFrame } from './fakes/captures/frames.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
 
@@ -363,5 +365,17 @@ describe('captures', () => {
       expect(`${row.service} ${row.text}`).toMatch(/^\w[ -~→]*$/);
     };
     fc.assert(fc.property(frame, fc.option(fc.nat(70), { freq: 2 }), check), { ...runs, numRuns: 1000 });
+  });
+});
+
+describe('the status line of a recipe folder', () => {
+  it('gives a status or a problem, and neither has a control character', () => {
+    const value = fc.oneof(fc.jsonValue(), fc.string({ unit: 'binary-ascii' }));
+    const field = fc.constantFrom('word', 'id', 'term', 'members', 'outage', 'facts', '\u001b');
+    const line = fc.tuple(field, value).map(([key, one]) => JSON.stringify({ role: 'leader', [key]: one }));
+    const textsOf = (one: unknown): readonly unknown[] =>
+      typeof one === 'object' && one !== null ? Object.entries(one).flat().flatMap(textsOf) : [one];
+    const check = (output: string) => expect(textsOf(readStatusLine(output)).join(' ')).not.toMatch(controlCharacter);
+    fc.assert(fc.property(fc.oneof(line, fc.string({ unit: 'binary-ascii' })), check), runs);
   });
 });

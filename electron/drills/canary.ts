@@ -57,7 +57,8 @@ export class Canary {
   }
 
   get reads(): readonly ReadState[] {
-    return [...this.#reads].map(([{ node, address }, state]) => ({ node: node ?? address, state }));
+    const isRead = ([{ node }]: readonly [Remote, unknown]) => node !== null || this.options.client.isCostly !== true;
+    return [...this.#reads].filter(isRead).map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
   /** Whether the servers tell the canary when they lead. It knows that earlier than the lab's observers. */

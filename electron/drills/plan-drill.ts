@@ -90,7 +90,8 @@ export function planDrill(
   const client = clientOn(from);
   const endpoints = workloads?.ping(view, target, from) ?? null;
   const moving = movingAddress(view, client.remotes);
-  const type = (command: NodeCommand) => runIn(deps.engine, foundNode(lab, command.node), command);
+  const captured = new Map<string, string>();
+  const type = (command: NodeCommand) => runIn(deps.engine, foundNode(lab, command.node), command, { captured });
   const drill = new Drill(
     {
       lab: request.name,

@@ -49,3 +49,11 @@ it('allows more time for a command that waits for a starting node than for killi
   await planFault('process', node, both, { kill: { node: 'node-2', words: ['pkill'] }, start: null }).run();
   expect(timeouts[1]).toBe(10_000);
 });
+
+it('gives the captured output of a command to a later one', async () => {
+  const { asked, engine: one } = engine(0);
+  const captured = new Map<string, string>();
+  await runIn(one, node, { node: 'node-2', words: ['make'], capture: { name: 'a', secret: false } }, { captured });
+  await runIn(one, node, { node: 'node-2', words: ['use', { captured: 'a' }] }, { captured });
+  expect(asked[1]?.words).toEqual(['use', 'output']);
+});

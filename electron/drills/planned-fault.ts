@@ -77,22 +77,28 @@ export function planFault(
         title: `Kill the database server on ${name}`,
         done: `Database server on ${name} killed`,
         lines: [{ on: name, line: commandLine(server.kill) }],
-        run: () => runIn(engine, node, server.kill, limits.kill),
+        run: () => runIn(engine, node, server.kill, { timeout: limits.kill }),
         remedy:
           server.start === null ? null : { by: server.start, lines: [{ on: name, line: commandLine(server.start) }] },
       };
   }
 }
 
-/** Runs a command in a node. @param timeout milliseconds @throws LabError 'command/failed' with its output */
+/**
+ * Runs a command in a node.
+ * @param timeout milliseconds
+ * @param captured the output of earlier commands. It gets that of this one
+ * @throws LabError 'command/failed' with its output
+ */
 export async function runIn(
   engine: Pick<Engine, 'exec'>,
   node: FoundNode,
   command: NodeCommand,
-  timeout: number = limits.typed,
+  { timeout = limits.typed, captured = new Map() }: { timeout?: number; captured?: Map<string, string> } = {},
 ): Promise<void> {
-  const words = known(command.words, new Map());
-  const result = await engine.exec(node.id, words, { timeout, ...inputOf(command) });
+  const words = known(command.words, captured);
+  const result = await engine.exec(node.id, words, { timeout, ...inputOf(command, captured) });
+  if (command.capture !== undefined) captured.set(command.capture.name, result.stdout.trim());
   if (result.exitCode === 0) return;
   const how = result.timedOut
     ? `on ${node.node} timed out after ${timeout / 1000} s`

@@ -23,6 +23,8 @@ export function leaderOf(database: DatabaseView, ignored: string | null = null):
 export function instability(view: LabView, database: string, ignored: string | null): string | null {
   const found = view.databases.find(({ id }) => id === database);
   if (found === undefined) return `The state of ${database} is unknown.`;
+  if (found.traits.leaderless === true)
+    return quorumOf(found).state === 'quorum' ? null : `${found.title} has no quorum.`;
   const leader = leaderOf(found, ignored);
   if (leader === null) return `${found.title} has no leader.`;
   if (leader === ignored) return `${ignored} still seems to lead.`;

@@ -2,6 +2,7 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import { targetWords, type DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Workloads } from '../recipes/workloads.ts';
 import { leaderOf } from './roles.ts';
 
@@ -18,6 +19,9 @@ export function chooseTarget(
   const runs = (name: string) => view.nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
   if (word === 'leader') {
     if (leader !== null) return leader;
+    // Without a leader, all members are alike.
+    const [any] = database.traits.leaderless === true ? quorumOf(database).voting.filter(runs) : [];
+    if (any !== undefined) return any;
     throw new LabError('input/invalid', `${database.title} has no leader at the moment.`, { field: 'target' });
   }
   if (word === 'follower') {

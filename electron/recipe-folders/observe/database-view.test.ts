@@ -1,4 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { DrillAsked } from '../../../shared/model/drill.ts';
+import { instability } from '../../drills/roles.ts';
+import { chooseTarget } from '../../drills/targets.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { addressOf, copyLine, fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
 
@@ -55,7 +58,10 @@ describe('a majority with a leader', () => {
 
   it('finds members that are only listed by their ids, and keeps a dead one as a member', async () => {
     const lab = new StatusLab(raft);
-    const says = (_: string, n: number) => ({ ...raftLine(n, 1), members: [1, 2, 3].map((one) => ({ id: `id${one}` })) });
+    const says = (_: string, n: number) => ({
+      ...raftLine(n, 1),
+      members: [1, 2, 3].map((one) => ({ id: `id${one}` })),
+    });
     expect(await verdict(lab, says, 3)).toEqual(['Cannot lose another node', '']);
     expect((await lab.now()).view.state).toBe('complete');
   });
@@ -97,6 +103,14 @@ describe('a group without a leader', () => {
       'Can lose any 1 node',
       '123',
     ]);
+  });
+
+  it('has a target for a drill, and is stable without a leader', async () => {
+    const lab = Object.assign(new StatusLab(group), { says: () => line('follower', 1, 2, 3) });
+    const { view } = await (await lab.start()).now();
+    const asked = { target: 'leader', fault: 'kill' } as DrillAsked;
+    expect(view.databases.map((one) => chooseTarget(asked, view, one))).toEqual(['node-1']);
+    expect(instability(view, 'group', null)).toBeNull();
   });
 
   it('keeps a killed node as a member, although the others no longer list it', async () => {

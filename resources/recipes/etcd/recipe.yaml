@@ -37,17 +37,19 @@ databases:
     words: { id: Member ID }
     status: |
       [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
-      systemctl -q is-active etcd || exec echo '{"role":"stopped"}'
-      # The peer port always responds. After a start, the client port waits for a quorum; later it can only be slow.
-      members() { ask-http 2380 /members; }
-      status() { ask-http 2379 /v3/maintenance/status '{}'; }
-      starts() { [[ $(grep -oE 'Running: |ready to serve client' /var/log/services/etcd/current | tail -n 1) == Running* ]]; }
-      json=$(members || members)
-      json+=$(status || if starts; then echo '{}'; else status; fi)
+      # The peer port responds as long as etcd runs. Each port gets a second try, for busy machines.
+      if ! json=$(ask-http 2380 /members); then
+        systemctl -q is-active etcd || exec echo '{"role":"stopped"}'
+        json=$(ask-http 2380 /members)
+      fi
+      if ! json+=$(ask-http 2379 /v3/maintenance/status '{}'); then
+        # After a start, the client port waits for a quorum.
+        last=$(grep -oE 'Running: |ready to serve client' /var/log/services/etcd/current | tail -n 1 || :)
+        [[ $last == Running* ]] && json+='{}' || json+=$(ask-http 2379 /v3/maintenance/status '{}')
+      fi
       # Ids are decimal numbers here, and hexadecimal in etcdctl.
-      while [[ $json =~ (id|leader)\":\"?([0-9]{17,})\"? ]]; do
-        printf -v hex '%s":"%x"' "${BASH_REMATCH[@]:1}"
-        json=${json//"${BASH_REMATCH[0]}"/$hex}
+      for id in ${json//[^0-9]/ }; do
+        [ ${#id} -lt 17 ] || { printf -v hex '"%x"' "$id"; json=${json//\"$id\"/$id}; json=${json//$id/$hex}; }
       done
       jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
         | ($s.errors // [] | any(contains("NOSPACE"))) as $full | {
