@@ -104,13 +104,10 @@ export async function putBack({ bench, report, note }: Trying, client: CanaryCli
   const why = await bench.whyNotBack();
   const lost = why === null ? await client.lostRows() : null;
   if (lost === 0) return;
-  const happened =
-    why === null
-      ? lost === null
-        ? 'no node can list the writes'
-        : lostWords(lost)
-      : `not after ${secondsSince(began).toFixed(0)} s`;
-  const details = why === null ? client.lastFailure : [`${why}.`];
-  report({ what: 'end the faults', claimed: 'the lab recovers', happened, result: 'warning', details });
+  const check = { what: 'end the faults', claimed: 'the lab recovers', result: 'warning' } as const;
+  if (why !== null)
+    report({ ...check, happened: `not after ${secondsSince(began).toFixed(0)} s`, details: [`${why}.`] });
+  else if (lost === null) report({ ...check, happened: 'no node can list the writes', details: client.lastFailure });
+  else report({ ...check, happened: lostWords(lost) });
   await bench.discard();
 }

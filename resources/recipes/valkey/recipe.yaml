@@ -51,7 +51,7 @@ databases:
     promotedBy: { title: Sentinel, needs: sentinel }
     status: |
       # Starting valkey-cli would cost more than all the rest, so bash connects itself, and reads until +PONG.
-      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 1 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
+      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 2 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
       if ! ask 6379 'INFO replication' 'CONFIG GET min-replicas-to-write'; then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
         systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
@@ -77,7 +77,7 @@ databases:
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: |
-      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 1 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
+      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 2 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
       if ! ask 26379 'SENTINEL MYID' 'INFO sentinel' 'SENTINEL PRIMARY lab' 'SENTINEL SENTINELS lab'; then
         systemctl -q is-enabled sentinel || exec echo '{"role":"none"}'
         systemctl -q is-active sentinel || exec echo '{"role":"stopped"}'
@@ -112,7 +112,7 @@ prepare:
       sentinel announce-ip $address
       sentinel monitor lab $leaderAddress 6379 $quorum
       sentinel down-after-milliseconds lab $downAfter
-      sentinel failover-timeout lab 5000
+      sentinel failover-timeout lab 4000
       EOF
 
 founders: all
@@ -223,7 +223,8 @@ actions:
 # Without -e, valkey-cli ends with 0 after an error.
 canary:
   database: valkey
-  failover: 20
+  # If two Sentinels ask for votes at once, neither may win. The next attempt begins after twice failover-timeout.
+  failover: 30
   write: |
     primary=$(primary-address $addresses)
     valkey-cli -e -t 1 -h "$primary" SET "quorate:$drill:$n" ''
