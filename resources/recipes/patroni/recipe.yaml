@@ -51,9 +51,9 @@ databases:
     promotedBy: { title: Patroni, needs: etcd }
     status: |
       data=/var/lib/postgresql/data
-      # This runs once a second, and an HTTP client would take longer to start than all the rest. The last line of the response is JSON.
-      { printf 'GET /patroni HTTP/1.0\r\n\r\n' >&3 && while read -r -t 1.8 patroni <&3; do :; done; } 2>/dev/null 3<>/dev/tcp/127.0.0.1/8008 || :
-      [[ ${patroni-} == {*} ]] || patroni=null
+      # On a busy machine, one late response does not mean that Patroni hangs.
+      # If it does, its queue of connections is soon full, and bash's /dev/tcp would wait without a limit.
+      patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=null
       # With "xlog", Patroni has just asked PostgreSQL. Otherwise psql does, because PostgreSQL keeps running without Patroni.
       server=$patroni
       if [[ $patroni != *'"xlog"'* ]] && ! server=$(psql -XAtc "SELECT json_build_object(
@@ -101,6 +101,7 @@ databases:
     words: { id: Member ID }
     status: |
       [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
+      # This runs once a second, and an HTTP client would take longer to start than etcd to respond. The last line is JSON.
       ask() {
         reply=
         { printf '%s HTTP/1.0\r\nContent-Length: 0\r\n\r\n' "$2" >&3 && while read -r -t 1 reply <&3 && [[ $reply != [[{]* ]]; do :; done; } \
