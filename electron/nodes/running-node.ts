@@ -1,4 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/verdict/remedy.ts';
 import type { LabListing } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import { unknownLab, unknownNode } from '../lib/unknown.ts';
@@ -11,6 +12,6 @@ export async function runningNodeOf(engine: LabListing, lab: string, name: strin
   const node = nodes.find((candidate) => candidate.node === name);
   if (!node) throw unknownNode(lab, name, nodes);
   if (node.state === 'running') return node;
-  const fix = `\`quorate ${node.state === 'paused' ? 'resume' : 'start'} ${lab} ${name}\``;
+  const fix = quoted(lab, { do: node.state === 'paused' ? 'resume' : 'start', nodes: [name] });
   throw new LabError('node/not-running', `${name} is ${node.state}.`, { fix });
 }

@@ -15,6 +15,8 @@ export interface Action {
   readonly changes?: true;
   /** It is one of hundreds, so it is only listed if it is searched for, and after all others. */
   readonly lookUp?: true;
+  /** It only opens something to read, so other entries with the same words come first. */
+  readonly reads?: true;
   /** Keyboard shortcut, e.g. `B`. */
   readonly keys?: string;
   /** Why the action is not possible now. It is shown, but cannot be run. */

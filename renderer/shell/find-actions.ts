@@ -12,25 +12,31 @@ export interface Found {
 /** Points for an entry of the open lab: more than a synonym costs, less than a word that is only found inside of another. */
 const ownBonus = 4.5;
 
+/** Points that an entry with `reads` loses: more than a synonym costs. */
+const readingCost = 2;
+
 /** How many entries with `lookUp` are listed, and how many letters must be typed for them. */
 const lookUps = { most: 8, letters: 3 } as const;
 
 /**
- * The entries with all words of a query, in any order, the best first. Those of other labs come after all others, except those with `lookUp`.
+ * The entries with all words of a query, in any order, the best first. In a lab, those of other labs and those with `reads` come after all
+ * others, except those with `lookUp`.
  * @param lab the open lab, or null
  */
 export function findActions(actions: readonly Action[], query: string, lab: string | null): readonly Found[] {
   const typed = query.toLowerCase().split(/\s+/).filter(Boolean);
+  const isLater = (action: Action) => isForeign(action, lab) || (lab !== null && action.reads === true);
   const found = actions
     .filter(({ lookUp }) => lookUp !== true || typed.join('').length >= lookUps.letters)
     .flatMap((action) => {
       const matches = typed.map((word) => bestMatch(word, action));
       if (!matches.every((match) => match !== null)) return [];
       if (action.lookUp === true && matches.some((match) => match.score < scores.inside)) return [];
-      const score = matches.reduce((sum, match) => sum + match.score, action.lab === lab ? ownBonus : 0);
+      const start = action.lab === lab ? ownBonus : action.reads === true ? -readingCost : 0;
+      const score = matches.reduce((sum, match) => sum + match.score, start);
       return [{ action, score, at: matches.flatMap(({ at }) => at) }];
     })
-    .toSorted((a, b) => Number(isForeign(a.action, lab)) - Number(isForeign(b.action, lab)) || b.score - a.score);
+    .toSorted((a, b) => Number(isLater(a.action)) - Number(isLater(b.action)) || b.score - a.score);
   return [
     ...found.filter(({ action }) => action.lookUp !== true),
     ...found.filter(({ action }) => action.lookUp === true).slice(0, lookUps.most),

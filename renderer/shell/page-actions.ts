@@ -76,6 +76,7 @@ export function pageActions(shell: Shell, open: Openers, shown: string | null): 
       id: `manual:${path}`,
       group: groups.help,
       title: words.manual.page(title),
+      reads: true as const,
       run: () => open.manual(path),
     })),
     ...sectionActions(manualPages, (path, anchor) => open.manual(path, anchor)),

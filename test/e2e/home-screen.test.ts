@@ -31,7 +31,7 @@ test('Home starts with the labs, or on a first start with the first walkthrough'
   const start = page.getByRole('region', { name: 'Start here' });
   await expect(start.getByRole('button', { name: firstTitle })).toBeInViewport({ ratio: 1 });
   await start.getByRole('button', { name: 'All walkthroughs' }).click();
-  await expect(page.getByRole('heading', { name: 'Learn' })).toBeInViewport();
+  await expect(page.getByRole('heading', { name: 'Learn', exact: true })).toBeInViewport();
 });
 
 test('each recipe says what it is for and what is a re-creation, and no two have the same picture', async ({

@@ -67,7 +67,8 @@ export const homeScreens: readonly Screen[] = [
   {
     name: 'home-course',
     scene: { labs, walkthroughs: halfLearned },
-    act: (page) => page.getByRole('heading', { name: 'Learn' }).evaluate((heading) => heading.scrollIntoView()),
+    act: (page) =>
+      page.getByRole('heading', { name: 'Learn', exact: true }).evaluate((heading) => heading.scrollIntoView()),
     says: '2 of 7 steps done',
   },
   {
