@@ -18,17 +18,22 @@ export function checkRecipeFile(text: string, options: Pick<ReadOptions, 'reserv
 
 function check(recipe: RecipeFile, found: Findings): void {
   const scripts = scriptsOf(recipe);
-  const outlines = scripts.map((script) => checkScript(script, recipe, found));
+  // Aliases can repeat a long script many times.
+  const known = new Map<string, Outline>();
+  const outlines = scripts.map((script) => {
+    const outline = known.get(script.text) ?? parsed(script.text);
+    known.set(script.text, outline);
+    return checkScript(script, outline, recipe, found);
+  });
   if (outlines.every((outline) => outline !== null)) warnOfUnusedServices(outlines, recipe, found);
   warnOfConnect(recipe, found);
 }
 
 /** Null if the script cannot be parsed. */
-function checkScript(script: RecipeScript, recipe: RecipeFile, found: Findings): Outline | null {
-  const { path, text } = script;
+function checkScript(script: RecipeScript, outline: Outline, recipe: RecipeFile, found: Findings): Outline | null {
+  const { path } = script;
   if (!found.wasRead(path)) return null;
   checkSpelling(script, recipe, found);
-  const outline = parsed(text);
   const [error] = outline.errors.toSorted((a, b) => a.at - b.at);
   if (error !== undefined) {
     const isCut = found.leafAt(path)?.scalar?.type === 'PLAIN';
