@@ -76,7 +76,8 @@ leave:
     run: |
       id=$(etcdctl member list | awk -F, -v url="//$address:2380" 'index($4, url) { print $1 }')
       [ -z "$id" ] || etcdctl member remove "$id"
-    retry: [unhealthy cluster]
+    # If the leader is removed, it can stop before it has responded.
+    retry: [unhealthy cluster, deadline exceeded, leader changed, server stopped, timed out]
 
 # The test client of drills, proofs and `quorate recipe test`. Exit code 0 means yes.
 canary:
