@@ -13,7 +13,7 @@ import { openSubject, type Subject } from './subject.ts';
 const docker = new Docker();
 const kinds = ['ovn-raft', 'microovn', 'postgres', 'lxd', 'ovn-pacemaker'];
 /** Milliseconds for the first requests, which cost more than watching, and for a sample, which has to include the rarest check. */
-const [start, sample] = [20_000, 60_000];
+const usualTimes = { start: 20_000, sample: 60_000 };
 
 const labOf = (kind: string) => `bench-watch-${kind}`;
 
@@ -45,7 +45,12 @@ export async function benchWatching(): Promise<Result[]> {
 }
 
 /** In percent of a core: all nodes, and a `quorate events` that watches them. */
-async function costOf({ workbench }: Subject, cli: string, lab: string): Promise<number> {
+export async function costOf(
+  { workbench }: Subject,
+  cli: string,
+  lab: string,
+  { start, sample } = usualTimes,
+): Promise<number> {
   const { nodes } = await workbench.engine.list(lab);
   const child = spawn(process.execPath, [cli, 'events', lab], { stdio: 'ignore', env: plainEnvironment });
   const ended = once(child, 'exit');

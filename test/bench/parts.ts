@@ -4,6 +4,7 @@ import { benchIdle } from './bench-backend.ts';
 import { benchCanvas } from './bench-canvas.ts';
 import { benchChecker } from './bench-checker.ts';
 import { benchCli } from './bench-cli.ts';
+import { benchFolders, folderParts } from './bench-folders.ts';
 import { benchHosts } from './bench-hosts.ts';
 import { benchLinks } from './bench-links.ts';
 import { benchLxd } from './bench-lxd.ts';
@@ -46,6 +47,7 @@ export const allParts: readonly Parts[] = [
   { names: ['checker'], run: benchChecker },
   { names: ['deploy-postgres'], run: benchPostgres },
   { names: ['deploy-openattic'], run: benchOpenattic },
+  { names: folderParts, run: benchFolders },
   { names: ['machines'], run: benchMachines },
   { names: ['deploy-hosts', 'hosts'], run: benchHosts },
   { names: ['sizes', 'observing'], run: benchSizes },

@@ -2,7 +2,6 @@ import type Docker from 'dockerode';
 import { memoryLimits } from '../../shared/model/request.ts';
 
 export const members = [1, 2, 3] as const;
-const memory = memoryLimits.default * 1024 * 1024;
 
 export interface ReferenceNode {
   readonly image: string;
@@ -16,13 +15,15 @@ export interface ReferenceNode {
   /** Host names of all nodes, if they are not `node-K`. */
   readonly names?: readonly string[];
   readonly capabilities?: readonly string[];
+  readonly memoryMiB?: number;
 }
 
 /** Creates a container with the same limits as Quorate's nodes, because they also take the engine some time. */
 export function createContainer(
   docker: Docker,
-  { image, name, mgmt, k, script, names = [], capabilities = [] }: ReferenceNode,
+  { image, name, mgmt, k, script, names = [], capabilities = [], memoryMiB = memoryLimits.default }: ReferenceNode,
 ): Promise<Docker.Container> {
+  const memory = memoryMiB * 1024 * 1024;
   return docker.createContainer({
     name: `${name}-node-${k}`,
     Image: image,

@@ -1,0 +1,112 @@
+import Docker from 'dockerode';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { packageRoot } from '../../electron/package-root.ts';
+import { readRecipeFile } from '../../electron/recipe-folders/format/read-recipe-file.ts';
+import { costOf } from './bench-watching.ts';
+import { compare, limit, roundsOr, type Result } from './measure.ts';
+import { nodeUsage, processor } from './node-usage.ts';
+import { removeLab } from './reference-container.ts';
+import { deployRaw, type RawLab } from './reference-folder.ts';
+import { openSubject, stepTimes, type Subject, type Timed } from './subject.ts';
+
+/** The shipped recipe folders, with the percent of a core that watching three idle nodes may cost. */
+const watchBars = { etcd: 10, patroni: 15, valkey: 15 };
+
+/** In milliseconds. A sample includes the rarest probe of a client. */
+const times = { start: 6000, sample: 20_000 };
+
+const docker = new Docker();
+const lab = 'bench-folder';
+
+export const folderParts = Object.keys(watchBars).flatMap((recipe) => [`deploy-${recipe}`, `watch-${recipe}`]);
+
+export async function benchFolders(parts: ReadonlySet<string>): Promise<Result[]> {
+  const subject = await openSubject();
+  const results: Result[] = [];
+  try {
+    for (const [recipe, bar] of Object.entries(watchBars)) {
+      if (parts.has(`deploy-${recipe}`)) results.push(await deploying(subject, recipe));
+      if (parts.has(`watch-${recipe}`))
+        results.push(...(await withLab(subject, recipe, (nodes) => watching(subject, nodes, recipe, bar))));
+    }
+    return results;
+  } finally {
+    await subject.close();
+  }
+}
+
+/** @param use gets the ids of its nodes */
+async function withLab<T>(
+  subject: Subject,
+  recipe: string,
+  use: (nodes: readonly string[], deploy: Timed) => Promise<T>,
+): Promise<T> {
+  try {
+    const timed = await subject.deploy({ recipe, name: lab });
+    const { nodes } = await subject.workbench.engine.list(lab);
+    return await use(
+      nodes.map(({ id }) => id),
+      timed,
+    );
+  } finally {
+    await subject.destroy(lab);
+  }
+}
+
+/** Time until a lab is healthy, compared with the commands of its recipe alone. */
+async function deploying(subject: Subject, recipe: string): Promise<Result> {
+  const path = join(packageRoot, 'resources', 'recipes', recipe, 'recipe.yaml');
+  const file = readRecipeFile(readFileSync(path, 'utf8')).recipe;
+  if (file === null) throw new Error(`${path} has mistakes.`);
+  const runs: Timed[] = [];
+  // Quorate goes first in the round that does not count. That builds the image, which the reference then uses.
+  let raw: RawLab = { name: 'bench-raw-folder', mgmt: '172.27.109', image: '', capabilities: [] };
+  const result = await compare({
+    name: `${recipe} deploy`,
+    unit: 'ms',
+    rounds: roundsOr(3),
+    bar: 1.2,
+    subject: (round) =>
+      withLab(subject, recipe, async ([id = ''], timed) => {
+        const { Image: image, HostConfig: host } = await docker.getContainer(id).inspect();
+        raw = { ...raw, image, capabilities: (host.CapAdd as readonly string[] | null) ?? [] };
+        if (round > 0) runs.push(timed);
+        return timed.ms;
+      }),
+    reference: () => deployRaw(docker, file, raw).finally(() => removeLab(docker, raw.name)),
+  });
+  return { ...result, where: stepTimes(runs) };
+}
+
+/** What an idle lab costs with a watcher beyond its cost without one, and that the open backend of `subject` leaves it alone. */
+async function watching(subject: Subject, nodes: readonly string[], recipe: string, bar: number): Promise<Result[]> {
+  const usage = () => Promise.all(nodes.map((id) => nodeUsage(docker, id)));
+  await delay(times.start);
+  const [since, before] = [Date.now(), await usage()];
+  await delay(times.sample);
+  const alone = processor(before, await usage()).reduce((sum, one) => sum + one, 0);
+  const programs = await programsSince(since, nodes);
+  const watched = await costOf(subject, join(import.meta.dirname, 'cli.js'), lab, times);
+  return [
+    limit({
+      name: `watching ${recipe}`,
+      unit: '% of a core',
+      judged: 'median',
+      bar,
+      samples: [watched - alone],
+      where: [`nodes and backend use ${watched.toFixed(1)} % of a core, the nodes alone ${alone.toFixed(1)} %`],
+    }),
+    limit({ name: `${recipe} while nobody looks`, unit: 'programs', judged: 'worst', bar: 0, samples: [programs] }),
+  ];
+}
+
+/** The programs that the engine has started in these nodes since then, and those that still run. */
+async function programsSince(since: number, nodes: readonly string[]): Promise<number> {
+  const filters = { container: [...nodes], event: ['exec_start'] };
+  const started = await text(await docker.getEvents({ since: since / 1000, until: Date.now() / 1000, filters }));
+  const running = await Promise.all(nodes.map(async (id) => (await docker.getContainer(id).inspect()).ExecIDs ?? []));
+  return started.split('\n').filter((line) => line !== '').length + running.flat().length;
+}
