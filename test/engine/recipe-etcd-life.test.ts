@@ -38,7 +38,7 @@ it('keeps what was written to a lab whose deploy was killed', async () => {
 it('takes a node out of the cluster again if adding it is cancelled', async () => {
   const { child, ended } = startQuorate(['member', 'add', lab.name]);
   child.stderr.on('data', (bytes: Buffer) => bytes.includes('Start etcd (node-4)') && child.kill('SIGINT'));
-  expect((await ended).exitCode).toBe(130);
+  expect((await ended).exitCode).toBe(1);
   expect(await lab.on('node-1', 'etcdctl member list | wc -l')).toBe('3');
   expect((await lab.healthy()).nodes.map(({ name }) => name)).toEqual(three);
 });
