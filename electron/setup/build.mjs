@@ -64,7 +64,7 @@ function staleParts() {
     {
       name: 'renderer',
       // The page contains the manual.
-      sources: below('renderer', 'shared', 'docs', 'README.md', 'resources/images'),
+      sources: below('renderer', 'shared', 'docs', 'README.md', 'resources/images', 'resources/recipes'),
       outputs: below('dist/renderer/index.html'),
       work: bundleRenderer,
     },

@@ -8,7 +8,7 @@ export interface ManualPage extends BuiltPage {
 const root = '../../../';
 // `vite.config.ts` converts these. They are part of the script, so the manual needs no network.
 const files = import.meta.glob<BuiltPage>(
-  ['../../../README.md', '../../../docs/**/*.md', '../../../resources/images/*/README.md'],
+  ['../../../README.md', '../../../docs/**/*.md', '../../../resources/{images,recipes}/*/README.md'],
   { eager: true, query: '?manual', import: 'default' },
 );
 const all = new Map(Object.entries(files).map(([file, page]) => [file.slice(root.length), page]));
@@ -29,7 +29,7 @@ export function pageAt(path: string): ManualPage | undefined {
 
 const order = new Set([firstPage, ...(all.get('README.md')?.listed ?? []), ...all.keys()]);
 
-/** The guides in the order of the README's table, then the README. Links also lead to the pages of the node images. */
+/** The guides in the order of the README's table, then the README. Links also lead to the pages of the node images and recipe folders. */
 export const manualPages = [...[...order].filter((path) => path.startsWith('docs/')), 'README.md'].flatMap(
   (path) => pageAt(path) ?? [],
 );
