@@ -8,7 +8,8 @@ import { readRemedy } from '../shared/verdict/remedy.ts';
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Texts that only the command line prints, those about the commands in walkthrough files, and how to connect from a shell. */
-const notOnScreens = /^electron\/(?:cli|setup|walkthroughs)\/|\/connections\.ts$|\.test\.ts$|-for-tests\.ts$/;
+const notOnScreens =
+  /^electron\/(?:cli|setup|walkthroughs|recipe-tests)\/|\/connections\.ts$|\.test\.ts$|-for-tests\.ts$/;
 
 /** Commands without a button, each with the words of the same text that name another way, or say why there can be none. */
 const withAnotherWay: Readonly<Record<string, RegExp>> = {
