@@ -375,7 +375,7 @@ describe('the status line of a recipe folder', () => {
     const line = fc.tuple(field, value).map(([key, one]) => JSON.stringify({ role: 'leader', [key]: one }));
     const textsOf = (one: unknown): readonly unknown[] =>
       typeof one === 'object' && one !== null ? Object.entries(one).flat().flatMap(textsOf) : [one];
-    const check = (output: string) => expect(textsOf(readStatusLine(output)).join(' ')).not.toMatch(controlCharacter);
+    const check = (output: string) => !controlCharacter.test(textsOf(readStatusLine(output)).join(' '));
     fc.assert(fc.property(fc.oneof(line, fc.string({ unit: 'binary-ascii' })), check), runs);
   });
 });

@@ -60,7 +60,10 @@ export function databaseView(
   };
 }
 
-const withoutRefusal = ({ refusesClients: _, ...replica }: Replica): Replica => replica;
+function withoutRefusal(replica: Replica): Replica {
+  const { refusesClients, ...rest } = replica;
+  return refusesClients === undefined ? replica : rest;
+}
 
 function replicaOf(database: FileDatabase, seen: NodeReport, all: readonly NodeReport[]): Replica {
   const { name: node, report: status } = seen;
