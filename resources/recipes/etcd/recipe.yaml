@@ -49,7 +49,10 @@ databases:
       fi
       # Ids are decimal numbers here, and hexadecimal in etcdctl.
       for id in ${json//[^0-9]/ }; do
-        [ ${#id} -lt 17 ] || { printf -v hex '"%x"' "$id"; json=${json//\"$id\"/$id}; json=${json//$id/$hex}; }
+        [ ${#id} -ge 17 ] || continue
+        printf -v hex '":"%x"' "$id"
+        json=${json//\":\"$id\"/$hex}
+        json=${json//\":$id/$hex}
       done
       jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
         | ($s.errors // [] | any(contains("NOSPACE"))) as $full | {
