@@ -4,7 +4,9 @@ import { networkWords } from '../../network/words.ts';
 import type { Layout, Point } from '../layout.ts';
 
 /** Whether the lab has a logical network, described by OVN's Northbound database. */
-export const hasLogical = (view: LabView): boolean => view.databases.some(({ id }) => id === 'nb');
+export const hasLogical = (view: LabView): boolean =>
+  // The databases of a recipe folder can have any id.
+  view.request.recipeVersion === undefined && view.databases.some(({ id }) => id === 'nb');
 
 /** One workload port below its node, or several. */
 export interface PortPill {
