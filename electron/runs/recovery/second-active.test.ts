@@ -7,7 +7,9 @@ import { refuseSecondActive } from './second-active.ts';
 const info = { id: 'main', title: 'Main', short: 'Main', ...streaming };
 
 /** Each node as `STATE ROLE`: the role is that of its server if it runs, and otherwise that in its files. `?`: they cannot be read. */
-function check(...all: readonly string[]): Promise<void> {
+const check = (...all: readonly string[]) => checkWith(true, all);
+
+function checkWith(readsFiles: boolean, all: readonly string[]): Promise<void> {
   const nodes = all.map((one, at) => {
     const [state, role = ''] = one.split(' ');
     return {
@@ -36,7 +38,7 @@ function check(...all: readonly string[]): Promise<void> {
       view: { databases: [{ ...info, electionTimer: null, replicas }] },
       recipe: {
         info: { databases: [info] },
-        startsActive: async (file) => ((await file('/role')) === 'primary' ? ['main'] : []),
+        ...(readsFiles ? { startsActive: async (file) => ((await file('/role')) === 'primary' ? ['main'] : []) } : {}),
       },
     },
   );
@@ -55,3 +57,10 @@ it.each([
   ['running primary', 'stopped ?'],
   ['stopped ?', 'stopped ?'],
 ])('starts %s and %s', (first, second) => expect(check(first, second)).resolves.toBeUndefined());
+
+it('refuses after a promotion if the recipe cannot tell in which role a node starts', async () => {
+  await expect(checkWith(false, ['stopped primary', 'running primary'])).rejects.toThrow(
+    'node-1 may start as a second',
+  );
+  await expect(checkWith(false, ['running primary', 'stopped standby'])).resolves.toBeUndefined();
+});

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DatabaseInfo } from '../../../shared/model/database.ts';
+import { hasVotes, type DatabaseInfo } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
@@ -30,9 +30,12 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
   const byFiles = await Promise.all(nodes.map(({ id }) => activeByFiles(engine, recipe, id)));
   for (const info of recipe.info.databases) {
     const database = view?.databases.find(({ id }) => id === info.id);
+    const isByHand = database !== undefined && !hasVotes(database) && database.promotedBy === undefined;
+    // Without it, a stopped node can come back in any role.
+    const known = isByHand && recipe.startsActive === undefined ? [] : byFiles;
     const claims = nodes.map(({ node }, at) => {
       const replica = replicaOn(database, node);
-      const isActive = responds(database, node) ? replica?.leads : byFiles[at]?.includes(info.id);
+      const isActive = responds(database, node) ? replica?.leads : known[at]?.includes(info.id);
       return { node, isActive, wasPromoted: at > 0 || (replica?.term ?? 1) > 1 };
     });
     const active = claims.filter(({ isActive }) => isActive === true);
