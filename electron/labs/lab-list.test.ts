@@ -87,3 +87,21 @@ test('sends no incomplete list, even if an event arrives before the first listin
   expect(lists.every((names) => names.length === 2)).toBe(true);
   fresh.close();
 });
+
+test.for([
+  [[], ['running', 'gone']],
+  [['node-2'], ['running']],
+] as const)('a run has removed %j, and the engine reports node-2 missing afterwards: %j', async ([removed, shown]) => {
+  let states: readonly string[] = [];
+  const unwatch = lab.labs.watch(
+    'a',
+    ({ nodes }) => (states = nodes.map(({ state }) => state)),
+    () => undefined,
+  );
+  await vi.waitFor(() => expect(states).toEqual(['running', 'running']));
+  lab.labs.setRun('a', 'run-1');
+  lab.labs.setRun('a', null, removed);
+  await lab.engine.nodes.remove(lab.idOf('node-2'));
+  await vi.waitFor(() => expect(states).toEqual(shown));
+  unwatch();
+});

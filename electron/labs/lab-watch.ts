@@ -67,6 +67,7 @@ export class LabWatch {
   #observer: Observer | null = null;
   #usage: UsagePoll | null = null;
   /** Null during a run, which knows about proofs and experiments itself. */
+  #removed: readonly string[] = [];
   #openRuns: OpenRunWatch | null = null;
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
@@ -107,8 +108,10 @@ export class LabWatch {
     return this.#observer?.awaitsWarnings?.() ?? false;
   }
 
-  setRun(runId: string | null): void {
+  /** @param removed by the run that has ended. The listing without them can arrive later */
+  setRun(runId: string | null, removed: readonly string[] = []): void {
     this.#runId = runId;
+    this.#removed = removed;
     // Nodes removed by a run are not reported as lost.
     this.#lostNodes = [];
     this.#followOpenRuns(null);
@@ -117,7 +120,9 @@ export class LabWatch {
 
   setFound(found: Found): void {
     const names = new Set(found.nodes.map((node) => node.node));
-    const lost = this.#runId === null && this.watched ? this.#all().filter((node) => !names.has(node.node)) : [];
+    const isLost = ({ node }: { readonly node: string }) => !names.has(node) && !this.#removed.includes(node);
+    const lost = this.#runId === null && this.watched ? this.#all().filter(isLost) : [];
+    this.#removed = this.#removed.filter((node) => names.has(node));
     this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
     this.#found = found;
     const { lab, recipes } = this.parts;

@@ -151,8 +151,8 @@ export class Labs {
   }
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
-  setRun(lab: string, runId: string | null): void {
-    this.#watch(lab).setRun(runId);
+  setRun(lab: string, runId: string | null, removed?: readonly string[]): void {
+    this.#watch(lab).setRun(runId, removed);
     this.#listChanged();
     // Podman has no events for removed networks.
     if (runId === null) void this.#inventory.refresh(lab);

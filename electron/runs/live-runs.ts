@@ -169,7 +169,10 @@ export class LiveRuns {
       release();
       releaseTerminals?.();
       this.subnets.forget(run.lab);
-      labs.setRun(run.lab, null);
+      const removed = run.record.steps.flatMap(({ step, state }) =>
+        step.kind === 'remove-nodes' && state === 'done' ? step.nodes : [],
+      );
+      labs.setRun(run.lab, null, run.kind === 'remove-node' ? removed : []);
     });
   }
 
