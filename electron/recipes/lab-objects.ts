@@ -91,7 +91,12 @@ export interface NodeKind {
  * Creates the missing containers of these nodes, and starts all.
  * @param first short name of a node that is started before the others
  */
-export function nodesStep(request: LabRequest, places: readonly NodeAddresses[], kind: NodeKind, first?: string): StepOf<'nodes'> {
+export function nodesStep(
+  request: LabRequest,
+  places: readonly NodeAddresses[],
+  kind: NodeKind,
+  first?: string,
+): StepOf<'nodes'> {
   const one = places.length === 1 ? places[0] : undefined;
   return {
     kind: 'nodes',

@@ -144,7 +144,9 @@ function unlistedMembers({ replicas, traits }: DatabaseView): readonly string[] 
   // A group without a leader may only list those that are in it now, and a silent node may be a server that is only known by its id.
   const hasNameless = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
   return replicas
-    .filter(({ kind, answers }) => kind === 'joining' || (kind !== 'none' && traits.leaderless) || (hasNameless && !answers))
+    .filter(
+      ({ kind, answers }) => kind === 'joining' || (kind !== 'none' && traits.leaderless) || (hasNameless && !answers),
+    )
     .map(({ node }) => node);
 }
 

@@ -198,5 +198,10 @@ function serverWarnings(facts: WarningFacts, report: NodeReport, lasts: Lasts): 
 /** Whether the leader does not list a node that has a copy. */
 function isRemoved(view: DatabaseView, { node, kind }: Replica): boolean {
   const servers = replicaOn(view, quorumOf(view).leader ?? '')?.servers ?? [];
-  return kind !== 'none' && kind !== 'joining' && servers.length > 0 && servers.every((server) => server.node !== node && server.node !== null);
+  return (
+    kind !== 'none' &&
+    kind !== 'joining' &&
+    servers.length > 0 &&
+    servers.every((server) => server.node !== node && server.node !== null)
+  );
 }

@@ -27,7 +27,9 @@ export function checkSize({ title, nodes: { min } }: RecipeFile, request: LabReq
 /** @throws LabError 'input/invalid' if the lab is not finished, or a database takes no writes */
 export function refuseJoin(lab: Lab, node: string): void {
   const view = viewOf(lab);
-  const open = view.nodes.find(({ name, state, unfinished }) => name !== node && (state === 'created' || unfinished === true));
+  const open = view.nodes.find(
+    ({ name, state, unfinished }) => name !== node && (state === 'created' || unfinished === true),
+  );
   if (open !== undefined)
     throw refusal(
       `${open.name} has not finished joining.`,
