@@ -144,10 +144,28 @@ join:
   - *sentinel
 
 leave:
-  - title: Hand over, if it is the primary
+  # SENTINEL FAILOVER alone loses what the old primary acknowledges until it is told.
+  - title: Refuse writes and hand over, if it is the primary
+    run: &handOver |
+      own=$(valkey-cli -e CONFIG GET replica-announce-ip | sed -n 2p) || exit 0
+      [ "$(primary-address $addresses)" = "$own" ] || exit 0
+      within() { local end=$((SECONDS + $1)); until "${@:3}"; do [ $SECONDS -lt $end ] || { echo "$2" >&2; exit 1; }; sleep 0.2; done; }
+      copied() { valkey-cli --json ROLE | jq -e --argjson end "$offset" '.[2] | all(.[2] | tonumber >= $end)' >/dev/null; }
+      asked() { for other in $addresses; do [ "$other" = "$own" ] || ! valkey-cli -e -t 1 -h "$other" -p 26379 SENTINEL FAILOVER lab || return 0; done; return 1; }
+      replaced() { now=$(primary-address $addresses) && [ "$now" != "$own" ]; }
+      needed=$(valkey-cli -e CONFIG GET min-replicas-to-write | sed -n 2p)
+      trap 'valkey-cli CONFIG SET min-replicas-to-write "$needed"; valkey-cli CONFIG REWRITE' EXIT
+      valkey-cli -e CONFIG SET min-replicas-to-write 99
+      offset=$(valkey-cli -e ROLE | sed -n 2p)
+      within 10 'A replica does not catch up.' copied
+      within 30 'No Sentinel begins a failover.' asked
+      within 30 'The failover does not end.' replaced
+      valkey-cli -e REPLICAOF "$now" 6379
+    timeout: 90
+  - title: Fail over, if it is a primary that is down
     on: peer
     run: |
-      [ "$(primary-address)" != "$address" ] || valkey-cli -e -p 26379 SENTINEL FAILOVER lab
+      [ "$(primary-address)" != "$address" ] || timeout 1 valkey-cli -e -h "$address" PING || valkey-cli -e -p 26379 SENTINEL FAILOVER lab
     retry: [INPROG, NOGOODSLAVE]
     timeout: 30
   # A Sentinel that is reset while it still names the removed primary never finds the new one.
@@ -178,15 +196,10 @@ forget:
 actions:
   failover:
     title: Fail over
-    help: One Sentinel promotes a replica, without asking the others. The old primary takes writes until it is told, and loses them.
+    help: The primary refuses writes until its replicas have everything. Then one Sentinel promotes a replica, without asking the others.
     on: lab
     needs: valkey
-    steps:
-      - title: Promote a replica
-        run: |
-          old=$(primary-address)
-          valkey-cli -e -p 26379 SENTINEL FAILOVER lab
-          while [ "$(primary-address)" = "$old" ]; do sleep 0.2; done
+    steps: [{ title: Refuse writes and hand over, on: leader, run: *handOver, timeout: 90 }]
   priority:
     title: Set the replica priority
     help: Sentinel promotes the replica with the lowest priority, but never one with 0.
@@ -228,7 +241,7 @@ canary:
   write: |
     primary=$(primary-address $addresses)
     valkey-cli -e -t 1 -h "$primary" SET "quorate:$drill:$n" ''
-  refused: [READONLY, NOREPLICAS, LOADING, Could not connect, No Sentinel names a primary]
+  refused: [READONLY, NOREPLICAS, OOM, LOADING, Could not connect, No Sentinel names a primary]
   has: valkey-cli EXISTS "quorate:$drill:$n" | grep -x 1
   list: |
     primary=$(primary-address $addresses)
@@ -236,8 +249,8 @@ canary:
   remove: |
     primary=$(primary-address $addresses)
     valkey-cli -e -t 1 -h "$primary" KEYS "quorate:$drill:*" | xargs -r valkey-cli -e -h "$primary" DEL
-  # Deleting a key that does not exist is refused like any write, and changes nothing.
-  probe: valkey-cli -e -h "$server" DEL quorate-probe
+  # Replacing a key that does not exist is refused like any write, also for lack of memory, and changes nothing.
+  probe: valkey-cli -e -h "$server" SET quorate-probe '' XX
 
 console:
   - valkey-cli INFO replication
@@ -263,3 +276,4 @@ tests:
     with: { count: 3 }
     expect: no-writes
     repair: min-replicas
+  - { title: The memory is used up, on: leader, run: valkey-cli -e CONFIG SET maxmemory 1, expect: no-writes }
