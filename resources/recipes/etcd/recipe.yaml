@@ -170,7 +170,10 @@ canary:
   # A read that needs the quorum, as a write does.
   probe: |
     said=$(curl -sS "$server:2379/v3/kv/range" -d '{"key":"AA==","count_only":true}')
-    [[ $said == '{"header"'* ]] || { echo "$said" >&2; exit 1; }
+    [[ $said != '{"header"'* ]] || exit 0
+    # After `etcdctl auth enable`, etcd's own check makes such a read without a password.
+    [[ $said != *'user name is empty'* ]] || said=$(curl -sS "$server:2379/health")
+    [[ $said == *'"health":"true"'* ]] || { jq -r '.message // .reason' <<<"$said" >&2; exit 1; }
 
 console:
   - etcdctl endpoint status --cluster -w table
