@@ -28,7 +28,7 @@ it('follows a proof of another process to its end, and then asks no more', async
   watch.look();
   expect([watch.settled, shown()[0]]).toEqual([false, 'unknown']);
   await vi.advanceTimersByTimeAsync(0);
-  expect(shown()).toEqual(['complete', 'proof/running', 'start']);
+  expect(shown()).toEqual(['complete', 'proof/running', '']);
   await vi.advanceTimersByTimeAsync(3000);
   expect(shown()).toEqual(['incomplete', 'proof/interrupted', 'finish']);
   await vi.advanceTimersByTimeAsync(60_000);

@@ -1,12 +1,13 @@
 import { readFileSync, realpathSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { recipeHash, recipeTestResult } from '../../../shared/model/recipe-folder.ts';
 import type { TarFile } from '../../lib/tar.ts';
 import { withProcessLock } from '../../state/process-lock.mjs';
 import { parsed, StateFile } from '../../state/state-file.ts';
+import { writeFolder } from '../../state/write-folder.ts';
 import { recipeFileNames } from '../format/recipe-file.ts';
 import { readFolder } from './folder-files.ts';
 import { carriedOf, digests, hashOf, type Carried } from './version.ts';
@@ -91,7 +92,8 @@ export class KeptRecipes {
     copy?: { readonly hash: string; readonly files: readonly TarFile[] },
   ): Promise<void> {
     const work = async () => {
-      if (copy !== undefined && this.files(copy.hash) === null) await this.#write(copy.hash, copy.files);
+      if (copy !== undefined && this.files(copy.hash) === null)
+        await writeFolder(join(this.folder, copy.hash), join(this.folder, 'next'), copy.files);
       let named: readonly string[] | null = null;
       await this.#file.change((text) => {
         const { records, state } = readRecords(text);
@@ -107,17 +109,6 @@ export class KeptRecipes {
       if (cause instanceof LabError) throw cause;
       throw new LabError('input/invalid', `Recipes cannot be kept in ${this.folder}: ${cause.message}.`, { cause });
     });
-  }
-
-  async #write(hash: string, files: readonly TarFile[]): Promise<void> {
-    // Always the same name, so that the next writer removes what a killed one has left.
-    const next = join(this.folder, 'next');
-    for (const old of [next, join(this.folder, hash)]) await rm(old, { recursive: true, force: true });
-    for (const { path, content, mode } of files) {
-      await mkdir(dirname(join(next, path)), { recursive: true, mode: 0o700 });
-      await writeFile(join(next, path), content, { mode: mode & 0o700, flush: true });
-    }
-    await rename(next, join(this.folder, hash));
   }
 
   async #removeOthers(hashes: readonly string[]): Promise<void> {
