@@ -4,7 +4,7 @@ import { readRequest } from '../../requests/request.ts';
 import { labFileOf, labFileText } from '../../requests/write-lab-file.ts';
 import { note, print, type Cli } from '../cli.ts';
 import { readPresentLab } from './present-lab.ts';
-import { recipeOf } from '../../recipes/catalogue.ts';
+import { recipeOf, type Catalogue } from '../../recipes/catalogue.ts';
 
 /** Prints the lab file of a lab. @throws LabError 'input/unknown' | 'engine/*' */
 export async function exportLab(cli: Cli, lab: string): Promise<void> {
@@ -17,11 +17,22 @@ export async function exportLab(cli: Cli, lab: string): Promise<void> {
   const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
   const file = { ...own, recipe: folder ?? own.recipe };
   print(cli, file, () => [labFileText(file).replace(/\n$/, '')]);
-  if (changed !== undefined) note(cli, `warning: ${changed} A lab from this file does not get it.`);
+  const hasSame = folder !== undefined && versionIn(recipes, folder) === present.request.recipeVersion;
+  if (changed !== undefined && !hasSame) note(cli, `warning: ${changed} A lab from this file does not get it.`);
   try {
     readRequest({ ...own, recipeVersion: present.request.recipeVersion }, { recipes, taken: [] });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     note(cli, `warning: The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);
+  }
+}
+
+/** Missing if the folder is gone, or has mistakes. */
+function versionIn(recipes: Catalogue, folder: string): string | undefined {
+  try {
+    return recipes.folders?.inFolder(folder).version;
+  } catch (error) {
+    if (error instanceof LabError) return undefined;
+    throw error;
   }
 }
