@@ -6,8 +6,8 @@ import type { Options } from './e2e/app.ts';
 const ofElectron = /electron\.spec\.ts$/;
 /** Tests of one screen against pushed views: a page of its own, no backend and no containers. */
 const ofPage = /\.test\.ts$/;
-/** Those that run axe are the slowest, so they belong to the part `layout` instead of `npm test`. */
-const withAxe = /axe finds/;
+/** Those that run axe and these files are slow, so they belong to the part `layout` instead of `npm test`. */
+const slow = /axe finds|(documents|lxd|snapshots)-screen\.test/;
 
 /**
  * Screens, then end to end: real containers behind the browser door in Debian's Chromium, then the same behind the desktop app, two files at
@@ -33,8 +33,8 @@ export default defineConfig<Options>({
     trace: process.env['CI'] === undefined ? { mode: 'retain-on-failure', screenshots: false } : 'off',
   },
   projects: [
-    { name: 'screens', testMatch: ofPage, grepInvert: withAxe },
-    { name: 'accessibility', testMatch: ofPage, grep: withAxe },
+    { name: 'screens', testMatch: ofPage, grepInvert: slow },
+    { name: 'slow-screens', testMatch: ofPage, grep: slow },
     { name: 'browser', testIgnore: [ofElectron, ofPage] },
     electronBinary() === null
       ? { name: 'electron', testMatch: ofElectron }

@@ -37,7 +37,7 @@ export const testSuites = () => [
 /** The suites of `npm run test:all`. @returns {Suite[]} */
 export const partSuites = () => [
   ...parts.flatMap((part) => suitesOf(part, part.name, part.name)),
-  { name: 'layout', retry: true, packages: browser, run: playwright(['accessibility']) },
+  { name: 'layout', retry: true, packages: browser, run: playwright(['slow-screens']) },
 ];
 
 /**
