@@ -113,6 +113,7 @@ class StatusWatch implements Watch {
     const source: StatusSource = new StatusSource({
       now: lab.now,
       ask: () => askStatus(lab.engine, { id, timeoutFactor }, database),
+      turn: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
       readLog: () =>
         database.service === null
           ? Promise.resolve(null)

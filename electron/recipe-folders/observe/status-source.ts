@@ -5,13 +5,18 @@ import { PolledSource } from '../../observe/polled-source.ts';
 import type { Answer, StatusFailure } from './ask-status.ts';
 import type { Status } from './status-line.ts';
 
-/** In ms. `quick` is for a while after something has happened: `afterChange`, or `whileOpen` if the server neither leads nor follows yet. */
-const paces = { usual: 1000, quick: 200, afterChange: 3000, whileOpen: 20_000, log: 2000 } as const;
+/** Milliseconds between two questions. */
+const paces = { quick: 200, usual: 1000, calm: 2000, log: 2000 } as const;
+
+/** Milliseconds after a change. `open`: the pace stays quick for so long if the server neither leads nor follows yet. */
+const afterChange = { quick: 3000, open: 20_000, calm: 15_000 } as const;
 
 export interface StatusOptions {
   readonly now: () => Millis;
   /** @throws LabError if the node cannot be asked */
   readonly ask: () => Promise<Answer>;
+  /** From 0 to below 1: when in each round of a calm lab this node is asked. */
+  readonly turn: () => number;
   /** The line in the log of its service that says best why it does not run. */
   readonly readLog: () => Promise<Quote | null>;
   /**
@@ -96,11 +101,15 @@ export class StatusSource extends PolledSource {
   }
 
   protected pause(): number {
-    const since = this.options.now() - this.#changedAt;
+    const { now, turn } = this.options;
+    const since = now() - this.#changedAt;
     const isOpen = !this.answers || !isWorking(this.status);
-    const isQuick = (this.#isHurried && since < paces.afterChange) || (isOpen && since < paces.whileOpen);
+    const isQuick = (this.#isHurried && since < afterChange.quick) || (isOpen && since < afterChange.open);
     // On a busy machine, quick questions would slow down what they ask about.
-    return isQuick ? Math.min(paces.usual, Math.max(paces.quick, 4 * this.#took)) : paces.usual;
+    if (isQuick) return Math.min(paces.usual, Math.max(paces.quick, 4 * this.#took));
+    if (isOpen || since < afterChange.calm) return paces.usual;
+    // The nodes take turns, and the first that reports a new leader wakes the others.
+    return Math.max(paces.usual, paces.calm - ((now() + Math.round(turn() * paces.calm)) % paces.calm));
   }
 
   #hurry(): void {
