@@ -54,7 +54,7 @@ databases:
         json=${json//\":\"$id\"/$hex}
         json=${json//\":$id/$hex}
       done
-      jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
+      exec jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
         | ($s.errors // [] | any(contains("NOSPACE"))) as $full | {
         role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
                elif $s.leader == $s.header.member_id then "leader" else "follower" end),

@@ -4,5 +4,4 @@ RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends valkey-server valkey-sentinel \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/valkey /var/lib/valkey \
  && mkdir /etc/valkey /var/lib/valkey
-COPY primary-address /usr/local/bin/
-RUN chmod 0755 /usr/local/bin/primary-address
+COPY ask-valkey primary-address /usr/local/bin/

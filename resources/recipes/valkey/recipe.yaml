@@ -50,18 +50,15 @@ databases:
     ports: 6379
     promotedBy: { title: Sentinel, needs: sentinel }
     status: |
-      # Starting valkey-cli would cost more than all the rest, so bash connects itself, and reads until +PONG.
-      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 2 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
-      if ! ask 6379 'INFO replication' 'CONFIG GET min-replicas-to-write'; then
+      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write'); then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
         systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
-        echo 'Valkey does not respond.' >&2
         exit 1
       fi
-      server=$reply known=true
+      known=true
       # A Sentinel only promotes a replica that it knows, and it looks for new ones every 10 s.
-      if [[ $server == *role:slave* ]] && ask 26379 'SENTINEL REPLICAS lab' && [[ $reply != *"$address:6379"* ]]; then known=false; fi
-      jq -Rsc --argjson known $known 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
+      if [[ $server == *role:slave* ]] && replicas=$(ask-valkey 26379 'SENTINEL REPLICAS lab' 2>/dev/null) && [[ $replicas != *"$address:6379"* ]]; then known=false; fi
+      exec jq -Rsc --argjson known $known 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
         if $info.role == null then error(.[0]) end |
         {needsFollowers: (.[index("min-replicas-to-write") + 2] | tonumber), index: ($info.master_repl_offset | tonumber)} +
         if $info.role == "master" then {role: "leader"}
@@ -77,16 +74,14 @@ databases:
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: |
-      ask() { { printf '%s\r\n' "${@:2}" PING >&3 && read -r -d + -t 2 reply <&3; } 2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1"; }
-      if ! ask 26379 'SENTINEL MYID' 'INFO sentinel' 'SENTINEL PRIMARY lab' 'SENTINEL SENTINELS lab'; then
+      if ! reply=$(ask-valkey 26379 'SENTINEL MYID' 'INFO sentinel' 'SENTINEL PRIMARY lab' 'SENTINEL SENTINELS lab'); then
         systemctl -q is-enabled sentinel || exec echo '{"role":"none"}'
         systemctl -q is-active sentinel || exec echo '{"role":"stopped"}'
-        echo 'Sentinel does not respond.' >&2
         exit 1
       fi
       # The primary and each other Sentinel are a list of keys and values, each after a line with its length.
       # After a pause of 2 s, a Sentinel distrusts its clock for 30 s (TILT), and reports no primary as down.
-      jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | split("\r\n*") | map(split("\r\n")) | .[0][1] as $id |
+      exec jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | split("\r\n*") | map(split("\r\n")) | .[0][1] as $id |
         [.[1:][] | [range(2; length - 2; 4) as $at | {(.[$at]): .[$at + 2]}] | add | values] | .[0] as $primary | .[1:] as $others | {
         role: (if $tilt then "candidate" else "follower" end), word: (if $tilt then "tilt" else null end),
         id: $id, term: ($primary["config-epoch"] | tonumber),
