@@ -55,6 +55,12 @@ test.for([
     only: 'verdict/test-4',
     failed: /^verdict\/test-4 \| write \| no writes \| a write was acknowledged, but no node has it$/,
   },
+  {
+    lie: 'a primary that takes writes while it hands over',
+    change: ['valkey', 'valkey-cli -e CONFIG SET min-replicas-to-write 99', ':'],
+    only: 'members/remove-leader',
+    failed: /^members\/remove-leader \| remove node-\d \(primary\) \| .* \| it has lost \d+ of the \d+ writes/,
+  },
 ] as const)('$lie fails the test', long, async ({ change: [recipe, from, to], only, failed }) => {
   const folder = await changed(recipe, from, to);
   const result = await recipeTest(folder, '--only', only);

@@ -5,6 +5,7 @@ import type { CanaryClient } from '../trial/canary-client.ts';
 import { writtenLab } from '../trial/faults.ts';
 import { lackWords, lostWords } from '../trial/judge.ts';
 import { tryRounds } from '../trial/rounds.ts';
+import { writeDuring } from '../trial/writes.ts';
 
 /** The default lab, or a smaller one if that cannot grow. */
 const shapeFor = (file: RecipeFile): Shape => shapeOf(file, Math.min(file.nodes.default, file.nodes.max - 1));
@@ -38,9 +39,14 @@ function firstRemoved(file: RecipeFile): 'leader' | 'follower' {
   return handsOver ? 'leader' : 'follower';
 }
 
-/** Reports whether the lab works after a change, with all its earlier writes on all copies. */
-async function checkChange({ bench, report }: Trying, client: CanaryClient, what: string): Promise<void> {
-  const wrong = (await bench.whyNotBack()) ?? (await whyNotWritten(client));
+/** Reports whether the lab works after a change, with all its earlier writes on all copies. @param meanwhile the writes that were acknowledged during the change */
+async function checkChange(
+  { bench, report }: Trying,
+  client: CanaryClient,
+  what: string,
+  meanwhile: readonly number[] = [],
+): Promise<void> {
+  const wrong = (await bench.whyNotBack()) ?? (await whyNotWritten(client)) ?? (await whyNotKept(client, meanwhile));
   report(checkOf(what, 'the lab is healthy, and has all writes', wrong, client.lastFailure));
 }
 
@@ -55,6 +61,17 @@ async function whyNotWritten(client: CanaryClient): Promise<string | null> {
     if (lacking.length > 0) return lackWords(lacking);
   }
   return null;
+}
+
+/** Asked after a later write has reached all copies, so that no copy is still catching up. */
+async function whyNotKept(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
+  if (acknowledged.length === 0) return null;
+  const found = await client.list();
+  if (found === null) return 'no node can list the writes';
+  const lost = acknowledged.filter((n) => !found.has(n)).length;
+  return lost === 0
+    ? null
+    : `it has lost ${lost} of the ${acknowledged.length} writes that were acknowledged meanwhile`;
 }
 
 /** A lab to which a node was added, now or by the case before. */
@@ -72,8 +89,10 @@ async function grown(trying: Trying): Promise<CanaryClient> {
 async function remove(trying: Trying, client: CanaryClient, node: string, what: string, force = false): Promise<void> {
   const { lab } = client;
   trying.note(what);
-  await lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force }));
-  await checkChange(trying, client, what);
+  const meanwhile = await writeDuring(client, node, async () => {
+    await lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force }));
+  });
+  await checkChange(trying, client, what, meanwhile);
 }
 
 async function removeRunning(trying: Trying): Promise<void> {

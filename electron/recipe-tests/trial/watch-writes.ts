@@ -1,9 +1,8 @@
-import { setMaxListeners } from 'node:events';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
-import type { Attempt } from '../../drills/measure.ts';
 import { secondsWithoutWrites, worksSteadily } from '../../runs/proofs/writes.ts';
 import type { CanaryClient } from './canary-client.ts';
+import { Writes } from './writes.ts';
 
 /** Milliseconds between two writes, while they are expected to work and while they are not. */
 const paces = { expected: 500, unexpected: 1000 } as const;
@@ -67,42 +66,5 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
     };
   } finally {
     await writes.stop();
-  }
-}
-
-/** Writes that do not wait for each other, since one to a lost server can hang until its limit. */
-class Writes {
-  readonly attempts: Attempt[] = [];
-  readonly #open = new Set<Promise<void>>();
-  readonly #stop = new AbortController();
-  readonly #errors: unknown[] = [];
-
-  constructor(private readonly client: CanaryClient) {
-    // Each open write listens to it, and Node warns about more than ten.
-    setMaxListeners(Infinity, this.#stop.signal);
-  }
-
-  /** Starts the next write if it is due. @throws the error of an earlier one that says nothing about the lab, e.g. of the engine */
-  keepUp(pace: number): void {
-    if (this.#errors.length > 0) throw this.#errors[0];
-    const { usable } = this.client.lab;
-    const at = this.attempts.length;
-    const node = usable[at % usable.length];
-    if (node === undefined || Date.now() - (this.attempts.at(-1)?.sentAt ?? 0) < pace) return;
-    const attempt = { n: this.client.next(), sentAt: Date.now(), endedAt: null, ok: null, why: null };
-    this.attempts.push(attempt);
-    const writing: Promise<void> = this.client
-      .run('write', node, { n: attempt.n }, this.#stop.signal)
-      .then(
-        ({ exitCode }) => void (this.attempts[at] = { ...attempt, endedAt: Date.now(), ok: exitCode === 0 }),
-        (error: unknown) => void this.#errors.push(error),
-      )
-      .finally(() => this.#open.delete(writing));
-    this.#open.add(writing);
-  }
-
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    await Promise.all(this.#open);
   }
 }
