@@ -32,12 +32,14 @@ const plainVoteNeed = (database: DatabaseView, tally: Tally): Need => ({
 });
 
 /** Any voter can be elected, also one that clients cannot use. */
-function electionNeeds({ replicas, traits, short }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
+function electionNeeds({ replicas, traits, short, outage }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
   const anyServes = traits.leaderless === true || traits.forwardsWrites === true;
   const refusing = replicas.flatMap(({ node, refusesClients: why }) =>
     why === undefined || (node === leader && !anyServes) || !voting.includes(node) ? [] : [{ node, why }],
   );
   if (anyServes && refusing.length > 0) {
+    // The outage gives the reason, which each node would repeat.
+    if (outage !== undefined) return [];
     const among = voting.filter((node) => !refusing.some((one) => one.node === node));
     return [{ cause: 'outage', why: refusing.map(({ why }) => why).join('; '), among, count: 1 }];
   }

@@ -110,6 +110,6 @@ function notKnown(lab: Judged, unknown: readonly StripCell[]): Omit<Wording, 'gr
   if (silent.some(({ quorum }) => quorum.asking))
     return { text: 'Checking…', detail: `Waiting for ${names}`, mark: 'run' };
   if (silent.some(({ quorum }) => quorum.answering > 0))
-    return { text: 'Unknown', detail: `Some servers of ${names} do not respond`, mark: 'todo' };
+    return { text: 'Unknown', detail: `Some servers of ${names} do not report their state`, mark: 'todo' };
   return { text: 'No response', detail: names, mark: 'todo' };
 }

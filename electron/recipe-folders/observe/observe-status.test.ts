@@ -21,6 +21,25 @@ it('asks each node once a second, and not at all after the close', async () => {
   expect(lab.asked).toHaveLength(30);
 });
 
+it('asks the nodes of a calm lab half as often, and in turns', async () => {
+  const lab = await healthy();
+  await vi.advanceTimersByTimeAsync(20_000);
+  lab.asked = [];
+  for (let third = 0; third < 30; third++) {
+    await vi.advanceTimersByTimeAsync(667);
+    expect(lab.asked.length).toBeGreaterThan(third);
+  }
+  expect(lab.asked.length).toBeLessThanOrEqual(31);
+});
+
+it.each([0, 400, 800, 1200, 1600])('shows a new leader of a calm lab within a third of a round: %d', async (later) => {
+  const lab = await healthy();
+  await vi.advanceTimersByTimeAsync(20_000 + later);
+  lab.says = (_, n) => raftLine(n, 2);
+  const { view } = await lab.now(700);
+  expect(view.databases[0]?.replicas.map(({ leader }) => leader)).toEqual(['node-2', 'node-2', 'node-2']);
+});
+
 it('asks the others at once when the engine reports a change, and slows down again', async () => {
   const lab = await healthy();
   await lab.engine.nodes.kill(await lab.idOf(1));
@@ -54,6 +73,16 @@ it.each<[Said, string]>([
       ...(problem.includes('exit code') ? { quote: { text: 'jq: error: Cannot index null' } } : {}),
     },
   ]);
+});
+
+it('calls no server down whose script has never worked, while another one leads', async () => {
+  const lab = new StatusLab(raft);
+  lab.says = (_, n) => (n === 1 ? raftLine(n, 1) : { exitCode: 127, stderr: 'jq: command not found' });
+  const { view } = await (await lab.start()).now(4000);
+  expect(verdictOf(view, 0)).toMatchObject({
+    text: 'Unknown',
+    detail: 'Some servers of raft do not report their state',
+  });
 });
 
 it('quotes the log of a stopped server, and offers to start it', async () => {
@@ -112,9 +141,9 @@ it('shows no split during a handover, although the nodes are asked at different 
   expect([...shown]).toEqual([1]);
 });
 
-it('says that clients cannot write if the probe fails from other nodes', async () => {
+it.each([false, true])('says once why the probe fails from other nodes, forwardsWrites: %s', async (forwards) => {
   const lab = new StatusLab(
-    fileWith(`databases: { raft: { kind: majority, status: raft, kill: k } }
+    fileWith(`databases: { raft: { kind: majority, status: raft, kill: k, forwardsWrites: ${forwards} } }
 canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill', probe: 'probe $server' }`),
   );
   lab.says = (script, n) => (script === 'raft' ? raftLine(n, 1) : { exitCode: 1, stderr: 'permission denied' });
@@ -124,5 +153,5 @@ canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill',
     text: 'Clients cannot write to raft',
     detail: 'node-1 refuses clients: permission denied',
   });
-  expect(lab.asked).not.toContain('probe $server node-1');
+  if (!forwards) expect(lab.asked).not.toContain('probe $server node-1');
 });
