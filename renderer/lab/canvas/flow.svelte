@@ -13,8 +13,7 @@
   import FaultLines from './faults/fault-lines.svelte';
   import SideFrames from './faults/side-frames.svelte';
   import Hosts from './hosts.svelte';
-  import { drawsEntities } from './layers.ts';
-  import { hasLogical } from './logical/logical.ts';
+  import { drawsEntities, drawsLogical } from './layers.ts';
   import Logical from './logical/logical.svelte';
   import NodeView from './node.svelte';
   import ArrowLabels from './replication/arrow-labels.svelte';
@@ -212,7 +211,7 @@
       <Wires />
       <ArrowLines />
       <FaultLines />
-      {#if beneath !== null && hasLogical(beneath)}<Logical />{/if}
+      {#if beneath !== null && drawsLogical(beneath, lab.recipe)}<Logical />{/if}
     </ViewportPortal>
     <!-- After the nodes, as Tab reaches them. -->
     <ViewportPortal target="front">

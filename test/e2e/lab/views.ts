@@ -212,6 +212,7 @@ export function labView(shape: Shape): LabView {
 
 export const recipe: RecipeCard = {
   kind: 'microovn',
+  hasNetwork: true,
   title: 'MicroOVN',
   summary: 'OVN and Open vSwitch with one command.',
   defaultNodes: 3,
