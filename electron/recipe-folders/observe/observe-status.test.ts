@@ -141,6 +141,25 @@ it('shows no split during a handover, although the nodes are asked at different 
   expect([...shown]).toEqual([1]);
 });
 
+it.each([
+  { voting: 1, failsafe: [], text: 'raft has no quorum', expendable: [] },
+  { voting: 1, failsafe: [2, 3], text: 'raft has no quorum', expendable: [] },
+  { voting: 1, failsafe: [1], text: 'Cannot lose another node', expendable: [] },
+  { voting: 3, failsafe: [1], text: 'Can lose any 1 node', expendable: ['node-1', 'node-2', 'node-3'] },
+])('with $voting voters and failsafe mode on $failsafe: $text', async ({ voting, failsafe, ...verdict }) => {
+  const lab = new StatusLab(
+    fileWith(`databases:
+  copies: { kind: primary, status: copies, promotedBy: { title: Manager, needs: raft } }
+  raft: { kind: majority, status: raft }`),
+  );
+  lab.says = (database, n) => {
+    if (database === 'copies') return { ...copyLine(n), failsafe: failsafe.includes(n) };
+    return n > voting ? { role: 'stopped' } : raftLine(n, voting > 1 ? 1 : null);
+  };
+  const { view } = await (await lab.start()).now(3000);
+  expect(verdictOf(view, 0)).toMatchObject(verdict);
+});
+
 it.each([false, true])('says once why the probe fails from other nodes, forwardsWrites: %s', async (forwards) => {
   const lab = new StatusLab(
     fileWith(`databases: { raft: { kind: majority, status: raft, kill: k, forwardsWrites: ${forwards} } }

@@ -17,6 +17,7 @@ import { forms } from '../plans/nodes.ts';
 import { network } from '../run-script.ts';
 import { askStatus } from './ask-status.ts';
 import { databaseView, type NodeReport } from './database-view.ts';
+import { withFailsafe } from './failsafe.ts';
 import { probeWith } from './probe.ts';
 import { StatusSource } from './status-source.ts';
 import { databaseWarnings, nodeWarnings } from './warnings.ts';
@@ -58,7 +59,7 @@ class StatusWatch implements Watch {
 
   current(lasts: Lasts): Observations {
     const { file, lab } = this;
-    const seen = this.#databases.map(({ database, sources, leaderless }) => {
+    const reported = this.#databases.map(({ database, sources, leaderless }) => {
       const reports = sources.nodes.map((node): NodeReport => {
         const source = sources.of(node.name);
         const runs = node.state === 'running';
@@ -75,7 +76,11 @@ class StatusWatch implements Watch {
           hasWorked: source?.hasWorked === true && source.isMarked !== false,
         };
       });
-      const plain = databaseView(file, database, reports);
+      return { database, leaderless, reports, view: databaseView(file, database, reports) };
+    });
+    const seen = reported.map((one) => {
+      const { database, leaderless, reports } = one;
+      const plain = withFailsafe(one, reported);
       leaderless.see(database.leaderless || tallyOf(plain).leaders.length > 0, lab.now());
       const { since } = leaderless;
       const { database: view, warnings } = this.#probed(since === null ? plain : { ...plain, leaderlessSince: since });

@@ -46,6 +46,7 @@ const schema = v.strictObject({
   connected: v.optional(flag),
   passedOver: v.optional(sentence),
   needsFollowers: v.optional(whole(0)),
+  failsafe: v.optional(flag),
   outage: v.optional(sentence),
   warning: v.optional(sentence),
   repair: v.optional(text(80)),

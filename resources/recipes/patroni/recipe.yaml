@@ -23,6 +23,11 @@ settings:
     help: Commits wait for one standby. Only that one can be promoted.
     type: boolean
     default: false
+  failsafe:
+    title: Failsafe mode
+    help: Without etcd, the primary goes on as long as every other Patroni responds to it.
+    type: boolean
+    default: false
 
 services:
   etcd: { run: exec etcd --config-file /etc/etcd.yaml }
@@ -72,15 +77,17 @@ databases:
         def on: . == true or . == "on" or . == "quorum";
         ($config.synchronous_mode | on) as $synchronous
         | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
+        | ($patroni.failsafe_mode_is_active and ($config.failsafe_mode | on)) as $failsafe
         | (now - ($patroni.dcs_last_seen // 0) > ($config.loop_wait // 10) + ($config.retry_timeout // 10)) as $withoutEtcd
         | {term: $server.timeline, cluster: $patroni.database_system_identifier,
            index: ($server.xlog | .location // .received_location // .replayed_location),
            facts: {"Synchronous mode": $synchronous, "Failsafe mode": ($config.failsafe_mode | on), "Restart pending": $patroni.pending_restart}}
         + if $server.role == "primary" then {
-            role: "leader",
+            role: "leader", failsafe: $failsafe,
             needsFollowers: (if $synchronous and ($config.synchronous_mode_strict | on) then 1 else 0 end)}
           + if $patroni == null then {warning: "PostgreSQL takes writes, but Patroni does not respond. Without it, the leader lock expires"}
             elif $patroni.pause then {warning: "Patroni is paused, so no standby is promoted", repair: "resume"}
+            elif $withoutEtcd and $failsafe then {warning: "Patroni does not reach etcd, and goes on in failsafe mode while every other Patroni responds"}
             elif $withoutEtcd then {warning: "Patroni does not reach etcd"}
             else {} end
           else {
@@ -101,7 +108,7 @@ databases:
     words: { id: Member ID }
     status: |
       [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
-      # This runs once a second, and an HTTP client would take longer to start than etcd to respond. The last line is JSON.
+      # This runs often, and an HTTP client would take longer to start than etcd to respond. The last line is JSON.
       ask() {
         reply=
         { printf '%s HTTP/1.0\r\nContent-Length: 0\r\n\r\n' "$2" >&3 && while read -r -t 1 reply <&3 && [[ $reply != [[{]* ]]; do :; done; } \
@@ -158,6 +165,7 @@ prepare:
           loop_wait: 2
           retry_timeout: 6
           synchronous_mode: $synchronous
+          failsafe_mode: $failsafe
           postgresql: { use_pg_rewind: true, parameters: { shared_buffers: 32MB } }
       EOF
       cat >>/etc/patroni/config.yml <<EOF
@@ -206,6 +214,11 @@ bootstrap:
   - title: Wait until Patroni has created the cluster
     on: peer
     run: until curl -sfo /dev/null 127.0.0.1:8008/primary; do sleep 0.5; done
+    timeout: 180
+  - title: Wait for a synchronous standby, if commits need one
+    run: |
+      [[ $synchronous == true && $addresses == *' '* ]] || exit 0
+      until [[ $(curl -s 127.0.0.1:8008/cluster) == *'"sync_standby"'* ]]; do sleep 0.5; done
     timeout: 180
 
 join:
@@ -431,3 +444,8 @@ tests:
   - { title: etcd is stopped on the primary, on: leader, run: systemctl stop etcd, expect: 0 }
   - { title: No standby may be promoted, on: followers, do: nofailover, expect: followers }
   - { title: Patroni hangs on the primary, on: leader, run: systemctl kill --signal=STOP patroni, expect: split }
+  - title: etcd has no quorum in failsafe mode
+    set: { failsafe: true }
+    on: followers
+    run: systemctl stop etcd
+    expect: 0
