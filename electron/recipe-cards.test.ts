@@ -186,6 +186,17 @@ describe('a lab file', () => {
     expect(await own.quorate('apply', file)).toMatchObject({ error: null, stdout: '+ add 1 node\n' });
   });
 
+  it('is exported with a warning only if its folder has another version than the lab', async () => {
+    const own = new OwnRecipes();
+    const [first, second] = [folderWith(mine()), folderWith(titled('Second'))];
+    await own.quorate('deploy', first, '--name', 'a', '--set', 'form=false', '--yes');
+    await own.quorate('recipe', 'add', second, '--yes');
+    expect((await own.quorate('export', 'a')).stderr).toBe('');
+    writeFiles(first, titled('Third'));
+    await own.restart();
+    expect((await own.quorate('export', 'a')).stderr).toContain('A lab from this file does not get it.');
+  });
+
   it('has a mistake if its folder has one', async () => {
     const folder = folderWith({ 'a.quorate.yaml': 'nodes: 1\nrecipe: ./r\n' });
     writeFiles(join(folder, 'r'), { ...mine(), Dockerfile: 'FROM debian\n' });

@@ -16,6 +16,7 @@ import type { RunView } from '../../../shared/model/run.ts';
 import { labView } from '../../e2e/lab/views.ts';
 import { activeBackup } from '../shared/replicas.ts';
 import { RunsOnFake } from './runs-on-fake.ts';
+import { polledLabs } from './polled-labs.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
 
@@ -84,20 +85,7 @@ export class ExperimentLab {
 
   /** The runs of another backend. */
   backend(): Runs {
-    const labs: RunsDeps['labs'] = {
-      find: (lab) => this.engine.list(lab),
-      inspect: () => this.#view(),
-      hold: () => () => undefined,
-      waitFor: async (_lab, unmet, { timeout }) => {
-        const end = Date.now() + timeout;
-        for (let left = unmet(await this.#view()); left !== null; left = unmet(await this.#view())) {
-          if (Date.now() > end) throw new LabError('step/timeout', left);
-          await new Promise((resolve) => setTimeout(resolve, 500));
-        }
-      },
-      setRun: () => undefined,
-      record: () => undefined,
-    };
+    const labs = polledLabs(this.engine, () => this.#view());
     const experiments: RunsDeps['experiments'] = {
       keep: async (report) => void this.reports.push(report),
       open: {

@@ -2,13 +2,13 @@ import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
 import { recipeOf } from '../../../electron/recipes/catalogue.ts';
 import type { ClientNode, Connection, TestClient } from '../../../electron/recipes/test-client.ts';
-import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { labView, type Shape } from '../../e2e/lab/views.ts';
 import { RunsOnFake } from './runs-on-fake.ts';
+import { polledLabs } from './polled-labs.ts';
 
 /** The lab `a` with three voters on a fake engine, whose views follow its nodes. The test decides what its clients get. Needs fake timers. */
 export class ProvedLab {
@@ -51,22 +51,7 @@ export class ProvedLab {
 
   /** The runs of another backend. */
   backend(): Runs {
-    const labs: RunsDeps['labs'] = {
-      find: (lab) => this.engine.list(lab),
-      inspect: () => this.#view(),
-      hold: () => () => undefined,
-      waitFor: async (_lab, unmet, { signal, timeout, onUnmet }) => {
-        const end = Date.now() + timeout;
-        for (let left = unmet(await this.#view()); left !== null; left = unmet(await this.#view())) {
-          onUnmet?.(left);
-          if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-          if (Date.now() > end) throw new LabError('step/timeout', left);
-          await new Promise((resolve) => setTimeout(resolve, 500));
-        }
-      },
-      setRun: () => undefined,
-      record: () => undefined,
-    };
+    const labs = polledLabs(this.engine, () => this.#view());
     const tag = async (name: string) => `quorate/${name}:1`;
     const canary = {
       database: 'nb',
