@@ -88,7 +88,12 @@ export const parts = [
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd' },
-  { name: 'recipe-folders', files: 'engine/recipe-etcd-* endurance/kill-etcd', images: 'etcd net' },
+  {
+    name: 'recipe-folders',
+    files: 'engine/recipe-etcd-* engine/recipe-patroni engine/recipe-valkey endurance/kill-etcd',
+    images: 'etcd patroni valkey net',
+    packages: 'curl etcd-client postgresql-client',
+  },
   { name: 'patroni', files: 'endurance/recipe-test-patroni', images: 'patroni' },
   { name: 'valkey', files: 'endurance/recipe-test-valkey', images: 'valkey' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd valkey' },

@@ -2,27 +2,19 @@ import { expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../shared/model/experiment.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
-import { commandOf } from '../../shared/verdict/remedy.ts';
-import { run, seen } from '../endurance/place-suite.ts';
-import { etcdLab, leaderIn } from './etcd-lab.ts';
+import { connectTo, userFolder } from './daily-work.ts';
+import { folderLab, leaderIn } from './folder-lab.ts';
 import { killedAfter } from './killed-backend.ts';
 import { answer, startQuorate } from './quorate.ts';
 
 /** What a recipe folder gets from Quorate without a line of its own. The tests share one lab. */
-const lab = etcdLab('life');
+const lab = folderLab('etcd', 'life');
 vi.setConfig({ testTimeout: 480_000 });
 
+const user = userFolder();
 const never = new Promise(() => {});
 const three = ['node-1', 'node-2', 'node-3'];
 const canaryKeys = () => lab.on('node-1', 'etcdctl get --prefix --keys-only quorate/');
-
-/** Waits for a warning, and runs its first remedy. */
-async function followAdvice(code: string): Promise<void> {
-  const { warnings } = await seen(lab.name, (view) => view.warnings.some((one) => one.code === code));
-  const remedy = warnings.find((one) => one.code === code)?.remedies?.[0] ?? expect.fail(`${code} has no remedy.`);
-  await run(...commandOf(lab.name, remedy).split(' ').slice(1));
-  await lab.healthy();
-}
 
 it('keeps what was written to a lab whose deploy was killed', async () => {
   const deploy = ['deploy', 'etcd', '--name', lab.name, '--set', 'quota=4'];
@@ -43,16 +35,34 @@ it('takes a node out of the cluster again if adding it is cancelled', async () =
   expect((await lab.healthy()).nodes.map(({ name }) => name)).toEqual(three);
 });
 
+it('moves the leader, and is reached with the commands that inspect shows', async () => {
+  const next = leaderIn(await lab.healthy()) === 'node-2' ? 'node-3' : 'node-2';
+  await lab.do('do', 'move-leader', next);
+  const view = await lab.healthy();
+  expect(leaderIn(view)).toBe(next);
+  const { serverId } = view.databases[0]?.replicas.find(({ node }) => node === next) ?? {};
+  expect(await connectTo(lab.name, user, 'etcd')).toContain(`, ${serverId}, `);
+});
+
+it('stays healthy when etcd asks for passwords', async () => {
+  await lab.on('node-1', 'etcdctl user add root:secret && etcdctl user grant-role root root && etcdctl auth enable');
+  const { databases } = await lab.healthy();
+  await lab.on('node-1', 'etcdctl put refused "" 2>&1 | grep "user name is empty"');
+  await lab.on('node-1', 'etcdctl --user root:secret auth disable');
+  expect(databases[0]?.clientCheck).toMatchObject({ works: true });
+});
+
 it('advises the action that ends the space alarm', async () => {
   await lab.do('do', 'fill');
   await lab.says('Clients cannot write to etcd');
-  await followAdvice('status/outage');
+  await lab.followAdvice('status/outage');
   await lab.write('node-1', 'roomy');
 });
 
 it('advises starting a stopped service, and knows no role of a server that hangs', async () => {
   await lab.on('node-2', 'systemctl stop etcd');
-  await followAdvice('replica/stopped');
+  await lab.followAdvice('replica/stopped');
+  await lab.healthy();
   await lab.on('node-3', 'pkill -STOP -x etcd');
   const { databases, warnings } = await lab.says('Cannot lose another node');
   await lab.on('node-3', 'pkill -CONT -x etcd');

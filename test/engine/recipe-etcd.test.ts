@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { expectLogsOf, run } from '../endurance/place-suite.ts';
-import { etcdLab, leaderIn } from './etcd-lab.ts';
+import { folderLab, leaderIn } from './folder-lab.ts';
 import { answer, quorate } from './quorate.ts';
 
 /** A recipe that is a folder, from its deploy to its end. The part `etcd` has the rest. */
-const lab = etcdLab('basics');
+const lab = folderLab('etcd', 'basics');
 
 it('is deployed without privileges, and shows the ids that etcdctl shows', { timeout: 240_000 }, async () => {
   await run('deploy', 'etcd', '--name', lab.name);

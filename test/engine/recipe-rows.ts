@@ -26,6 +26,15 @@ const commands: Readonly<Record<string, RowCommands>> = {
     read: "psql app -c '\\dt'",
   },
   etcd: { write: (row) => `etcdctl put rows/${row} ''`, read: 'etcdctl get --prefix --keys-only rows/' },
+  patroni: {
+    write: (row) =>
+      `psql -c 'CREATE TABLE IF NOT EXISTS rows (name text PRIMARY KEY)' -c "INSERT INTO rows VALUES ('${row}')"`,
+    read: "psql -Atc 'SELECT name FROM rows ORDER BY name'",
+  },
+  valkey: {
+    write: (row) => `valkey-cli -e -h "$(primary-address)" SADD rows ${row}`,
+    read: 'valkey-cli -e SORT_RO rows ALPHA',
+  },
   openattic: { write: (row) => `oaconfig pools create ${row} 100 "$(hostname)"`, read: 'oaconfig pools' },
 };
 

@@ -1,14 +1,15 @@
-import { afterAll, beforeAll } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
+import { commandOf } from '../../shared/verdict/remedy.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { buildCli, quorate } from './quorate.ts';
 import { inNode, rowCommands } from './recipe-rows.ts';
 
-/** A lab of etcd for the tests of one file, through the command line. The tests deploy it, and it is destroyed after them. */
-export function etcdLab(purpose: string) {
-  const name = `etcd-${purpose}-${process.pid}`;
-  const { write, read } = rowCommands('etcd');
+/** A lab of a shipped recipe folder for the tests of one file, through the command line. The tests deploy it, and it is destroyed after them. */
+export function folderLab(recipe: string, purpose: string) {
+  const name = `${recipe}-${purpose}-${process.pid}`;
+  const { write, read } = rowCommands(recipe);
   beforeAll(buildCli, 300_000);
   afterAll(() => quorate('destroy', name, '--yes'), 120_000);
   return {
@@ -21,9 +22,15 @@ export function etcdLab(purpose: string) {
     /** Waits for a headline. */
     says: (headline: string) => seen(name, (view) => verdictOf(view, view.at).text === headline),
     healthy: () => seen(name, (view) => verdictOf(view, view.at).healthy),
-    /** The names of the voters, as etcd itself lists them. */
+    /** The names of etcd's voters, as etcd itself lists them. */
     voters: async (node: string) =>
       (await inNode(name, node, "etcdctl member list | awk -F', ' '$6 == \"false\" { print $3 }' | sort")).split('\n'),
+    /** Waits for a warning, and runs its first remedy. */
+    followAdvice: async (code: string) => {
+      const { warnings } = await seen(name, (view) => view.warnings.some((one) => one.code === code));
+      const remedy = warnings.find((one) => one.code === code)?.remedies?.[0] ?? expect.fail(`${code} has no remedy.`);
+      await run(...commandOf(name, remedy).split(' ').slice(1));
+    },
   };
 }
 

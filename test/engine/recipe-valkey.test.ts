@@ -1,0 +1,51 @@
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expect, it, vi } from 'vitest';
+import type { ExperimentReport } from '../../shared/model/experiment.ts';
+import { run } from '../endurance/place-suite.ts';
+import { openForward } from './daily-work.ts';
+import { folderLab, leaderIn } from './folder-lab.ts';
+import { answer } from './quorate.ts';
+
+/** What `quorate recipe test` leaves out. The tests share one lab. */
+const lab = folderLab('valkey', 'actions');
+vi.setConfig({ testTimeout: 480_000 });
+
+it('loses no acknowledged write in a planned failover, and `forward` follows it', async () => {
+  await run('deploy', 'valkey', '--name', lab.name);
+  const { port } = await openForward(lab.name, 'leader', '6379:0');
+  const ask = (command: string) => {
+    const socket = connect(port, '127.0.0.1');
+    socket.write(`${command}\r\nQUIT\r\n`);
+    return text(socket).catch(String);
+  };
+  const acknowledged: string[] = [];
+  let hasEnded = false;
+  const failover = lab.do('do', 'failover').finally(() => (hasEnded = true));
+  for (let n = 0; !hasEnded; n++) if ((await ask(`SADD rows w${n}`)).startsWith(':1')) acknowledged.push(`w${n}`);
+  await failover;
+  const leader = leaderIn(await lab.healthy());
+  expect(leader).not.toBe('node-1');
+  expect(await ask('SADD rows last')).toMatch(/^:1/);
+  expect(acknowledged).not.toEqual([]);
+  expect(await lab.rows(leader)).toEqual(expect.arrayContaining([...acknowledged, 'last']));
+});
+
+it('shows the error of a server that refuses its status script', async () => {
+  await lab.on('node-1', 'valkey-cli -e CONFIG SET requirepass secret');
+  const { warnings } = await lab.says('Can lose any 1 node');
+  await lab.on('node-1', "valkey-cli -e -a secret CONFIG SET requirepass ''");
+  expect(warnings).toContainEqual(
+    expect.objectContaining({
+      code: 'status/failed',
+      quote: { node: 'node-1', text: expect.stringContaining('NOAUTH') },
+    }),
+  );
+});
+
+it('loses the writes of a primary that is cut off', async () => {
+  await lab.healthy();
+  const report = await answer<ExperimentReport>('experiment', lab.name, 'split-brain');
+  expect(report).toMatchObject({ complete: true, left: [] });
+  expect(report.writes.lost).toBeGreaterThan(0);
+});
