@@ -158,6 +158,9 @@ it.each([
   };
   const { view } = await (await lab.start()).now(3000);
   expect(verdictOf(view, 0)).toMatchObject(verdict);
+  expect(JSON.stringify(view.warnings).includes('In failsafe mode, writes go on')).toBe(
+    verdict.text.startsWith('Cannot'),
+  );
 });
 
 it.each([false, true])('says once why the probe fails from other nodes, forwardsWrites: %s', async (forwards) => {

@@ -52,17 +52,24 @@ export function databaseWarnings(facts: WarningFacts, lastsAny: Lasts): readonly
   ].map((warning) => ({ ...warning, database: view.id }));
 }
 
-function voteWarnings({ lab, view, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
+/** What it means that a database has no quorum. */
+function effectOf({ file, view }: WarningFacts): string {
+  if (view.withoutQuorum === undefined) return 'Writes fail.';
+  const alwaysFreezes = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
+  return `${alwaysFreezes ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
+}
+
+function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const { lab, view, reports } = facts;
   const quorum = quorumOf(view);
   const { state, voters, answering, needed, members } = quorum;
-  const { short, withoutQuorum } = view;
+  const { short } = view;
   const warnings: Warning[] = [];
   if (state === 'lost' && lasts('lost', delays.role)) {
-    const effect = withoutQuorum === undefined ? 'Writes fail.' : 'Nothing can be promoted.';
     const fix = remedies(view, quorum);
     warnings.push({
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${plural(answering, 'votes', 'vote')}, ${needed} are needed. ${effect}`,
+      message: `${short} has no quorum. ${answering} of ${voters} ${plural(answering, 'votes', 'vote')}, ${needed} are needed. ${effectOf(facts)}`,
       ...(fix === '' ? {} : { fix }),
     });
   }

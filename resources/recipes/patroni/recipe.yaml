@@ -77,17 +77,15 @@ databases:
         def on: . == true or . == "on" or . == "quorum";
         ($config.synchronous_mode | on) as $synchronous
         | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
-        | ($patroni.failsafe_mode_is_active and ($config.failsafe_mode | on)) as $failsafe
         | (now - ($patroni.dcs_last_seen // 0) > ($config.loop_wait // 10) + ($config.retry_timeout // 10)) as $withoutEtcd
         | {term: $server.timeline, cluster: $patroni.database_system_identifier,
            index: ($server.xlog | .location // .received_location // .replayed_location),
            facts: {"Synchronous mode": $synchronous, "Failsafe mode": ($config.failsafe_mode | on), "Restart pending": $patroni.pending_restart}}
         + if $server.role == "primary" then {
-            role: "leader", failsafe: $failsafe,
+            role: "leader", failsafe: ($patroni.failsafe_mode_is_active and ($config.failsafe_mode | on)),
             needsFollowers: (if $synchronous and ($config.synchronous_mode_strict | on) then 1 else 0 end)}
           + if $patroni == null then {warning: "PostgreSQL takes writes, but Patroni does not respond. Without it, the leader lock expires"}
             elif $patroni.pause then {warning: "Patroni is paused, so no standby is promoted", repair: "resume"}
-            elif $withoutEtcd and $failsafe then {warning: "Patroni does not reach etcd, and goes on in failsafe mode while every other Patroni responds"}
             elif $withoutEtcd then {warning: "Patroni does not reach etcd"}
             else {} end
           else {
