@@ -223,8 +223,8 @@ export interface ByHand {
   ): { readonly flow: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
   /** Ids of the actions without the setting `force` that lose nothing but what only some copies have. */
   readonly replaceCopies: readonly string[];
-  /** A digest of the data on a node, apart from the rows of test clients. @throws LabError if it cannot be read */
-  digest(operator: Operator, node: string): Promise<string>;
+  /** A digest of the data on a node, apart from the rows of test clients. Missing if copies cannot be compared. @throws LabError if it cannot be read */
+  readonly digest?: (operator: Operator, node: string) => Promise<string>;
 }
 
 /** A drill that was started on a lab. */

@@ -1,11 +1,18 @@
+import { createHash } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { on } from '../../recipes/commands.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
-import type { NodeCommand } from '../../steps/step.ts';
-import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import type { NodeCommand, Operator } from '../../steps/step.ts';
+import {
+  mainDatabase,
+  type FileAction,
+  type FileDatabase,
+  type RecipeFile,
+  type Script,
+} from '../format/recipe-file.ts';
 import { actionSteps } from '../plans/actions.ts';
 import { mainIn } from '../plans/members.ts';
 import { scriptClient } from './script-client.ts';
@@ -26,15 +33,20 @@ export function canaryOf(file: RecipeFile): Canary | null {
 
 function killCommand({ kill, user, service }: FileDatabase, node: string): NodeCommand {
   if (kill === null) return on(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
-  return { ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])), stdin: [kill] };
+  return scriptOn(node, kill, user);
 }
+
+const scriptOn = (node: string, script: Script, user: string | null): NodeCommand => ({
+  ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])),
+  stdin: [script],
+});
 
 /** Where a person promotes, drills and experiments use the recipe's actions for it. */
 function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'promote' | 'rejoin' | 'byHand'> {
   const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
   const commandsOf = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value]));
-    return actionSteps(file, action, { ...drill, node, settings }, leader).flatMap(({ chains }) => chains.flat());
+    return actionSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) => chains.flat());
   };
   const drills: Pick<Canary, 'promote' | 'rejoin'> = {
     promote: (drill) => {
@@ -52,12 +64,23 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'promote' |
     },
   };
   if (follow === undefined) return drills;
-  const digest = () =>
-    Promise.reject(new LabError('source/unreadable', 'The copies of this recipe cannot be compared.'));
+  const { digest = null, user = null } = file.canary ?? {};
   return {
     ...drills,
-    byHand: { promote: promote.id, follow: (node) => ({ flow: follow.id, node }), replaceCopies: [follow.id], digest },
+    byHand: {
+      promote: promote.id,
+      follow: (node) => ({ flow: follow.id, node }),
+      replaceCopies: [follow.id],
+      ...(digest === null ? {} : { digest: (operator, node) => digestOn(operator, scriptOn(node, digest, user)) }),
+    },
   };
+}
+
+async function digestOn(operator: Operator, command: NodeCommand): Promise<string> {
+  const printed = await operator.read(command);
+  // Otherwise a script that fails silently would make all copies look the same.
+  if (printed === '') throw new LabError('source/unreadable', 'canary.digest has printed nothing.');
+  return createHash('sha256').update(printed).digest('hex');
 }
 
 /** The follower with the newest copy. Null if the broken node is not the primary, or comes back by itself. */

@@ -6,7 +6,15 @@ import type { ClientNode } from '../../recipes/test-client.ts';
 import type { FileCanary } from '../format/recipe-file.ts';
 import { readList, scriptClient } from './script-client.ts';
 
-const scripts = { prepare: 'prepare', write: 'write', has: 'has', list: 'list', remove: 'remove', probe: null };
+const scripts = {
+  prepare: 'prepare',
+  write: 'write',
+  has: 'has',
+  list: 'list',
+  remove: 'remove',
+  probe: null,
+  digest: null,
+};
 const canary: FileCanary = { ...scripts, database: 'db', failover: 10, user: null, refused: ['READONLY'] };
 
 /** @param to the node of the remote; null for the one that is written to */

@@ -146,6 +146,11 @@ const canary = section('the canary', {
     null,
     'Succeeds if the server at the address `$server` would accept a write from this node. It must commit nothing.',
   ),
+  digest: optional(
+    script,
+    null,
+    "Where a person promotes: prints a checksum of the copy on this node, without the canary's writes. An experiment only repairs a split by itself if that is unchanged.",
+  ),
   user: user('these scripts'),
 });
 

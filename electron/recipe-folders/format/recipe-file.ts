@@ -169,6 +169,8 @@ export interface FileCanary {
   readonly remove: Script;
   /** Whether the server at the address `$server` would accept a write from this node. It commits nothing. */
   readonly probe: Script | null;
+  /** Prints what changes with the data of the copy on this node, apart from the canary's writes. */
+  readonly digest: Script | null;
 }
 
 /** A state for `quorate recipe test`. It has at most one of `do` and `run`. */

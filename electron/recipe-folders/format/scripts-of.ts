@@ -23,6 +23,7 @@ const canaryScripts = {
   list: 'client',
   remove: 'series',
   probe: 'probe',
+  digest: 'node',
 } as const;
 
 /** Everything of `recipe.yaml` that runs in nodes. */

@@ -1,7 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
+import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
+import { beyondCut, leaveSteps } from '../../recipes/across-cuts.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
@@ -21,6 +23,7 @@ export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
 
 function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
+  const isPromotion = file.databases.some(({ promote }) => promote === id);
   return {
     info: {
       id,
@@ -35,19 +38,36 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
     },
     ...(needs === null ? {} : { needs }),
     ...(action.onlyReads ? { onlyReads: true } : {}),
-    plan: (asked) => actionSteps(file, action, asked),
+    plan: (asked) => (isPromotion ? promotionSteps : actionSteps)(file, action, asked),
   };
 }
 
-/** @param leader instead of the one that is observed @throws LabError 'input/invalid' if a node that it needs does not run */
+/** As in the built-in recipes, a promotion leaves the servers beyond a partition as they are. */
+function promotionSteps(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly Step[] {
+  const view = viewOf(asked);
+  const node = asked.node ?? '';
+  const far = beyondCut(view, node);
+  const active = view.databases.flatMap((one) => (hasVotes(one) ? [] : tallyOf(one).leaders));
+  return [
+    ...leaveSteps(
+      node,
+      far,
+      far.filter((one) => active.includes(one)),
+    ),
+    ...actionSteps(file, action, asked, { without: far }),
+  ];
+}
+
+/** @param leader instead of the one that is observed @param without nodes that `others`, `all` and `peer` leave out @throws LabError 'input/invalid' if a node that it needs does not run */
 export function actionSteps(
   file: RecipeFile,
   action: FileAction,
   asked: ActionRequest,
-  leader?: string,
+  { leader, without = [] }: { readonly leader?: string; readonly without?: readonly string[] } = {},
 ): readonly StepOf<'commands'>[] {
   const view = viewOf(asked);
-  const present = membersIn(file, view);
+  const all = membersIn(file, view);
+  const present = { ...all, usable: all.usable.filter((one) => !without.includes(one)) };
   const node = asked.node ?? present.usable[0] ?? view.nodes.find(({ state }) => state === 'running')?.name;
   if (node === undefined) throw new LabError('input/invalid', 'No node is running.', { field: 'lab' });
   const isAway = view.nodes.every(({ name, state }) => name !== node || state !== 'running');

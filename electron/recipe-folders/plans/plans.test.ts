@@ -17,7 +17,7 @@ const managed = fileWith(
 const byHand = fileWith(`${steps}
 databases: { copies: { kind: primary, status: copies, promote: promote } }
 actions:
-  promote: { title: Promote, on: node, steps: [{ title: Promote, run: promote }] }
+  promote: { title: Promote, on: node, steps: [{ title: Promote, run: promote }, { title: Repoint, on: others, run: repoint }] }
   follow: { title: Follow, on: node, repairs: old primary, steps: [{ title: Follow, run: 'follow $leader' }] }`);
 
 const ids = (plan: readonly Step[]) => plan.map(({ id }) => id).join(' ');
@@ -238,4 +238,13 @@ it('lets an old primary follow the other one of a split', async () => {
   expect(lines(follow?.plan({ ...now, node: 'node-1', settings: {} }) ?? [], 'follow:1')).toEqual([
     'node-1$ env leader=node-2 run-script',
   ]);
+});
+
+it('promotes on one side of a partition, and says what that causes', async () => {
+  const { lab } = await labOf(byHand, (_, n) => copyLine(n));
+  lab.links = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to, delayMs: 0, loss: 100 }));
+  const promote = lab.recipe.actions.find(({ info }) => info.id === 'promote');
+  const plan = promote?.plan({ ...(await lab.now()), node: 'node-2', settings: {} }) ?? [];
+  expect(plan[0]?.title).toBe('Leave node-1 beyond the cut');
+  expect(lines(plan, 'promote:2')).toEqual(['node-3$ env node=node-2 address=10.0.1.12 run-script']);
 });

@@ -55,7 +55,7 @@ export class Actions {
 
   async #atStake(asked: ActionInput, replaced: Replaced | undefined): Promise<string | null> {
     const { stage } = this;
-    if (stage.lab.canary.byHand === undefined) return 'The data of this recipe cannot be compared.';
+    if (stage.lab.canary.byHand?.digest === undefined) return 'The data of this recipe cannot be compared.';
     const { nodes, keeper } = replaced ?? (await this.#mayReplace(asked));
     return new OwnData(stage).atStake(nodes, keeper);
   }

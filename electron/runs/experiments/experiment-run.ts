@@ -78,7 +78,7 @@ export class ExperimentRun implements Conducted {
         await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
       await this.#faults.noteLinks();
     }
-    const isNeeded = stage.lab.canary.byHand !== undefined && mayErase(stage.lab.recipe, fitted.steps);
+    const isNeeded = stage.lab.canary.byHand?.digest !== undefined && mayErase(stage.lab.recipe, fitted.steps);
     const digest = isNeeded ? await new OwnData(stage).read() : null;
     await stage.work('clients', `Start a client on ${listed(record.clients)}`, async (task) => {
       const rows = new Rows(stage);

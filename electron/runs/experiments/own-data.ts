@@ -48,11 +48,11 @@ export class OwnData {
 
   /** A node that cannot be read has no digest, and so counts as changed. */
   async #digests(operator: Operator, nodes: readonly string[]): Promise<Map<string, string>> {
-    const { byHand } = this.stage.lab.canary;
+    const digest = this.stage.lab.canary.byHand?.digest;
     const digests = new Map<string, string>();
     const read = async (node: string) => {
       try {
-        if (byHand !== undefined) digests.set(node, await byHand.digest(operator, node));
+        if (digest !== undefined) digests.set(node, await digest(operator, node));
       } catch (error) {
         if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
       }

@@ -1,0 +1,73 @@
+import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it, vi } from 'vitest';
+import type { DrillView } from '../../shared/model/drill.ts';
+import type { ExperimentReport } from '../../shared/model/experiment.ts';
+import type { ProofView } from '../../shared/model/proof.ts';
+import { run, seen } from '../endurance/place-suite.ts';
+import { folderLab, leaderIn } from './folder-lab.ts';
+import { answer, quorate, startQuorate } from './quorate.ts';
+
+/** A user's recipe in which a person promotes, which no shipped folder has. The tests share one lab. */
+const lab = folderLab('by-hand', 'life');
+vi.setConfig({ testTimeout: 480_000 });
+afterAll(() => quorate('recipe', 'remove', 'by-hand'));
+
+const canaryKeys = (node: string) => lab.on(node, "valkey-cli -e KEYS 'canary:*'");
+
+it('grows after its folder is gone', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-by-hand-'));
+  await cp(join(import.meta.dirname, '..', 'fixtures', 'by-hand'), folder, { recursive: true });
+  await run('deploy', folder, '--name', lab.name, '--nodes', '2', '--yes').finally(() =>
+    rm(folder, { recursive: true }),
+  );
+  await lab.do('member add');
+  await lab.says('Can lose only node-2 or node-3');
+});
+
+it('proves its headline', async () => {
+  const { judgement, trials } = await answer<ProofView>('prove', lab.name, '--yes');
+  expect([judgement, trials.map(({ happened }) => happened === 'writes')]).toEqual(['right', [true, true, false]]);
+});
+
+it.each(['kill', 'pause', 'cut'])(
+  'promotes in a drill with the fault %s, and takes the old primary back',
+  async (fault) => {
+    const before = leaderIn(await lab.healthy());
+    expect(await answer<DrillView>('drill', lab.name, '--fault', fault, '--restore')).toMatchObject({ left: null });
+    const after = leaderIn(await lab.healthy());
+    expect(after).not.toBe(before);
+    expect(await canaryKeys(after)).toBe('');
+  },
+);
+
+it('loses the writes of the old primary in a split', async () => {
+  const report = await answer<ExperimentReport>('experiment', lab.name, 'split-brain');
+  expect(report).toMatchObject({ complete: true, left: [] });
+  expect(report.writes.lost).toBeGreaterThan(0);
+  await lab.healthy();
+});
+
+it('leaves the split if the old primary has got a write of the user', async () => {
+  const old = leaderIn(await lab.healthy());
+  const { child, ended } = startQuorate(['experiment', lab.name, 'split-brain']);
+  await new Promise((resolve) =>
+    child.stderr.on('data', (bytes: Buffer) => /✓.*Isolate/.test(String(bytes)) && resolve(null)),
+  );
+  await lab.on(old, 'valkey-cli -e SET mine 1');
+  const { stdout, stderr } = await ended;
+  expect(stdout + stderr).toContain(`${old} got other writes than those of the clients`);
+  expect(await lab.on(old, 'valkey-cli -e GET mine')).toBe('1');
+  await lab.do('do', 'follow', old, '--yes');
+});
+
+it('advises a promotion, and shows the split when the old primary returns', async () => {
+  const old = leaderIn(await lab.healthy());
+  await lab.do('kill', old);
+  await lab.followAdvice('database/no-active');
+  await lab.do('start', old);
+  await seen(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
+  await lab.do('do', 'follow', old, '--yes');
+  expect(leaderIn(await lab.healthy())).not.toBe(old);
+});
