@@ -90,12 +90,13 @@ export const parts = [
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd' },
   {
     name: 'recipe-folders',
-    files: 'engine/recipe-etcd-* engine/recipe-patroni engine/recipe-valkey endurance/kill-etcd',
+    files: 'engine/recipe-etcd-* engine/recipe-patroni engine/recipe-valkey engine/recipe-by-hand endurance/kill-etcd',
     images: 'etcd patroni valkey net',
     packages: 'curl etcd-client postgresql-client',
   },
   { name: 'patroni', files: 'endurance/recipe-test-patroni', images: 'patroni' },
   { name: 'valkey', files: 'endurance/recipe-test-valkey', images: 'valkey' },
+  { name: 'recipe-examples', files: 'endurance/recipe-test-examples', images: 'node' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd valkey' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {

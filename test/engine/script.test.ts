@@ -16,7 +16,7 @@ afterEach(async () => {
   lab = null;
 });
 
-test.each([...recipes.keys(), 'etcd'])(
+test.each([...recipes.keys(), 'etcd', 'patroni', 'valkey'])(
   'the exported script of %s deploys a lab without Quorate',
   { timeout: 240_000 },
   async (kind) => {
