@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect } from 'vitest';
+import type { ExperimentReport } from '../../shared/model/experiment.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { commandOf } from '../../shared/verdict/remedy.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
@@ -25,6 +26,12 @@ export function folderLab(recipe: string, purpose: string) {
     /** The names of etcd's voters, as etcd itself lists them. */
     voters: async (node: string) =>
       (await inNode(name, node, "etcdctl member list | awk -F', ' '$6 == \"false\" { print $3 }' | sort")).split('\n'),
+    /** The report of an experiment, which ends with 1 if writes were lost. */
+    experiment: async (id: string) => {
+      const { stdout, stderr } = await quorate('experiment', name, id, '--json');
+      expect(stdout, stderr).not.toBe('');
+      return JSON.parse(stdout) as ExperimentReport;
+    },
     /** Waits for a warning, and runs its first remedy. */
     followAdvice: async (code: string) => {
       const { warnings } = await seen(name, (view) => view.warnings.some((one) => one.code === code));

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
-import type { ExperimentReport } from '../../shared/model/experiment.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
@@ -43,7 +42,7 @@ it.each(['kill', 'pause', 'cut'])(
 );
 
 it('loses the writes of the old primary in a split', async () => {
-  const report = await answer<ExperimentReport>('experiment', lab.name, 'split-brain');
+  const report = await lab.experiment('split-brain');
   expect(report).toMatchObject({ complete: true, left: [] });
   expect(report.writes.lost).toBeGreaterThan(0);
   await lab.healthy();
@@ -58,6 +57,7 @@ it('leaves the split if the old primary has got a write of the user', async () =
   await lab.on(old, 'valkey-cli -e SET mine 1');
   const { stdout, stderr } = await ended;
   expect(stdout + stderr).toContain(`${old} got other writes than those of the clients`);
+  expect(stderr).toContain('Unknown whether writes were lost');
   expect(await lab.on(old, 'valkey-cli -e GET mine')).toBe('1');
   await lab.do('do', 'follow', old, '--yes');
 });

@@ -1,6 +1,5 @@
 import { expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
-import type { ExperimentReport } from '../../shared/model/experiment.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import { connectTo, userFolder } from './daily-work.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
@@ -93,7 +92,7 @@ it('follows a partition, and loses no write in it', async () => {
   expect(leaderIn(await lab.says('Cannot lose another node'))).not.toBe(leader);
   await lab.do('heal');
   await lab.healthy();
-  const report = await answer<ExperimentReport>('experiment', lab.name, 'split-brain');
+  const report = await lab.experiment('split-brain');
   expect(report).toMatchObject({ verdict: 'kept', complete: true, left: [], writes: { lost: 0, refusedPresent: 0 } });
   expect(report.writes.unknown).toBeGreaterThan(0);
   expect(await canaryKeys()).toBe('');

@@ -1,11 +1,9 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, vi } from 'vitest';
-import type { ExperimentReport } from '../../shared/model/experiment.ts';
 import { run } from '../endurance/place-suite.ts';
 import { openForward } from './daily-work.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer } from './quorate.ts';
 
 /** What `quorate recipe test` leaves out. The tests share one lab. */
 const lab = folderLab('valkey', 'actions');
@@ -45,7 +43,7 @@ it('shows the error of a server that refuses its status script', async () => {
 
 it('loses the writes of a primary that is cut off', async () => {
   await lab.healthy();
-  const report = await answer<ExperimentReport>('experiment', lab.name, 'split-brain');
+  const report = await lab.experiment('split-brain');
   expect(report).toMatchObject({ complete: true, left: [] });
   expect(report.writes.lost).toBeGreaterThan(0);
 });

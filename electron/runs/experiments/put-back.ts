@@ -71,7 +71,7 @@ export async function putBack(stage: Stage, takeover: Takeover, onRead?: (read: 
 async function clearRivals(stage: Stage, rows: Rows): Promise<void> {
   const view = await stage.look();
   const keeper = stage.leaderIn(view);
-  const rivals = keeper === null ? [] : stage.leadersIn(view).filter((node) => node !== keeper);
+  const rivals = keeper === null ? [] : stage.leadersIn(view).filter((node) => node !== keeper && stage.isTied(node));
   if (rivals.length > 0) await rows.remove({ signal: new AbortController().signal }, rivals);
 }
 

@@ -59,7 +59,9 @@ export class Rows {
     const leader = stage.leaderIn(view);
     const isSplit = stage.leadersIn(view).length > 1;
     const own = stage.clients.all.filter(({ node }) => node === leader);
-    const readers = isSplit ? own : [...own, ...stage.clients.all.filter((client) => !own.includes(client))];
+    const readers = isSplit
+      ? own.filter(({ node }) => stage.isTied(node))
+      : [...own, ...stage.clients.all.filter((client) => !own.includes(client))];
     if (readers.length === 0) return { why: `${listed(stage.leadersIn(view))} each accept writes.` };
     const reading = this.#onWritable(task, limits.read, readers, this.#listAll);
     const why = await whyNot(reading);

@@ -54,6 +54,11 @@ export class Stage {
     });
   }
 
+  /** Whether the client of a node only uses the server there. In a split, one that finds its server itself can reach either side. */
+  isTied(node: string): boolean {
+    return this.record.clients.includes(node) && this.clientOn(node).local?.node !== null;
+  }
+
   open(conductor: Conductor): void {
     this.#conductor = conductor;
   }
