@@ -9,9 +9,10 @@ import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../recipes/recipe.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
-import type { FileAction, RecipeFile } from '../format/recipe-file.ts';
+import { mainDatabase, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
 import { FileSteps } from './file-steps.ts';
 import { mainIn, membersIn, withMember, type Members } from './members.ts';
+import { roleStep } from './waits.ts';
 
 /** The recipe's own actions, and one that starts the services of a node. */
 export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
@@ -23,7 +24,6 @@ export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
 
 function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
-  const isPromotion = file.databases.some(({ promote }) => promote === id);
   return {
     info: {
       id,
@@ -38,8 +38,16 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
     },
     ...(needs === null ? {} : { needs }),
     ...(action.onlyReads ? { onlyReads: true } : {}),
-    plan: (asked) => (isPromotion ? promotionSteps : actionSteps)(file, action, asked),
+    plan: (asked) => planOf(file, action, asked),
   };
+}
+
+function planOf(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly Step[] {
+  const node = asked.node ?? '';
+  const promoted = file.databases.find(({ promote }) => promote === action.id);
+  if (promoted !== undefined) return [...promotionSteps(file, action, asked), roleStep(promoted, node, 'leader')];
+  const steps = actionSteps(file, action, asked);
+  return action.repairs === 'old primary' ? [...steps, roleStep(mainDatabase(file), node, 'follower')] : steps;
 }
 
 /** As in the built-in recipes, a promotion leaves the servers beyond a partition as they are. */

@@ -240,6 +240,18 @@ it('lets an old primary follow the other one of a split', async () => {
   ]);
 });
 
+it.each([
+  ['promote', 'node-3', 'node-3 is still replica', (n: number) => copyLine(n, 3)],
+  ['follow', 'node-1', 'node-1 is still primary', (n: number) => copyLine(n, 2)],
+])('ends the action %s when the new role is observed', async (id, node, before, line) => {
+  const { lab, now } = await labOf(byHand, (_, n) => copyLine(n, n === 1 ? 1 : 2));
+  const plan = lab.recipe.actions.find(({ info }) => info.id === id)?.plan({ ...now, node, settings: {} }) ?? [];
+  const { unmet } = step(plan, 'wait', 'role');
+  expect(unmet(now.view)).toBe(before);
+  lab.says = (_, n) => line(n);
+  expect(unmet((await lab.now(2000)).view)).toBeNull();
+});
+
 it('promotes on one side of a partition, and says what that causes', async () => {
   const { lab } = await labOf(byHand, (_, n) => copyLine(n));
   lab.links = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to, delayMs: 0, loss: 100 }));

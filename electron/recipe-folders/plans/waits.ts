@@ -6,6 +6,7 @@ import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { on } from '../../recipes/commands.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { StepOf } from '../../steps/step.ts';
+import type { FileDatabase } from '../format/recipe-file.ts';
 import { works } from './members.ts';
 
 /** Milliseconds for a cluster to form. Some copy all data to a new member first. */
@@ -48,6 +49,24 @@ function whyNotWorking(database: DatabaseView, node: string): string | null {
   if (following === null) return works(replica) ? null : (replica.role ?? replica.kind);
   if (replica.connected === null) return 'its status does not say whether it is `connected`';
   return following.state === 'follows' ? null : following.why;
+}
+
+/** Waits until a node has the role that an action was to give it. Otherwise the next change would be planned with the old one. */
+export function roleStep(database: FileDatabase, node: string, role: 'leader' | 'follower'): StepOf<'wait'> {
+  return {
+    kind: 'wait',
+    id: 'role',
+    title: `Wait until ${node} is ${role === 'leader' ? 'the' : 'a working'} ${database.words[role]}`,
+    timeout: formTimeout,
+    unmet: ({ databases }) => {
+      const seen = databases.find(({ id }) => id === database.id);
+      const replica = replicaOn(seen, node);
+      if (seen === undefined || replica?.answers !== true) return replica?.status ?? 'no response yet';
+      if (replica.leads !== (role === 'leader')) return `${node} is still ${replica.role ?? replica.kind}`;
+      return role === 'leader' ? null : whyNotWorking(seen, node);
+    },
+    script: [],
+  };
 }
 
 /** The nodes that work in a database now. A change waits for these, and not for members that were broken before. */
