@@ -110,6 +110,8 @@ it('goes back to a snapshot, and takes a node afterwards', async () => {
   await lab.do('snapshot restore', 'saved', '--yes');
   await lab.do('member add');
   expect(await lab.rows('node-4')).toEqual(['early', 'roomy']);
+  // The new member has replayed the writes of `fill`, so its file is as large as the quota.
+  await lab.do('do', 'free-space');
 });
 
 it('removes a dead node', async () => {
