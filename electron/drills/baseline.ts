@@ -20,12 +20,14 @@ interface Writers {
  * Starts the writes, and returns right after an acknowledged one, so that the last good write is as close to the
  * fault as possible. Removes the rows of earlier drills, but fails if another drill is running.
  * @param isObserved whether there is a view of the lab
+ * @param heir a node whose copy has to get one of the writes
  * @throws LabError 'step/timeout' with the reason why the last write failed, 'lab/busy'
  */
 export async function startWrites(
   task: Task,
   { canary, clients, rows, changes }: Writers,
   isObserved: () => boolean,
+  heir: string | null,
 ): Promise<void> {
   const startedAt = changes.now();
   const failure = () =>
@@ -38,6 +40,15 @@ export async function startWrites(
     return isObserved() && writesContinue(canary.attempts, startedAt);
   });
   await repeat(task, changes, () => rows.refuseOthers());
+  if (heir !== null) {
+    const lacks = `${heir} would be promoted, but has got no write within ${limit / 1000} s. What it lacks would be lost, so nothing was broken.`;
+    await changes.until(
+      task,
+      limit,
+      () => lacks,
+      () => canary.hasReached(heir),
+    );
+  }
   const asked = changes.now();
   await changes.until(task, limit, failure, () =>
     canary.attempts.some(({ ok, sentAt }) => ok === true && sentAt >= asked),

@@ -93,7 +93,7 @@ export class Drill {
     this.#canary.open();
     this.#path = deps.path?.(() => this.#changes.notify()) ?? null;
     const parts = { canary: this.#canary, clients: deps.clients, rows: this.#rows, changes: this.#changes };
-    await startWrites(task, parts, () => this.#failover.isObserved);
+    await startWrites(task, parts, () => this.#failover.isObserved, this.subject.heir ?? null);
   }
 
   async breakNode(task: Task): Promise<void> {

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { dockerLines } from '../engines/docker/lines.ts';
 import { drillLimit, type DrillAsked, type Fault } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import { cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
+import { activeBackup, cluster, database, replica } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { FoundNode } from '../engines/found.ts';
@@ -263,4 +263,9 @@ test('saves the result before it brings the node back, because that can fail', a
   } finally {
     vi.useRealTimers();
   }
+});
+
+test('refuses a lab that is split', () => {
+  const split = viewOf([activeBackup(['active', 'active', 'backup'], 1, { id: 'nb' })]);
+  expect(() => plan({ restore: true }, split)).toThrow('is split: node-1 and node-2 take writes');
 });

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { DrillAsked, DrillView } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
+import { listed } from '../../shared/text/sentences.ts';
+import { tallyOf } from '../../shared/verdict/quorum.ts';
 import { actOnNode, type NodeActionDeps } from '../engines/node-actions.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
@@ -60,6 +62,13 @@ export function planDrill(
       field: 'lab',
       fix: `\`quorate finish ${request.name}\``,
     });
+  // Bringing a node back would erase the writes of one side, and no failover could be told from the split.
+  const { state, leaders } = tallyOf(database);
+  if (state === 'split')
+    throw new LabError('input/invalid', `${database.title} is split: ${listed(leaders)} take writes.`, {
+      field: 'lab',
+      fix: "End the split first. The lab's warning says how.",
+    });
   const { workloads } = canary;
   const target = chooseTarget(asked, view, database, workloads?.targets);
   const from = chooseWriter(asked, view, database, target);
@@ -101,6 +110,7 @@ export function planDrill(
       target,
       led: target === leaderOf(database),
       from,
+      heir: canary.heir?.(drillRequest) ?? null,
       fault,
       rejoining: () => linesOf(rejoining(promoting)),
       moves: remedy === null ? [] : (workloads?.movesFrom(view, target) ?? []),

@@ -190,6 +190,8 @@ export interface Canary {
   killServer(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
   startServer?(node: string): NodeCommand;
+  /** The node that `promote` chooses, if the recipe cannot tell that it has all earlier writes. The drill then checks that with one of its own. */
+  heir?(drill: DrillRequest): string | null;
   /** The commands an operator types after the fault, one after the other, if the product promotes no other server by itself. */
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
