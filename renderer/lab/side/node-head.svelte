@@ -84,7 +84,7 @@
     display: flex;
     flex-wrap: wrap;
     align-items: center;
-    gap: 6px;
+    gap: 4px;
     margin-top: 8px;
   }
   .actions :global(.menu-button) {
@@ -93,6 +93,6 @@
     padding: 0 4px;
   }
   .actions :global(.menu-button.plain) {
-    padding: 0 8px;
+    padding: 0 6px;
   }
 </style>
