@@ -35,7 +35,10 @@ const byCode: Partial<Record<YAMLError['code'], Why>> = {
     'If it is a text such as `{{ name }}`, put it in quotes.',
   ],
   KEY_OVER_1024_CHARS: ['This key is too long.', 'If it is a value, put it in quotes.'],
-  BLOCK_IN_FLOW: ['A comma or a closing bracket is missing.', 'Between brackets, commas separate the items.'],
+  BLOCK_IN_FLOW: [
+    'A comma or a closing bracket is missing.',
+    'Between brackets, commas separate the items. If it is a text, put it in quotes.',
+  ],
 };
 
 const indentOf = (line: string) => /^ *(?:- +)*/.exec(line)?.[0].length ?? 0;

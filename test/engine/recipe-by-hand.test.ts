@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
@@ -17,7 +18,9 @@ const canaryKeys = (node: string) => lab.on(node, "valkey-cli -e KEYS 'canary:*'
 
 it('grows after its folder is gone', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-by-hand-'));
-  await cp(join(import.meta.dirname, '..', 'fixtures', 'by-hand'), folder, { recursive: true });
+  await cp(join(import.meta.dirname, '..', '..', 'resources', 'recipe-examples', 'by-hand'), folder, {
+    recursive: true,
+  });
   await run('deploy', folder, '--name', lab.name, '--nodes', '2', '--yes').finally(() =>
     rm(folder, { recursive: true }),
   );
@@ -40,6 +43,20 @@ it.each(['kill', 'pause', 'cut'])(
     expect(await canaryKeys(after)).toBe('');
   },
 );
+
+it('breaks nothing in a drill while the followers only claim to replicate', async () => {
+  const { databases } = await lab.healthy();
+  const followers = (databases[0]?.replicas ?? []).flatMap(({ node, leads }) => (leads === true ? [] : node));
+  // A paused replica stays connected, and responds to reads, but applies nothing.
+  for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT PAUSE 600000 WRITE');
+  const { exitCode, stderr } = await quorate('drill', lab.name, '--restore');
+  const { nodes, warnings } = await answer<LabView>('inspect', lab.name);
+  for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT UNPAUSE');
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining('would be promoted, but has got no write')]);
+  expect(nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running']);
+  expect(warnings).toMatchObject(followers.map((node) => ({ code: 'replica/behind', node })));
+  await lab.healthy();
+});
 
 it('loses the writes of the old primary in a split', async () => {
   const report = await lab.experiment('split-brain');

@@ -130,7 +130,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   do: {
     notes: [
-      'The output of the commands goes to stdout, progress to stderr. With `--json`, stdout is one JSON document with all steps. Actions that lose data ask first, unless you pass `--yes`.',
+      'The output of the commands goes to stdout, progress to stderr. With `--json`, stdout is one JSON document with all steps. In a terminal, actions that lose data ask first, unless you pass `--yes`.',
       'Lab files can run the same actions after a deploy: `then: [{ do: ACTION, on: NODE, with: { key: value } }]`. They also accept `add-member` and `remove-member`, which are `quorate member add` and `quorate member remove` on the command line.',
     ],
     examples: {

@@ -1,9 +1,7 @@
 import { createHash } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
-import { followers } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { on } from '../../recipes/commands.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
 import type { NodeCommand, Operator } from '../../steps/step.ts';
 import {
@@ -14,7 +12,7 @@ import {
   type Script,
 } from '../format/recipe-file.ts';
 import { actionSteps } from '../plans/actions.ts';
-import { mainIn } from '../plans/members.ts';
+import { heirsIn, mainIn } from '../plans/members.ts';
 import { scriptClient } from './script-client.ts';
 
 /** What drills, proofs and experiments need. Null if the recipe has no canary. */
@@ -42,13 +40,14 @@ const scriptOn = (node: string, script: Script, user: string | null): NodeComman
 });
 
 /** Where a person promotes, drills and experiments use the recipe's actions for it. */
-function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'promote' | 'rejoin' | 'byHand'> {
+function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
   const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
   const commandsOf = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value]));
     return actionSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) => chains.flat());
   };
-  const drills: Pick<Canary, 'promote' | 'rejoin'> = {
+  const drills: Pick<Canary, 'heir' | 'promote' | 'rejoin'> = {
+    heir: (drill) => heirOf(file, drill),
     promote: (drill) => {
       const heir = heirOf(file, drill);
       // The view is from before the fault.
@@ -87,6 +86,5 @@ async function digestOn(operator: Operator, command: NodeCommand): Promise<strin
 function heirOf(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
   const database = mainIn(file, view);
   if (database === undefined || fault === 'process' || tallyOf(database).leader !== target) return null;
-  const indexOf = (node: string) => replicaOn(database, node)?.index ?? 0;
-  return followers(database).toSorted((a, b) => indexOf(b) - indexOf(a))[0] ?? null;
+  return heirsIn(database)[0] ?? null;
 }

@@ -48,9 +48,21 @@ it('writes from its own node, and asks each copy on its node', async () => {
   await writer.connection.cleanUp(['d1', 'd1.2']);
   expect(await reader.connection.read('d1', 7)).toBe(false);
   expect([...writer.ran, ...reader.ran]).toEqual([
-    ...['node-2 prepare', 'node-2 write d1 0', 'node-2 write d1 7', 'node-2 remove d1', 'node-2 remove d1.2'],
+    ...[
+      'node-2 prepare',
+      expect.stringMatching(/^node-2 write d1 1\d{9}$/),
+      'node-2 write d1 7',
+      'node-2 remove d1',
+      'node-2 remove d1.2',
+    ],
     'node-1 has d1 7',
   ]);
+});
+
+it('never writes the same mark twice', async () => {
+  const { connection, ran } = connect({});
+  for (let time = 0; time < 2; time++) await connection.mark('d1');
+  expect(new Set(ran.filter((line) => line.includes('write'))).size).toBe(2);
 });
 
 it.each([
@@ -74,7 +86,7 @@ it.each([
 });
 
 it('reads the list with each separator, and refuses other lines', () => {
-  expect(readList('d1/0\n\nd1.2 17\r\nd1.2|18\nd2:3\n')).toEqual(
+  expect(readList('d1/1000000007\n\nd1.2 17\r\nd1.2|18\nd2:3\n')).toEqual(
     new Map([
       ['d1', new Set()],
       ['d1.2', new Set([17, 18])],

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import { hasMachines } from '../../../shared/model/request.ts';
 import type { ExecResult } from '../../engines/node-access.ts';
@@ -12,8 +13,11 @@ import type { FileCanary, Script } from '../format/recipe-file.ts';
 import { foreignText } from '../foreign-text.ts';
 import { addressOf, lastLine, scriptWords, valuesOfNodes } from '../run-script.ts';
 
-/** The number that stands for the mark of a series. Writes begin with 1. */
-const markNumber = '0';
+/**
+ * Numbers from this one on stand for the mark of a series. A mark is written more than once, and each time with another number, so that a table
+ * can have a unique key. They all fit into 31 bits.
+ */
+const firstMark = 1_000_000_000;
 
 /** How many times as long as usual the other scripts may take, and a write of a slow client. */
 const slower = 4;
@@ -84,7 +88,7 @@ function connectionOn(node: string, canary: FileCanary, from: ClientNode, limits
   return {
     mark: async (drill) => {
       if (canary.prepare !== null) await succeed(canary.prepare, {});
-      await limits.time(succeed(canary.write, { drill, n: markNumber }));
+      await limits.time(succeed(canary.write, { drill, n: String(randomInt(firstMark, 2 * firstMark)) }));
     },
     write: async (drill, n) => {
       await limits.time(succeed(canary.write, { drill, n: String(n) }, limits.write));
@@ -127,7 +131,7 @@ export function readList(output: string): ReadonlyMap<string, ReadonlySet<number
         `The canary's list printed "${foreignText(line, 80)}" instead of a drill and a number.`,
       );
     const numbers = found.get(drill) ?? new Set();
-    found.set(drill, n === markNumber ? numbers : numbers.add(Number(n)));
+    found.set(drill, Number(n) >= firstMark ? numbers : numbers.add(Number(n)));
   }
   return found;
 }

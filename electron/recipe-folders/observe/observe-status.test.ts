@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { copyLine, fileWith, raftLine, StatusLab, type Said } from '../../../test/fakes/recipe-folders/status-lab.ts';
@@ -161,6 +161,36 @@ it.each([
   expect(JSON.stringify(view.warnings).includes('In failsafe mode, writes go on')).toBe(
     verdict.text.startsWith('Cannot'),
   );
+});
+
+describe('a follower of a primary under load', () => {
+  /** @param indexAt the index of node-2, from that of the others */
+  async function labWith(indexAt: (newest: number) => number) {
+    const lab = new StatusLab(fileWith('databases: { copies: { kind: primary, status: copies } }'));
+    const began = Date.now();
+    const newest = () => 100_000 + Date.now() - began;
+    lab.says = (_, n) => ({ ...copyLine(n), index: n === 2 ? indexAt(newest()) : newest() });
+    lab.onChange.mockImplementation(() => void lab.observer.current());
+    return lab.start();
+  }
+
+  it('is not behind if it gets each write a second later, and `inspect` only waits for that once', async () => {
+    const lab = await labWith((newest) => newest - 1000);
+    const { view } = await lab.now(30_000);
+    expect([view.warnings, lab.observer.awaitsWarnings?.()]).toEqual([[], false]);
+  });
+
+  it('is behind until it catches up', async () => {
+    let isStuck = true;
+    const lab = await labWith((newest) => (isStuck ? 5 : newest));
+    await lab.now(2000);
+    expect(lab.observer.awaitsWarnings?.()).toBe(true);
+    const { view } = await lab.now(5000);
+    expect(view.warnings).toMatchObject([{ code: 'replica/behind', node: 'node-2' }]);
+    expect(verdictOf(view, 0)).toMatchObject({ mark: 'warn', healthy: false });
+    isStuck = false;
+    expect((await lab.now(2000)).view.warnings).toEqual([]);
+  });
 });
 
 it.each([false, true])('says once why the probe fails from other nodes, forwardsWrites: %s', async (forwards) => {

@@ -18,6 +18,7 @@ import { network } from '../run-script.ts';
 import { askStatus } from './ask-status.ts';
 import { databaseView, type NodeReport } from './database-view.ts';
 import { withFailsafe } from './failsafe.ts';
+import { Lag } from './lag.ts';
 import { probeWith } from './probe.ts';
 import { StatusSource } from './status-source.ts';
 import { databaseWarnings, nodeWarnings } from './warnings.ts';
@@ -43,8 +44,13 @@ class StatusWatch implements Watch {
       database,
       sources: lab.sources((_options, node) => this.#open(database, node)),
       leaderless: new Leaderless(),
+      lag: new Lag(),
     }));
     this.#probed = probeWith(file, lab);
+  }
+
+  get waiting(): boolean {
+    return this.#databases.some(({ lag }) => lag.isOpen);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
@@ -59,7 +65,7 @@ class StatusWatch implements Watch {
 
   current(lasts: Lasts): Observations {
     const { file, lab } = this;
-    const reported = this.#databases.map(({ database, sources, leaderless }) => {
+    const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
       const reports = sources.nodes.map((node): NodeReport => {
         const source = sources.of(node.name);
         const runs = node.state === 'running';
@@ -76,7 +82,7 @@ class StatusWatch implements Watch {
           hasWorked: source?.hasWorked === true && source.isMarked !== false,
         };
       });
-      return { database, leaderless, reports, view: databaseView(file, database, reports) };
+      return { database, leaderless, reports, view: lag.mark(databaseView(file, database, reports)) };
     });
     const seen = reported.map((one) => {
       const { database, leaderless, reports } = one;

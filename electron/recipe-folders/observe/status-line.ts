@@ -4,6 +4,9 @@ import { foreignText } from '../foreign-text.ts';
 /** Most characters that a status script may print. */
 export const longestStatus = 64 * 1024;
 
+/** The start of the problem with a JSON object that is no status. */
+export const invalidLine = 'printed an invalid line';
+
 export const statusRoles = ['none', 'stopped', 'joining', 'learner', 'candidate', 'follower', 'leader'] as const;
 
 const text = (longest: number) =>
@@ -79,9 +82,7 @@ export function readStatusLine(output: string): { readonly status: Status } | { 
     return { problem: `printed something else than one JSON object: ${foreignText(output.slice(start), 100)}` };
   }
   const result = v.safeParse(schema, value, { abortEarly: true });
-  return result.success
-    ? { status: result.output }
-    : { problem: `printed an invalid line: ${explain(result.issues[0])}` };
+  return result.success ? { status: result.output } : { problem: `${invalidLine}: ${explain(result.issues[0])}` };
 }
 
 function explain(issue: v.BaseIssue<unknown>): string {

@@ -194,6 +194,8 @@ function serverWarnings(facts: WarningFacts, report: NodeReport, lasts: Lasts): 
       `${node} is a ${replica.role} of ${view.short}: it copies the data, but has no vote.`,
       {},
     );
+  if (replica.impaired?.cause === 'behind')
+    return warn('replica/behind', `${replica.impaired.message}. A failover to it would lose writes.`, {});
   const following = followingOf(replica, view);
   // Without a primary, no follower replicates, and that has its own warning.
   if (following?.state !== 'outOfSync' || quorumOf(view).leader === null || !lasts(`sync ${node}`, delays.connection))

@@ -1,16 +1,17 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
 import { beyondCut, leaveSteps } from '../../recipes/across-cuts.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, on, procedureStep } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
+import { consentTo, forceParameter } from '../../recipes/losses.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../recipes/recipe.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
-import { mainDatabase, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
+import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { FileSteps } from './file-steps.ts';
+import { checkPromotion } from './guards.ts';
 import { mainIn, membersIn, withMember, type Members } from './members.ts';
 import { roleStep } from './waits.ts';
 
@@ -24,6 +25,8 @@ export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
 
 function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
+  const canForce =
+    file.databases.some(({ promote }) => promote === id) && settings.every(({ key }) => key !== forceParameter.key);
   return {
     info: {
       id,
@@ -31,7 +34,7 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
       help,
       group,
       on: action.on,
-      parameters: settings,
+      parameters: canForce ? [...settings, forceParameter] : settings,
       ...(whichNode === null ? {} : { whichNode }),
       ...(loses === null ? {} : { loses }),
       ...(repairs === null ? {} : { repairs }),
@@ -45,23 +48,29 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
 function planOf(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly Step[] {
   const node = asked.node ?? '';
   const promoted = file.databases.find(({ promote }) => promote === action.id);
-  if (promoted !== undefined) return [...promotionSteps(file, action, asked), roleStep(promoted, node, 'leader')];
+  if (promoted !== undefined)
+    return [...promotionSteps(file, action, asked, promoted), roleStep(promoted, node, 'leader')];
   const steps = actionSteps(file, action, asked);
   return action.repairs === 'old primary' ? [...steps, roleStep(mainDatabase(file), node, 'follower')] : steps;
 }
 
 /** As in the built-in recipes, a promotion leaves the servers beyond a partition as they are. */
-function promotionSteps(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly Step[] {
+function promotionSteps(
+  file: RecipeFile,
+  action: FileAction,
+  asked: ActionRequest,
+  { id }: FileDatabase,
+): readonly Step[] {
   const view = viewOf(asked);
   const node = asked.node ?? '';
   const far = beyondCut(view, node);
-  const active = view.databases.flatMap((one) => (hasVotes(one) ? [] : tallyOf(one).leaders));
+  const near = view.nodes.map(({ name }) => name).filter((name) => !far.includes(name));
+  const database = view.databases.find((one) => one.id === id);
+  const lost = database === undefined ? null : checkPromotion(database, node, near, consentTo(action.id, asked));
+  const active = database === undefined ? [] : tallyOf(database).leaders.filter((one) => far.includes(one));
   return [
-    ...leaveSteps(
-      node,
-      far,
-      far.filter((one) => active.includes(one)),
-    ),
+    ...(lost === null ? [] : [procedureStep('lost', `Check what ${node} lacks`, () => Promise.resolve(lost))]),
+    ...leaveSteps(node, far, active),
     ...actionSteps(file, action, asked, { without: far }),
   ];
 }

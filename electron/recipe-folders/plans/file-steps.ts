@@ -76,7 +76,10 @@ export class FileSteps {
       const title = part.label === undefined ? step.title : `${step.title} (${part.label})`;
       return commandsStep(`${part.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
-        explain: (output, { node }, timedOut) => explain(step, output, node, timedOut),
+        explain: (output, { node }, timedOut) => ({
+          ...explain(step, output, node, timedOut),
+          ...(part.once === undefined ? {} : { fix: howToSeeLogs }),
+        }),
       });
     });
   }
@@ -134,3 +137,7 @@ function explain({ title, timeout }: FileStep, output: string, node: string, tim
   const what = timedOut ? `did not end within ${timeout} s` : 'failed';
   return { message: `The step "${title}" ${what} on ${node}${last === '' ? ', and printed nothing.' : `: ${last}`}` };
 }
+
+/** A failed deploy removes its nodes, and with them the reason why a server did not start. */
+const howToSeeLogs =
+  'The logs of the node may say why. On the command line, `--keep` leaves the nodes of a deploy that fails.';

@@ -1,5 +1,6 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { followers } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { bestLinked } from '../../recipes/across-cuts.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
@@ -32,6 +33,12 @@ export function leaderIn(file: RecipeFile, view: LabView | null): string | null 
   if (main === undefined) return null;
   const { leader, state, voting } = tallyOf(main);
   return leader ?? (main.traits.leaderless === true && state === 'quorum' ? (voting[0] ?? null) : null);
+}
+
+/** The followers that can take over, the one with the newest copy first. */
+export function heirsIn(database: DatabaseView): readonly string[] {
+  const indexOf = (node: string) => replicaOn(database, node)?.index ?? 0;
+  return followers(database).toSorted((a, b) => indexOf(b) - indexOf(a));
 }
 
 /** The nodes of a lab that have joined, and were not removed from the cluster. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { copyLine, fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
+import type { Lab } from '../../recipes/recipe.ts';
 import { commandLine } from '../../steps/command-line.ts';
 import type { NodeCommand, Step } from '../../steps/step.ts';
 
@@ -122,6 +123,11 @@ describe('finish', () => {
     );
   });
 
+  it('replaces a half-joined follower that does not replicate yet', async () => {
+    const { finish } = await labOf(byHand, (_, n) => ({ ...copyLine(n), connected: n !== 3 }), { unmarked: [3] });
+    expect(ids(finish())).toContain('join:node-3:1');
+  });
+
   it('keeps a node whose turn to join had not come', async () => {
     const says = (_: string, n: number) => (n === 1 ? raftLine(1, 1, [1]) : { role: 'none' });
     const { finish } = await labOf(raft, says, { unmarked: [2, 3] });
@@ -219,6 +225,13 @@ describe('removing a node', () => {
     ['one of two primaries', managed, [], (n: number) => copyLine(n, n === 1 ? 1 : 2), 'node-1 takes writes of copies'],
     ['a dead node while there is no primary', managed, [1], copyLine, 'node-1 may have the newest copy'],
     [
+      'a follower that does not replicate',
+      byHand,
+      [],
+      (n: number) => ({ ...copyLine(n, 2), connected: n !== 1 }),
+      'node-1 does not replicate from node-2',
+    ],
+    [
       'a dead node that a person may have replaced',
       byHand,
       [1],
@@ -259,4 +272,39 @@ it('promotes on one side of a partition, and says what that causes', async () =>
   const plan = promote?.plan({ ...(await lab.now()), node: 'node-2', settings: {} }) ?? [];
   expect(plan[0]?.title).toBe('Leave node-1 beyond the cut');
   expect(lines(plan, 'promote:2')).toEqual(['node-3$ env node=node-2 address=10.0.1.12 run-script']);
+});
+
+describe('copies with different indexes', () => {
+  const says = (_: string, n: number) => ({ ...copyLine(n), index: n === 2 ? 71 : 72 });
+  const promote = ({ recipe }: StatusLab, now: Lab, node: string, force = false) =>
+    recipe.actions.find(({ info }) => info.id === 'promote')?.plan({ ...now, node, settings: { force } }) ?? [];
+
+  it('advise promoting the newest one', async () => {
+    const { remove } = await labOf(byHand, says);
+    expect(() => remove('node-1')).toThrow(expect.objectContaining({ fix: expect.stringContaining('promote node-3') }));
+  });
+
+  it('need force to promote an older one without a primary', async () => {
+    const { lab, now } = await labOf(byHand, says, { killed: [1] });
+    expect(() => promote(lab, now, 'node-2')).toThrow('node-2 is at index 71 of copies, and node-3 at 72');
+    expect([promote(lab, now, 'node-2', true)[0]?.id, promote(lab, now, 'node-3')[0]?.id]).toEqual([
+      'lost',
+      'promote:1',
+    ]);
+  });
+
+  it('need force beside a primary only when the follower has stayed behind', async () => {
+    const { lab, now } = await labOf(byHand, says);
+    expect(promote(lab, now, 'node-2')[0]?.id).toBe('promote:1');
+    const later = await lab.now(6000);
+    expect(() => promote(lab, later, 'node-2')).toThrow('node-2 is at index 71');
+  });
+});
+
+it('gives up a deploy whose status line stays invalid', async () => {
+  const { lab, now } = await labOf(raft, () => ({ role: 'primary' }));
+  const { unmet } = step(lab.recipe.deploy(lab.empty), 'wait', 'formed');
+  expect(unmet(now.view)).toContain('printed an invalid line');
+  const { view } = await lab.now(16_000);
+  expect(() => unmet(view)).toThrow('"role" must be one of');
 });

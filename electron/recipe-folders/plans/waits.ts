@@ -1,5 +1,6 @@
+import { LabError } from '../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
@@ -7,10 +8,14 @@ import { on } from '../../recipes/commands.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { StepOf } from '../../steps/step.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
+import { invalidLine } from '../observe/status-line.ts';
 import { works } from './members.ts';
 
 /** Milliseconds for a cluster to form. Some copy all data to a new member first. */
 export const formTimeout = 180_000;
+
+/** Milliseconds for which a status line may be invalid, e.g. while its server starts. */
+const invalidTimeout = 15_000;
 
 /**
  * What is missing until a database takes writes, each of these nodes leads or follows in it, and their lists of members agree. Null if nothing is.
@@ -73,6 +78,20 @@ export function roleStep(database: FileDatabase, node: string, role: 'leader' | 
 export const workingIn = (view: LabView | null, id: string): readonly string[] =>
   view?.databases.find((one) => one.id === id)?.replicas.flatMap((one) => (works(one) ? [one.node] : [])) ?? [];
 
+/** Ends a wait early if a status script keeps printing an invalid line: that is a mistake in the recipe, and no slow start. */
+function invalidStatusGuard(): (view: LabView, nodes: readonly string[]) => void {
+  let since: Millis | null = null;
+  return ({ databases, at }, nodes) => {
+    const invalid = databases
+      .flatMap(({ replicas }) => replicas)
+      .find(({ node, status }) => nodes.includes(node) && status?.includes(invalidLine) === true);
+    since = invalid === undefined ? null : (since ?? at);
+    if (since === null || at - since < invalidTimeout) return;
+    since = null;
+    throw new LabError('command/failed', `On ${invalid?.node}, ${invalid?.status}`);
+  };
+}
+
 /**
  * Waits until these nodes work in every database.
  * @param before the members that work in it are waited for, too
@@ -84,6 +103,7 @@ export function joinedStep(
   { before, size }: { readonly before: LabView | null; readonly size: number },
 ): StepOf<'wait'> {
   const [one, other] = nodes;
+  const refuseInvalid = invalidStatusGuard();
   return {
     kind: 'wait',
     id,
@@ -91,6 +111,7 @@ export function joinedStep(
     timeout: formTimeout,
     unmet: (view) => {
       if (view.databases.length === 0) return 'no response yet';
+      refuseInvalid(view, nodes);
       for (const database of view.databases) {
         const missing = missingIn(database, [...new Set([...nodes, ...workingIn(before, database.id)])]);
         if (missing !== null) return missing;
