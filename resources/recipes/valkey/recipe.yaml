@@ -164,10 +164,11 @@ leave:
     retry: [INPROG, NOGOODSLAVE]
     timeout: 30
   # A Sentinel that is reset while it still names the removed primary never finds the new one.
+  # During its own failover it gives clients the new address already, so this looks at its record.
   - title: Wait until no other node follows it
     on: others
     run: |
-      while [ "$(primary-address 2>/dev/null)" = "$address" ] || valkey-cli ROLE 2>/dev/null | sed -n 2p | grep -qxF "$address"; do sleep 0.2; done
+      while said=$(valkey-cli -p 26379 SENTINEL PRIMARY lab; valkey-cli ROLE | sed -n 2p; :) && grep -qxF "$address" <<<"$said"; do sleep 0.2; done
   - title: Stop Sentinel and Valkey
     run: systemctl disable --now sentinel valkey
 
