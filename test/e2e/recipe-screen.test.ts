@@ -134,7 +134,7 @@ test('a group without a leader is healthy, and the error of a status script is q
   const quote = { node: 'node-3', text: 'jq: error: <b>' };
   const warnings = [{ code: 'status/failed' as const, message: 'The status script fails on node-3.', quote }];
   const door = await openView(page, { ...view, databases, warnings });
-  door.send('labRecipe', { card: { ...recipe, hasNetwork: undefined, objects: false } });
+  door.send('labRecipe', { card: { ...recipe, objects: false } });
   await expect(page.locator('[data-database]')).toContainText(/3 of 3 voting.*needs no leader/s);
   await expect(page.getByRole('checkbox', { name: 'Objects' })).toBeHidden();
   await expect(page.getByRole('complementary').getByRole('blockquote')).toHaveText(quote.text);

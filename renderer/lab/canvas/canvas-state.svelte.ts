@@ -8,9 +8,9 @@ import { routesOf, type Route } from './faults/routes.ts';
 import { drawnLinks } from './faults/tags.ts';
 import { boxAt, formAt, sideMargin, type Form, type Size } from './form.ts';
 import { byHost } from './hosts.ts';
-import { drawsEntities, drawsLogical, layersOf } from './layers.ts';
+import { drawsEntities, layersOf } from './layers.ts';
 import { arcsBelow, layoutNodes, margin, withChosen, type Layout, type Point } from './layout.ts';
-import { logicalHeight } from './logical/logical.ts';
+import { hasLogical, logicalHeight } from './logical/logical.ts';
 import { layoutLinked } from './replication/arrange.ts';
 import { arrowsOf, type Arrow } from './replication/arrows.ts';
 import type { Ends, ReplicationLink } from './replication/links.ts';
@@ -68,7 +68,7 @@ export class CanvasState {
     const objects = $derived(lab.view?.entities?.entities.length ?? 0);
     const below = $derived.by(() => {
       if (hasBoard) return boardRoom(objects, lab.cards.size).below;
-      return lab.layers.logical && lab.view !== null && drawsLogical(lab.view, lab.recipe) ? logicalHeight : 0;
+      return lab.layers.logical && lab.view !== null && hasLogical(lab.view) ? logicalHeight : 0;
     });
     // The ports of a logical network are wider than a tile.
     const belowTiles = $derived(hasBoard ? boardRoom(objects, lab.cards.size).belowTiles : 0);

@@ -13,7 +13,8 @@
   import FaultLines from './faults/fault-lines.svelte';
   import SideFrames from './faults/side-frames.svelte';
   import Hosts from './hosts.svelte';
-  import { drawsEntities, drawsLogical } from './layers.ts';
+  import { drawsEntities } from './layers.ts';
+  import { hasLogical } from './logical/logical.ts';
   import Logical from './logical/logical.svelte';
   import NodeView from './node.svelte';
   import ArrowLabels from './replication/arrow-labels.svelte';
@@ -211,7 +212,7 @@
       <Wires />
       <ArrowLines />
       <FaultLines />
-      {#if beneath !== null && drawsLogical(beneath, lab.recipe)}<Logical />{/if}
+      {#if beneath !== null && hasLogical(beneath)}<Logical />{/if}
     </ViewportPortal>
     <!-- After the nodes, as Tab reaches them. -->
     <ViewportPortal target="front">

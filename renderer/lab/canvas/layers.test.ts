@@ -4,21 +4,21 @@ import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 import { dqlite } from '../../../test/fakes/shared/traits.ts';
 import { defaultLayers, layersOf } from './layers.ts';
 
-const view = (roles: readonly string[], database: string) =>
+const view = (roles: readonly string[], database: string, request = {}) =>
   ({
-    observed: true,
+    request,
     databases: [{ id: database, ...dqlite }],
     networks: roles.map((role) => ({ role, title: role })),
     tunnels: [],
   }) as unknown as LabView;
-const titles = (of: LabView | null, recipe = {}) => layersOf(of, recipe).map(([, title]) => title);
+const titles = (of: LabView | null) => layersOf(of).map(([, title]) => title);
 
 test('offers only the layers that a lab has, with names that fit the lab', () => {
   expect(titles(null)).toEqual(['Management', 'Tunnels', 'Logical']);
-  expect(titles(view(['mgmt', 'underlay'], 'nb'), { hasNetwork: true })).toEqual(['mgmt', 'Tunnels', 'Logical']);
+  expect(titles(view(['mgmt', 'underlay'], 'nb'))).toEqual(['mgmt', 'Tunnels', 'Logical']);
   expect(titles(view(['mgmt'], 'dqlite'))).toEqual(['mgmt', 'Objects']);
   expect(titles(view(['api', 'mgmt'], 'dqlite'))).toEqual(['Networks', 'Objects']);
-  expect(layersOf(view(['mgmt'], 'nb'), { objects: false })).toEqual([['management', 'mgmt']]);
+  expect(layersOf(view(['mgmt'], 'nb', { recipeVersion: 'a1' }), { objects: false })).toEqual([['management', 'mgmt']]);
 });
 
 test('a lab that only replicates has no layer for the contents of its database, and hides its network at first', () => {

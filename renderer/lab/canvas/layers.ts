@@ -2,21 +2,19 @@ import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { labWords } from '../words.ts';
+import { hasLogical } from './logical/logical.ts';
 import { busNetworks } from './wires.ts';
 
 /** What users can show and hide in the Cluster view. */
 export type Layer = 'replication' | 'management' | 'tunnels' | 'logical';
 
-type Recipe = Pick<RecipeInfo, 'objects' | 'hasNetwork'> | undefined;
+type Recipe = Pick<RecipeInfo, 'objects'> | undefined;
 
 const words = labWords.layers;
 
-/** Whether the layer below the nodes shows a logical network. */
-export const drawsLogical = (view: LabView, recipe: Recipe): boolean => view.observed && recipe?.hasNetwork === true;
-
 /** Whether the layer below the nodes shows the objects of the product. The contents of a replicated database are only in the side panel. */
 export const drawsEntities = (view: LabView, recipe: Recipe): boolean =>
-  recipe?.objects !== false && recipe?.hasNetwork !== true && view.entities?.replicated !== true;
+  recipe?.objects !== false && !hasLogical(view) && view.entities?.replicated !== true;
 
 /** The layers of a lab, with their titles. Before the first view, the most common ones. */
 export function layersOf(view: LabView | null, recipe?: Recipe): readonly (readonly [Layer, string])[] {
@@ -28,7 +26,7 @@ export function layersOf(view: LabView | null, recipe?: Recipe): readonly (reado
     ...(replicates ? ([['replication', labWords.replication.layer]] as const) : []),
     ['management', buses.length > 1 ? words.networks : (buses[0]?.title ?? words.management)],
     ...(hasTunnels ? ([['tunnels', words.tunnels]] as const) : []),
-    ...(view === null || drawsLogical(view, recipe) ? ([['logical', words.logical]] as const) : []),
+    ...(view === null || hasLogical(view) ? ([['logical', words.logical]] as const) : []),
     ...(view !== null && drawsEntities(view, recipe) ? ([['logical', labWords.entities.layer]] as const) : []),
   ];
 }

@@ -212,7 +212,6 @@ export function labView(shape: Shape): LabView {
 
 export const recipe: RecipeCard = {
   kind: 'microovn',
-  hasNetwork: true,
   title: 'MicroOVN',
   summary: 'OVN and Open vSwitch with one command.',
   defaultNodes: 3,

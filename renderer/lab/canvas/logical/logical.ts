@@ -1,7 +1,12 @@
-import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import type { LabView, LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
 import { count } from '../../../lib/format.ts';
 import { networkWords } from '../../network/words.ts';
 import type { Layout, Point } from '../layout.ts';
+
+/** Whether the lab has a logical network, described by OVN's Northbound database. */
+export const hasLogical = (view: LabView): boolean =>
+  // The databases of a recipe folder can have any id.
+  view.request.recipeVersion === undefined && view.databases.some(({ id }) => id === 'nb');
 
 /** One workload port below its node, or several. */
 export interface PortPill {
