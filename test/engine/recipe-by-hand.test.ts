@@ -51,7 +51,9 @@ it('breaks nothing in a drill while the followers only claim to replicate', asyn
   for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT PAUSE 600000 WRITE');
   const { exitCode, stderr } = await quorate('drill', lab.name, '--restore');
   const { nodes, warnings } = await answer<LabView>('inspect', lab.name);
+  const promotion = await quorate('do', lab.name, 'promote', followers[0] ?? '');
   for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT UNPAUSE');
+  expect([promotion.exitCode, promotion.stderr]).toEqual([2, expect.stringContaining('Data would be lost')]);
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining('would be promoted, but has got no write')]);
   expect(nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running']);
   expect(warnings).toMatchObject(followers.map((node) => ({ code: 'replica/behind', node })));

@@ -184,7 +184,7 @@ describe('a follower of a primary under load', () => {
     let isStuck = true;
     const lab = await labWith((newest) => (isStuck ? 5 : newest));
     await lab.now(2000);
-    expect(lab.observer.awaitsWarnings?.()).toBe(true);
+    expect([lab.observer.awaitsWarnings?.(), lab.observer.settled()]).toEqual([true, false]);
     const { view } = await lab.now(5000);
     expect(view.warnings).toMatchObject([{ code: 'replica/behind', node: 'node-2' }]);
     expect(verdictOf(view, 0)).toMatchObject({ mark: 'warn', healthy: false });

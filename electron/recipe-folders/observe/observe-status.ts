@@ -49,6 +49,11 @@ class StatusWatch implements Watch {
     this.#probed = probeWith(file, lab);
   }
 
+  /** Where a person promotes, plans depend on who is behind, also in a process that has only just begun to watch. */
+  get settled(): boolean {
+    return !this.#databases.some(({ database, lag }) => database.promotedBy === null && lag.isOpen);
+  }
+
   get waiting(): boolean {
     return this.#databases.some(({ lag }) => lag.isOpen);
   }
