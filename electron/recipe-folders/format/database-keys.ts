@@ -43,7 +43,7 @@ export const database = section(
       oneOf('majority', 'primary'),
       '`majority` if its members vote, or `primary` if one copy takes the writes and a program or a person promotes another.',
     ),
-    status: required(script, 'Prints the status line of this node. It runs about once a second while somebody looks.'),
+    status: required(script, 'Prints the status line of this node. It runs every second or two while somebody looks.'),
     title: optional(line(40), null, 'Its name on the screen. Default: its id.'),
     short: optional(line(16), null, 'Its name on the cards of nodes. Default: the title.'),
     label: optional(line(24), null, 'How it replicates, e.g. `Raft`. Default: its kind.'),

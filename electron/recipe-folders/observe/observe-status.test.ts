@@ -13,17 +13,16 @@ async function healthy(): Promise<StatusLab> {
   return lab.start();
 }
 
-it('asks each node once a second, and not at all after the close', async () => {
+it('asks no node after the close', async () => {
   const lab = await healthy();
-  await vi.advanceTimersByTimeAsync(9500);
   lab.close();
   await vi.advanceTimersByTimeAsync(10_000);
-  expect(lab.asked).toHaveLength(30);
+  expect(lab.asked).toHaveLength(3);
 });
 
-it('asks the nodes of a calm lab half as often, and in turns', async () => {
+it('asks the nodes of a calm lab every 2 s, and in turns', async () => {
   const lab = await healthy();
-  await vi.advanceTimersByTimeAsync(20_000);
+  await vi.advanceTimersByTimeAsync(4000);
   lab.asked = [];
   for (let third = 0; third < 30; third++) {
     await vi.advanceTimersByTimeAsync(667);
@@ -50,6 +49,10 @@ it('asks the others at once when the engine reports a change, and slows down aga
   lab.asked = [];
   await vi.advanceTimersByTimeAsync(3000);
   expect(lab.asked).toHaveLength(6);
+  await vi.advanceTimersByTimeAsync(12_000);
+  lab.asked = [];
+  await vi.advanceTimersByTimeAsync(6000);
+  expect(lab.asked).toHaveLength(6);
 });
 
 it.each<[Said, string]>([
@@ -60,7 +63,7 @@ it.each<[Said, string]>([
 ])('forgets the role of a leader whose script fails, and tells the author why: %#', async (said, problem) => {
   const lab = await healthy();
   lab.says = (_, n) => (n === 1 ? said : raftLine(n, 1));
-  await lab.now(4500);
+  await lab.now(5500);
   const { view } = await lab.now(2000);
   expect(view.databases[0]?.replicas[0]).toMatchObject({ kind: 'unknown', answers: false, role: null, leads: null });
   expect(verdictOf(view, 0)).toMatchObject({ margin: 0, expendable: [], healthy: false });
@@ -89,7 +92,7 @@ it('quotes the log of a stopped server, and offers to start it', async () => {
   const lab = await healthy();
   lab.says = (_, n) => (n === 2 ? { role: 'stopped' } : raftLine(n, 1));
   lab.log = '2026-12-26T16:20:08.12345 {"level":"fatal","msg":"no room"}\n2026-12-26T16:20:08.22345 bye\n';
-  await lab.now(1000);
+  await lab.now(2000);
   const { view } = await lab.now(2000);
   const quote = { text: '{"level":"fatal","msg":"no room"}', log: { file: 'raft' } };
   expect(view.warnings).toMatchObject([{ code: 'replica/stopped', node: 'node-2', quote }]);
@@ -99,7 +102,7 @@ it('quotes the log of a stopped server, and offers to start it', async () => {
 it('shows an outage of all nodes once, with the action that the script names', async () => {
   const lab = await healthy();
   lab.says = (_, n) => ({ ...raftLine(n, 1), outage: 'It is full.', repair: 'clean' });
-  const { view } = await lab.now(1000);
+  const { view } = await lab.now(2000);
   expect(view.warnings).toMatchObject([
     { code: 'status/outage', message: 'It is full.', remedies: [{ do: 'flow', flow: 'clean' }] },
   ]);
@@ -108,7 +111,7 @@ it('shows an outage of all nodes once, with the action that the script names', a
 it('advises removing a node that the cluster has removed, and one that it counts without a container', async () => {
   const lab = await healthy();
   lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1, [1, 2, 4]));
-  await lab.now(1000);
+  await lab.now(2000);
   await lab.now(2000);
   const { view } = await lab.now(2000);
   expect(view.warnings.map(({ code, remedies }) => [code, remedies])).toEqual([
@@ -120,7 +123,7 @@ it('advises removing a node that the cluster has removed, and one that it counts
 it('shows a lab as incomplete while a node lacks its mark', async () => {
   const lab = await healthy();
   lab.unmarked = [3];
-  const { view } = await lab.now(1000);
+  const { view } = await lab.now(2000);
   expect([view.state, view.nodes.map(({ unfinished }) => unfinished)]).toEqual([
     'incomplete',
     [undefined, undefined, true],

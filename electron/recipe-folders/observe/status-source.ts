@@ -107,7 +107,7 @@ export class StatusSource extends PolledSource {
     const isQuick = (this.#isHurried && since < afterChange.quick) || (isOpen && since < afterChange.open);
     // On a busy machine, quick questions would slow down what they ask about.
     if (isQuick) return Math.min(paces.usual, Math.max(paces.quick, 4 * this.#took));
-    if (isOpen || since < afterChange.calm) return paces.usual;
+    if (isOpen || (this.#isHurried && since < afterChange.calm)) return paces.usual;
     // The nodes take turns, and the first that reports a new leader wakes the others.
     return Math.max(paces.usual, paces.calm - ((now() + Math.round(turn() * paces.calm)) % paces.calm));
   }

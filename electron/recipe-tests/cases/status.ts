@@ -8,7 +8,7 @@ import type { Check } from '../report.ts';
 import { runStatus, statusDetails, type StatusRun } from '../trial/status-run.ts';
 import { unformed } from './file.ts';
 
-/** Milliseconds of processor time above which a status script is too dear: it runs once a second on every node. */
+/** Milliseconds of processor time above which a status script is too dear: it runs every second or two on every node. */
 const dearScript = 50;
 
 /** The first run fills caches, so the cheapest of three counts. */

@@ -51,7 +51,8 @@ export class StatusLab {
   ) {
     this.recipe = toRecipe(file, { image: 'mine' });
     this.request = { name: 'a', recipe: file.name, nodes, memoryMiB: 256, settings };
-    vi.useFakeTimers();
+    // The turns of the nodes go by the clock.
+    vi.useFakeTimers({ now: Date.UTC(2026, 11, 26, 16, 21) });
     onTestFinished(() => {
       this.close();
       vi.useRealTimers();
