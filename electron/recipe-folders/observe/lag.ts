@@ -39,7 +39,9 @@ export class Lag {
       const follows = followingOf(replica, database)?.state === 'follows';
       if (!follows || index === null || index < 0 || newest === null || observedAt === null) return replica;
       const old = before.get(node);
-      const goal = old !== undefined && index < old.index ? old : { index: newest, since: observedAt };
+      // A primary that restarts without its data counts from the beginning.
+      const goal =
+        old !== undefined && index < old.index && old.index <= newest ? old : { index: newest, since: observedAt };
       const isLate = index < goal.index && (replica.observedAt ?? 0) - goal.since >= patience;
       if (index < goal.index) goals.set(node, goal);
       if (isLate || index >= (old ?? goal).index) this.#judged.add(node);

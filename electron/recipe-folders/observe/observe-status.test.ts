@@ -183,6 +183,12 @@ describe('a follower of a primary under load', () => {
     expect([view.warnings, lab.observer.awaitsWarnings?.()]).toEqual([[], false]);
   });
 
+  it('is not behind a primary whose index has started again', async () => {
+    const lab = await labWith((newest) => newest - 1000);
+    lab.says = (_, n) => ({ ...copyLine(n), index: 3 });
+    expect((await lab.now(10_000)).view.warnings).toEqual([]);
+  });
+
   it('is behind until it catches up', async () => {
     let isStuck = true;
     const lab = await labWith((newest) => (isStuck ? 5 : newest));
