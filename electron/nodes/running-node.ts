@@ -4,6 +4,21 @@ import type { LabListing } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import { unknownLab, unknownNode } from '../lib/unknown.ts';
 
+/**
+ * The error for a command that has ended without an exit code. Its node may still run: Quorate's agent in it, or the connection, can end alone.
+ * @param during e.g. `during the copy`
+ */
+export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNode, during: string): Promise<LabError> {
+  const { nodes, missing } = await engine.list(lab).catch(() => ({ nodes: [], missing: ['no response'] }));
+  const state = nodes.find((one) => one.id === id)?.state;
+  if (state === undefined && missing.length > 0)
+    return new LabError('engine/unreachable', `The engine of ${node} stopped responding ${during}.`);
+  if (state === undefined || state === 'stopped') return new LabError('node/not-running', `${node} stopped ${during}.`);
+  return new LabError('command/failed', `The connection to ${node} broke ${during}. The node is still ${state}.`, {
+    fix: 'Try again. If it happens again, check whether the node is out of memory.',
+  });
+}
+
 /** A node whose streams can be used. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
 export async function runningNodeOf(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
   const { nodes, missing } = await engine.list(lab);

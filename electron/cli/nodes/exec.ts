@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import { needReady, type EngineCli } from '../cli.ts';
-import { runningNodeOf } from '../../nodes/running-node.ts';
+import { lostCommand, runningNodeOf } from '../../nodes/running-node.ts';
 import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 
@@ -41,6 +41,6 @@ export async function exec(
   cli.signal.removeEventListener('abort', stop);
   if (input) cli.stdin.destroy();
   if (cli.signal.aborted) return interruptedCode;
-  if (code === null) throw new LabError('node/not-running', `${nodeName} stopped while the command ran.`);
+  if (code === null) throw await lostCommand(cli.engine, node, 'while the command ran');
   return code;
 }

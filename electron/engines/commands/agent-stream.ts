@@ -2,6 +2,8 @@ import { Duplex } from 'node:stream';
 
 /** Bytes of input that may be on their way to the command. It must exceed those after which the agent reports. */
 const inputWindow = 1024 * 1024;
+/** Bytes of input in one frame. The agent holds several copies of a frame, in the memory of its node. */
+const frameBytes = 64 * 1024;
 
 /**
  * Input and output of a command that a node's agent runs. The output has the same frames as that of an engine,
@@ -11,7 +13,7 @@ export class AgentStream extends Duplex {
   #isPaused = false;
   #hasEnded = false;
   #underWay = 0;
-  /** Ends the write that has filled the window. */
+  /** Continues the write that waits for room in the window. */
   #release: (() => void) | null = null;
 
   /**
@@ -53,12 +55,17 @@ export class AgentStream extends Duplex {
     this.#isPaused = false;
   }
 
-  override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
-    if (this.#hasEnded) return done();
-    this.send('I', chunk);
-    this.#underWay += chunk.length;
-    if (this.#underWay < inputWindow) done();
-    else this.#release = done;
+  override _write(chunk: Buffer, encoding: BufferEncoding, done: () => void): void {
+    for (let at = 0; at < chunk.length && !this.#hasEnded && !this.destroyed; at += frameBytes) {
+      if (this.#underWay >= inputWindow) {
+        this.#release = () => this._write(chunk.subarray(at), encoding, done);
+        return;
+      }
+      const piece = chunk.subarray(at, at + frameBytes);
+      this.send('I', piece);
+      this.#underWay += piece.length;
+    }
+    done();
   }
 
   override _final(done: () => void): void {
