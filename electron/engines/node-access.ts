@@ -1,3 +1,5 @@
+import type { FileEnd } from '../lib/file-end.ts';
+
 export interface ExecResult {
   /** Exit code of the command; 124 or 137 with `timedOut` when it was killed at its deadline. */
   readonly exitCode: number;
@@ -55,8 +57,10 @@ export interface NodeAccess {
     id: string,
     files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
   ): Promise<void>;
-  /** Contents of one file; null if there is no such file. */
+  /** Contents of one file; null if there is no such file. @throws LabError 'source/unreadable' above 64 MiB */
   copyFrom(id: string, path: string): Promise<Uint8Array | null>;
+  /** The last `most` bytes of a file of any size; null if there is no such file. */
+  copyEndFrom(id: string, path: string, most: number): Promise<FileEnd | null>;
   /**
    * The regular files directly in a folder, by name; null if nothing is at that path. Like `copyFrom`, it also works while the node is stopped.
    * @throws LabError 'input/invalid' if it is a file or a link

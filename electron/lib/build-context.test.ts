@@ -50,7 +50,7 @@ describe('a build context', () => {
     await write('Dockerfile', text);
     const context = await readContext(folder, 'x');
     expect(context.parent).toBe(parent);
-    const dockerfile = await firstTarFile(await packContext(context, 'quorate/p:1'));
+    const dockerfile = (await firstTarFile(await packContext(context, 'quorate/p:1'), 10_000))?.bytes;
     expect(Buffer.from(dockerfile ?? []).toString()).toBe(packed);
   });
 

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { firstTarFile, packTar } from './tar.ts';
 
@@ -19,11 +20,20 @@ it('packs names, modes, owner and contents so that tar can read them', async () 
 });
 
 it('finds the first file in its own archives and in those of tar, after folders', async () => {
-  expect(await firstTarFile(await packTar([{ path: 'a', content: text('hi'), mode: 0o600 }]))).toEqual(text('hi'));
+  const own = await packTar([{ path: 'a', content: text('hello'), mode: 0o600 }]);
+  expect(await firstTarFile(own, 2)).toEqual({ size: 5, bytes: text('lo') });
   const folder = execFileSync('tar', ['-cf', '-', '-C', '/etc', '--no-recursion', '.', 'hostname']);
-  const hostname = execFileSync('cat', ['/etc/hostname']);
-  expect(Buffer.from((await firstTarFile(folder)) ?? [])).toEqual(hostname);
-  expect(await firstTarFile(Buffer.alloc(1024))).toBeNull();
+  expect((await firstTarFile(folder, 1000))?.bytes).toEqual(execFileSync('cat', ['/etc/hostname']));
+  expect(await firstTarFile(Buffer.alloc(1024), 1000)).toBeNull();
+});
+
+it('fails if an archive ends or breaks in the middle of its file', async () => {
+  const half = (await packTar([{ path: 'a', content: Buffer.alloc(9000), mode: 0o600 }])).subarray(0, 5000);
+  await expect(firstTarFile(half, 10)).rejects.toThrow();
+  const breaking = new PassThrough();
+  const reading = firstTarFile(breaking, 10);
+  breaking.write(half, () => setImmediate(() => breaking.destroy(new Error('aborted'))));
+  await expect(reading).rejects.toThrow();
 });
 
 it('packs the same files to the same bytes', async () => {

@@ -1,5 +1,7 @@
+import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { extract, pack } from 'tar-stream';
+import { extract, pack, type Extract } from 'tar-stream';
+import { keepEnd, tooLarge, wholeFileLimit, type FileEnd } from './file-end.ts';
 
 /** A file in an archive. */
 export interface TarFile {
@@ -22,30 +24,42 @@ export function packTar(files: readonly TarFile[]): Promise<Buffer> {
   return buffer(archive);
 }
 
-/** The first regular file of a tar, or null if there is none. */
-export async function firstTarFile(archive: Buffer): Promise<Uint8Array | null> {
+/** A tar, whole or as it arrives. */
+type Archive = Buffer | NodeJS.ReadableStream;
+
+/** An entry has to be read or resumed before the next one comes. The archive is closed when the loop is left. */
+function entriesOf(archive: Archive): Extract {
   const entries = extract();
-  entries.end(archive);
-  for await (const entry of entries) {
-    if (entry.header.type === 'file') return buffer(entry);
-    entry.resume();
-  }
-  return null;
+  // The loop over the entries gets the error.
+  pipeline(Buffer.isBuffer(archive) ? Readable.from(archive) : archive, entries, () => undefined);
+  return entries;
 }
 
-/** The regular files directly in the folder with which a tar begins, by name. Null if it begins with something else. */
-export async function tarFolder(archive: Buffer): Promise<ReadonlyMap<string, Uint8Array> | null> {
-  const entries = extract();
-  entries.end(archive);
+/** The last `most` bytes of the first regular file of a tar, or null if there is none. */
+export async function firstTarFile(archive: Archive, most: number): Promise<FileEnd | null> {
+  let found: FileEnd | null = null;
+  for await (const entry of entriesOf(archive)) {
+    if (entry.header.type === 'file' && found === null) found = await keepEnd(entry, most);
+    else entry.resume();
+  }
+  return found;
+}
+
+/**
+ * The regular files directly in the folder with which a tar begins, by name. Null if it begins with something else.
+ * @throws LabError 'source/unreadable' if a file is too large to be loaded
+ */
+export async function tarFolder(archive: Archive): Promise<ReadonlyMap<string, Uint8Array> | null> {
   const files = new Map<string, Uint8Array>();
   let folder: string | null = null;
-  for await (const entry of entries) {
-    const { name, type } = entry.header;
+  for await (const entry of entriesOf(archive)) {
+    const { name, type, size = 0 } = entry.header;
     if (folder === null && type !== 'directory') return null;
     folder ??= name.replace(/\/?$/, '/');
     const own = name.slice(folder.length);
-    if (type === 'file' && !own.includes('/')) files.set(own, await buffer(entry));
-    else entry.resume();
+    if (type !== 'file' || own.includes('/')) entry.resume();
+    else if (size > wholeFileLimit) throw tooLarge(name);
+    else files.set(own, await buffer(entry));
   }
   return files;
 }

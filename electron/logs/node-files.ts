@@ -15,7 +15,7 @@ export interface NodeFile {
   readonly read: (start: number) => Promise<string>;
 }
 
-type Reader = Pick<Engine, 'exec' | 'copyFrom'>;
+type Reader = Pick<Engine, 'exec' | 'copyEndFrom'>;
 
 /** Milliseconds for a command that only reads a file. */
 const timeout = 10_000;
@@ -55,18 +55,21 @@ export async function filesOfRunning(
   });
 }
 
-/** Copies the logs out of a node that is stopped or paused. @throws LabError 'engine/*' if its engine cannot */
+/** Copies the last `most` bytes of each log out of a node that is stopped or paused. @throws LabError 'engine/*' if its engine cannot */
 export async function filesOfStopped(
   engine: Reader,
   { id, since }: FoundNode,
   logs: readonly LogFile[],
+  most: number,
 ): Promise<readonly NodeFile[]> {
   const files: NodeFile[] = [];
   for (const log of logs) {
-    const bytes = await engine.copyFrom(id, log.path);
-    if (bytes === null) continue;
-    const read = (start: number) => Promise.resolve(new TextDecoder().decode(bytes.subarray(start)));
-    files.push({ log, inode: null, size: bytes.length, changedAt: since ?? Date.now(), read });
+    const end = await engine.copyEndFrom(id, log.path, most);
+    if (end === null) continue;
+    const { size, bytes } = end;
+    const read = (start: number) =>
+      Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (size - start))));
+    files.push({ log, inode: null, size, changedAt: since ?? Date.now(), read });
   }
   return files;
 }

@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, createReadStream, existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import type { FoundNode } from '../engines/found.ts';
+import { keepEnd, type FileEnd } from '../lib/file-end.ts';
 import { NodeLogs } from './node-logs.ts';
 
 let path = '';
@@ -28,9 +29,9 @@ function open(mostBytes = 1000) {
       });
       return Promise.resolve({ exitCode: status ?? 1, stdout, stderr, timedOut: false });
     },
-    copyFrom: (_id: string, file: string) => {
+    copyEndFrom: (_id: string, file: string, most: number): Promise<FileEnd | null> => {
       calls.push('copy');
-      return Promise.resolve(existsSync(file) ? readFileSync(file) : null);
+      return existsSync(file) ? keepEnd(createReadStream(file), most) : Promise.resolve(null);
     },
   };
   const format = { time: /^(\S+Z) / };
@@ -86,18 +87,21 @@ it('continues after a file was rotated, emptied, or restored with its node', asy
   expect(await texts({ id: '2' })).toEqual(['restored']);
 });
 
-it('says from when on a long file is complete', async () => {
-  writeFileSync(path, line(1, 'one') + line(2, 'two') + line(3, 'three'));
-  expect(await open(40).look()).toMatchObject({
-    lines: [{ text: 'three' }],
-    completeFrom: Date.parse('2026-01-01T00:00:03Z'),
-  });
-});
+it.each(['running', 'paused', 'stopped'] as const)(
+  'says from when on a long file of a %s node is complete',
+  async (state) => {
+    writeFileSync(path, line(1, 'one') + line(2, 'two') + line(3, 'three'));
+    expect(await open(40).look({ state })).toMatchObject({
+      lines: [{ text: 'three' }],
+      completeFrom: Date.parse('2026-01-01T00:00:03Z'),
+    });
+  },
+);
 
 it('tells a node without logs from one whose logs cannot be read', async () => {
   const { engine, look } = open();
   expect((await look()).notes).toEqual([{ node: 'node-1', text: 'node-1 has no log files.', failed: false }]);
-  engine.copyFrom = () => Promise.reject(new Error('The machine is off.'));
+  engine.copyEndFrom = () => Promise.reject(new Error('The machine is off.'));
   expect((await look({ state: 'stopped' })).notes).toEqual([
     { node: 'node-1', text: 'Cannot read the logs of node-1: The machine is off.', failed: true },
   ]);

@@ -26,7 +26,7 @@ export class NodeLogs {
 
   /** @param mostBytes of each file in one look, from its end */
   constructor(
-    private readonly engine: Pick<Engine, 'exec' | 'copyFrom'>,
+    private readonly engine: Pick<Engine, 'exec' | 'copyEndFrom'>,
     private readonly logs: readonly LogFile[],
     private readonly mostBytes: number,
   ) {}
@@ -44,8 +44,9 @@ export class NodeLogs {
       notes.push({ node: node.node, text, failed: true });
     };
     try {
-      const list = state === null ? filesOfRunning : filesOfStopped;
-      const files = await list(this.engine, node, this.logs, signal);
+      const files = await (state === null
+        ? filesOfRunning(this.engine, node, this.logs, signal)
+        : filesOfStopped(this.engine, node, this.logs, this.mostBytes));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
       for (const file of files) {
         const read = await this.#read(node, file).catch((thrown: unknown) => failed(file.log.path, thrown));

@@ -16,7 +16,7 @@ async function watched(looks: readonly ('well' | 'silent')[], node?: string) {
     return Promise.reject(new LabError(next === 'silent' ? 'engine/unreachable' : 'input/unknown', next ?? 'gone'));
   };
   const exec = () => Promise.resolve({ exitCode: 1, stdout: '', stderr: '', timedOut: false });
-  const deps = { engine: { exec, copyFrom: () => Promise.resolve(null) }, labs: { find }, recipes };
+  const deps = { engine: { exec, copyEndFrom: () => Promise.resolve(null) }, labs: { find }, recipes };
   const batches: LogBatch[] = [];
   const error = await new Promise<WireError | null>((end) =>
     watchLogs(deps, { lab: 'a', ...(node === undefined ? {} : { node }) }, (batch) => batches.push(batch), end),

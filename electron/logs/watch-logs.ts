@@ -12,7 +12,7 @@ import { NodeLogs, type NewLines } from './node-logs.ts';
 import { recipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 export interface LogDeps {
-  readonly engine: Pick<Engine, 'exec' | 'copyFrom'>;
+  readonly engine: Pick<Engine, 'exec' | 'copyEndFrom'>;
   readonly labs: Pick<Labs, 'find'>;
   readonly recipes: Catalogue;
 }

@@ -1,5 +1,5 @@
-import { buffer } from 'node:stream/consumers';
 import { LabError } from '../../shared/errors.ts';
+import { tooLarge, wholeFileLimit } from '../lib/file-end.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
 import type { NodeSockets } from './node-sockets.ts';
 
@@ -7,14 +7,21 @@ import type { NodeSockets } from './node-sockets.ts';
  * Reads a small file in a node.
  * @param path `file:PATH` or `file-as:USER:PATH` @param timeout milliseconds
  * @returns null if it does not exist
- * @throws LabError 'source/silent' if it cannot be read, or not in time
+ * @throws LabError 'source/silent' if it cannot be read, or not in time; 'source/unreadable' above 64 MiB
  */
 export async function readFile(sockets: NodeSockets, path: string, timeout: number): Promise<Buffer | null> {
   const stream = sockets.stream(path);
   const late = () => stream.destroy(new LabError('source/silent', `${path} was not read within ${timeout / 1000} s`));
   const stop = nodeTimers.after(timeout, late);
   try {
-    return await buffer(stream);
+    const chunks: Uint8Array[] = [];
+    let size = 0;
+    for await (const chunk of stream as AsyncIterable<Uint8Array>) {
+      size += chunk.length;
+      if (size > wholeFileLimit) throw tooLarge(path.slice(path.indexOf('/')));
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
   } catch (error) {
     // A file in /proc fails with the second reason if its process ends meanwhile.
     if (error instanceof LabError && /No such (?:file|process)/.test(error.message)) return null;

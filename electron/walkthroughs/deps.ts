@@ -8,7 +8,7 @@ import type { Recipe } from '../recipes/recipe.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 
 export interface WalkthroughsDeps extends Omit<SessionDeps, 'keep'> {
-  readonly engine: Pick<Engine, 'exec' | 'list' | 'copyFrom'>;
+  readonly engine: Pick<Engine, 'exec' | 'list' | 'copyEndFrom'>;
   readonly files: WalkthroughFiles;
   /** Files that are kept for the user. */
   readonly kept: KeptFiles;

@@ -87,6 +87,11 @@ export function testCommands(at: ContractLab): void {
       expect(Buffer.from((await at.engine.copyFrom(id, '/etc/quorate/deep/file')) ?? [])).toEqual(content);
       expect(Buffer.from((await at.engine.copyFrom(id, '/etc/quorate/text')) ?? []).toString()).toBe('ä');
       expect(await at.engine.copyFrom(id, '/etc/quorate/none')).toBeNull();
+      expect(await at.engine.copyEndFrom(id, '/etc/quorate/deep/file', 2)).toEqual({
+        size: 4,
+        bytes: content.subarray(2),
+      });
+      expect(await at.engine.copyEndFrom(id, '/etc/quorate/none', 2)).toBeNull();
       expect(await at.engine.copyFolderFrom(id, '/etc/quorate/deep')).toEqual(new Map([['file', content]]));
       expect((await at.engine.copyFolderFrom(id, '/etc/quorate'))?.has('file')).toBe(false);
       expect(await at.engine.copyFolderFrom(id, '/etc/quorate/none')).toBeNull();

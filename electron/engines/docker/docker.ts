@@ -6,7 +6,8 @@ import type { DockerAddress } from './address.ts';
 import { DockerApi, type EngineService } from './api.ts';
 import { DockerEvents } from './events.ts';
 import { imageFiles } from './export.ts';
-import { copyFolderFrom, copyFrom, copyInto } from './files.ts';
+import { wholeFile, wholeFileLimit } from '../../lib/file-end.ts';
+import { copyEndFrom, copyFolderFrom, copyInto } from './files.ts';
 import { readEngine, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
 import { dockerLines } from './lines.ts';
@@ -119,7 +120,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     exec: (id, command, execOptions) => exec({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attach({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
-    copyFrom: (id, path) => copyFrom(api, id, path),
+    copyFrom: async (id, path) => wholeFile(await copyEndFrom(api, id, path, wholeFileLimit), path),
+    copyEndFrom: (id, path, most) => copyEndFrom(api, id, path, most),
     copyFolderFrom: (id, path) => copyFolderFrom(api, id, path),
 
     list: (lab) => list(api, kind, lab),

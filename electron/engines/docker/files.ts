@@ -1,6 +1,6 @@
-import { buffer } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
+import type { FileEnd } from '../../lib/file-end.ts';
 import { firstTarFile, packTar, tarFolder } from '../../lib/tar.ts';
 
 /**
@@ -30,10 +30,10 @@ export async function copyInto(
   );
 }
 
-/** Contents of one file; null if there is no regular file at that path. */
-export async function copyFrom(api: DockerApi, id: string, path: string): Promise<Uint8Array | null> {
+/** See `NodeAccess.copyEndFrom`. The engine sends all of the file. */
+export async function copyEndFrom(api: DockerApi, id: string, path: string, most: number): Promise<FileEnd | null> {
   const archive = await archiveOf(api, id, path);
-  return archive === null ? null : firstTarFile(archive);
+  return archive === null ? null : firstTarFile(archive, most);
 }
 
 /** See `NodeAccess.copyFolderFrom`. */
@@ -50,12 +50,9 @@ export async function copyFolderFrom(
 }
 
 /** A tar of a file or folder; null if there is none. */
-async function archiveOf(api: DockerApi, id: string, path: string): Promise<Buffer | null> {
+async function archiveOf(api: DockerApi, id: string, path: string): Promise<NodeJS.ReadableStream | null> {
   try {
-    const stream = await api.ask({ what: 'read a file of the node' }, (docker) =>
-      docker.getContainer(id).getArchive({ path }),
-    );
-    return await buffer(stream);
+    return await api.ask({ what: 'read a file of the node' }, (docker) => docker.getContainer(id).getArchive({ path }));
   } catch (error) {
     if (
       error instanceof LabError &&

@@ -4,6 +4,7 @@ import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
+import { keepEnd, type FileEnd } from '../../lib/file-end.ts';
 import { lost, refusal } from './errors.ts';
 import { PinnedAgent } from './pinned-agent.ts';
 import type { Remote } from './remotes.ts';
@@ -112,11 +113,11 @@ export class IncusApi {
     throw refusal(ended.status_code, ended.err, what, this.project);
   }
 
-  /** The content of a file; null if the response is JSON, i.e. a folder. */
-  file(call: IncusCall): Promise<Buffer | null> {
+  /** The last `most` bytes of a file; null if the response is JSON, i.e. a folder. */
+  file(call: IncusCall, most: number): Promise<FileEnd | null> {
     return this.#ask(call, async (response) => {
       if (response.statusCode !== 200) await readAnswer(response, call, this.project);
-      const content = await buffer(response);
+      const content = await keepEnd(response, most);
       return response.headers['x-incus-type'] === 'file' ? content : null;
     });
   }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path/posix';
 import { LabError } from '../../../shared/errors.ts';
+import { wholeFile, wholeFileLimit, type FileEnd } from '../../lib/file-end.ts';
 import type { ClusterImages } from './images.ts';
 import { aliasOf } from './images.ts';
 import type { IncusApi, IncusCall } from './api.ts';
@@ -40,6 +41,11 @@ export class NodeFiles {
   /** Contents of one file; null if there is no regular file at that path. */
   read(id: string, path: string): Promise<Uint8Array | null> {
     return this.#reach(id, path, (instance) => this.#read(instance, path));
+  }
+
+  /** See `NodeAccess.copyEndFrom`. */
+  readEnd(id: string, path: string, most: number): Promise<FileEnd | null> {
+    return this.#reach(id, path, (instance) => this.#readEnd(instance, path, most));
   }
 
   /** See `NodeAccess.copyFolderFrom`. */
@@ -123,7 +129,11 @@ export class NodeFiles {
   }
 
   async #read(instance: string, path: string): Promise<Uint8Array | null> {
-    return (await this.#get(instance, path, (call) => this.api.file(call))) ?? null;
+    return wholeFile(await this.#readEnd(instance, path, wholeFileLimit), path);
+  }
+
+  async #readEnd(instance: string, path: string, most: number): Promise<FileEnd | null> {
+    return (await this.#get(instance, path, (call) => this.api.file(call, most))) ?? null;
   }
 
   /** Undefined if nothing is at that path. */

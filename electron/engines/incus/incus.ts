@@ -112,6 +112,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     attach: (id, command, options) => attach({ sessions, agents }, id, command, options),
     copyInto: (id, written) => files.write(id, written),
     copyFrom: (id, path) => files.read(id, path),
+    copyEndFrom: (id, path, most) => files.readEnd(id, path, most),
     copyFolderFrom: (id, path) => files.readFolder(id, path),
 
     list: listLab,

@@ -47,7 +47,7 @@ export class IncusSessions implements NodeSessions {
     const node = isMachine(id) ? await this.look(id) : null;
     if (node?.state !== 'running' || this.#booted.get(id) === node.since) return;
     const call = { method: 'GET', path: `${instancePath(id)}/files`, query: { path: '/etc/hostname' } } as const;
-    await whenBooted(this.api, () => this.api.file({ ...call, what: `reach ${node.node}` }), signal);
+    await whenBooted(this.api, () => this.api.file({ ...call, what: `reach ${node.node}` }, 0), signal);
     this.#booted.set(id, node.since);
   }
 

@@ -25,6 +25,7 @@ export const accessThrough = (engineOf: (id: string) => NodeAccess | Promise<Nod
   attach: async (id, command, options) => (await engineOf(id)).attach(id, command, options),
   copyInto: async (id, files) => (await engineOf(id)).copyInto(id, files),
   copyFrom: async (id, path) => (await engineOf(id)).copyFrom(id, path),
+  copyEndFrom: async (id, path, most) => (await engineOf(id)).copyEndFrom(id, path, most),
   copyFolderFrom: async (id, path) => (await engineOf(id)).copyFolderFrom(id, path),
   stats: async (id) => (await engineOf(id)).stats(id),
 });

@@ -10,7 +10,7 @@ import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
 
 export interface RecorderDeps {
   readonly client: Pick<Client, 'subscribe'>;
-  readonly engine: Pick<Engine, 'list' | 'copyFrom'>;
+  readonly engine: Pick<Engine, 'list' | 'copyEndFrom'>;
   readonly recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>;
 }
 
@@ -72,8 +72,8 @@ export class Recorder {
   async #typed(): Promise<readonly Deed[]> {
     const { nodes } = await this.deps.engine.list(this.lab);
     const read = nodes.map(async ({ id, node }) => {
-      const bytes = await this.deps.engine.copyFrom(id, historyFile);
-      return bytes === null ? [] : readHistory(Buffer.from(bytes).toString(), node);
+      const end = await this.deps.engine.copyEndFrom(id, historyFile, 4 * 2 ** 20);
+      return end === null ? [] : readHistory(Buffer.from(end.bytes).toString(), node);
     });
     // Times in the history have no fraction of a second.
     const began = Math.floor(this.since / 1000) * 1000;

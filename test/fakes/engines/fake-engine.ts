@@ -275,6 +275,11 @@ export class FakeEngine implements Engine, Engines {
     return this.onNode('copyFrom', id, [path], (node) => node.files.get(path) ?? null);
   }
 
+  async copyEndFrom(id: string, path: string, most: number): ReturnType<Engine['copyEndFrom']> {
+    const all = await this.copyFrom(id, path);
+    return all && { size: all.length, bytes: all.subarray(Math.max(0, all.length - most)) };
+  }
+
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
     return this.onNode('copyFolderFrom', id, [path], (node) => {
       if (node.files.has(path)) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });

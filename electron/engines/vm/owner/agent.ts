@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
+import type { Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { Client, type ClientChannel } from 'ssh2';
@@ -46,16 +47,23 @@ export class Agent {
     return channel;
   }
 
-  /** Runs a command without a terminal to its end. */
+  /** Runs a command without a terminal to its end. @param output gets stdout, which is then not collected. It is not ended */
   async run(
     words: readonly string[],
     input?: Uint8Array,
+    output?: Writable,
   ): Promise<{ readonly code: number; readonly stdout: Buffer; readonly stderr: string }> {
     const channel = await this.start({ words, environment: [], tty: false });
     let code = 137;
     channel.on('exit', (ended: number | null) => (code = ended ?? 137));
     const pieces: Buffer[] = [];
-    channel.on('data', (piece: Buffer) => pieces.push(piece));
+    if (output === undefined) channel.on('data', (piece: Buffer) => pieces.push(piece));
+    else {
+      // A channel only closes when its output has been read.
+      const drop = () => channel.unpipe().resume().close();
+      if (output.destroyed) drop();
+      else channel.pipe(output, { end: false }).once('close', drop);
+    }
     const errors = text(channel.stderr);
     const closed = new Promise<void>((resolve) => channel.on('close', () => resolve()));
     channel.end(input);

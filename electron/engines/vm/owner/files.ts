@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { Writable } from 'node:stream';
 import type { Agent } from './agent.ts';
 import type { Node } from './node.ts';
 import { Refusal } from './refusal.ts';
@@ -19,15 +20,15 @@ export class Files {
     });
   }
 
-  /** @throws Refusal 404 if there is no such file */
-  read(node: Node, path: string): Promise<Buffer> {
+  /** Writes the tar of a path to `to` as fast as that takes it, and ends it. @throws Refusal 404 if there is no such file */
+  read(node: Node, path: string, to: Writable): Promise<void> {
     return this.#use(node, false, async (agent) => {
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
       const words = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
-      const { code, stdout, stderr } = await agent.run(words);
+      const { code, stderr } = await agent.run(words, undefined, to);
       if (code === 44) throw new Refusal(404, `Could not find the file ${path} in ${node.stored.name}`);
       if (code !== 0) throw new Refusal(500, stderr.trim());
-      return stdout;
+      to.end();
     });
   }
 

@@ -16,7 +16,7 @@ export interface Call {
 
 /**
  * Handlers by method and path. `:id` is one part of the path, `*id` can have several. What a handler returns is the response: bytes, or a value as
- * JSON. The handler of `GET /events` writes the response itself.
+ * JSON. A handler can also write the response itself.
  */
 export type Routes = Readonly<Record<string, (call: Call) => unknown>>;
 

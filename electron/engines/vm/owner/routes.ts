@@ -79,7 +79,8 @@ export function routesOf({
     'GET /containers/:id/stats': ({ parameters }) => statsOf(node(parameters).machine),
     'PUT /containers/:id/archive': ({ parameters, query, content }) =>
       files.write(node(parameters), query.get('path') ?? '/', content),
-    'GET /containers/:id/archive': ({ parameters, query }) => files.read(node(parameters), query.get('path') ?? '/'),
+    'GET /containers/:id/archive': ({ parameters, query, response }) =>
+      files.read(node(parameters), query.get('path') ?? '/', response),
     'POST /containers/:id/exec': ({ parameters, body }) => commands.create(node(parameters), body<CommandBody>()),
     'GET /exec/:id/json': ({ parameters: { id = '' } }) => commands.get(id),
     'POST /exec/:id/resize': ({ parameters: { id = '' }, query }) =>
