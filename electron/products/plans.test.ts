@@ -101,6 +101,7 @@ describe('the plan of a deploy', () => {
       'add:node-3 beside',
       'join:node-2',
       'join:node-3 beside',
+      'mtu',
       'health',
       'packet',
     ]);

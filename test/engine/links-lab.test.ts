@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
@@ -11,12 +12,14 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
 import { answer, buildCli, ownState, quorate, startQuorate } from './quorate.ts';
+import { expectDownload, workloadOf, type Exec } from './tunnels.ts';
 
 const lab = `links-${randomBytes(3).toString('hex')}`;
 const nodes = ['node-1', 'node-2', 'node-3'];
 const poll = { timeout: 60_000, interval: 500 };
 let engine: Engine;
 
+const exec: Exec = (node, ...command) => quorate('exec', lab, node, '--', ...command);
 const shown = async () => linksFound(await engine.list(lab));
 
 /** Pings the workload of node `to` through the tunnel, or the node itself. Returns the shortest round trip in milliseconds, or null. */
@@ -51,6 +54,37 @@ it('isolates the leader, also in the tunnels, and still observes it', async () =
   expect([await ping(other, number, 'mgmt'), await ping(other, number, 'tunnel')]).toEqual([null, null]);
   await answer('heal', lab);
   await expect.poll(() => ping(other, number, 'tunnel'), poll).not.toBeNull();
+});
+
+it('carries bulk TCP between workloads over a delayed link', async () => {
+  await answer('link', lab, 'node-1', 'node-2', '--delay', '10');
+  await expect.poll(() => ping(1, 2, 'tunnel'), poll).toBeGreaterThanOrEqual(20);
+  await expectDownload(exec, workloadOf('node-1'), workloadOf('node-2'), { bytes: 10_000_000 });
+  await answer('heal', lab);
+});
+
+it('delays frames of the largest MTU, which the networks of earlier labs can have', async ({ skip }) => {
+  const { networks, nodes: found } = await engine.list(lab);
+  const bridge = `br-${networks.find(({ name }) => name === `${lab}-mgmt`)?.id.slice(0, 12)}`;
+  const ports = await readdir(`/sys/class/net/${bridge}/brif`).catch(() => null);
+  skip(ports === null || process.getuid?.() !== 0, "needs root, and the lab's bridge on this machine");
+  const setMtu = async (mtu: string) => {
+    for (const port of [...(ports ?? []), bridge]) await promisify(execFile)('ip', ['link', 'set', port, 'mtu', mtu]);
+    for (const node of nodes) await exec(node, 'ip', 'link', 'set', 'eth0', 'mtu', mtu);
+  };
+  const end = (index: number) => ({
+    node: nodes[index] ?? '',
+    device: 'eth0',
+    address: found[index]?.attached.find(({ network }) => network === `${lab}-mgmt`)?.address ?? '',
+  });
+  await setMtu('65535');
+  try {
+    await answer('link', lab, 'node-1', 'node-2', '--delay', '10', '--network', 'mgmt');
+    await expectDownload(exec, end(0), end(1), { bytes: 16_000_000 });
+  } finally {
+    await answer('heal', lab);
+    await setMtu('1500');
+  }
 });
 
 it('keeps commands in the history that do the same when a user types them', async () => {

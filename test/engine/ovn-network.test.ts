@@ -3,6 +3,7 @@ import { Networks, recipes } from '../../electron/products/index.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
 import { warningsOf } from '../../shared/network/trace.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { expectDownload } from './tunnels.ts';
 import { build, expectTrace, sync, trace, type Case } from './traces.ts';
 
 const name = `network-${process.pid}`;
@@ -12,6 +13,7 @@ let networks: Networks;
 
 const ping = (node: string, from: string, to: string) =>
   lab.on(node, 'ping', '-c', '1', '-i', '0.1', '-w', '30', '-I', from, to);
+const web1 = { node: 'node-1', device: 'web-1', address: '10.1.0.11' };
 const check = (...one: Case) => expectTrace(lab, one);
 
 beforeAll(async () => {
@@ -63,6 +65,11 @@ describe('the example network, with a second router', () => {
     ['say "hi" <b>', 'web-1', 'udp 9', 'say "hi" <b> web web-1', 'Receives', true],
     ['say "hi" <b>', 'fd00::11', 'tcp 80', 'say "hi" <b> web web-1', 'to [fd00::11]:80', true],
   ])('%s to %s, %s', check);
+
+  it('carries bulk TCP through ACLs, and through NAT on a gateway', async () => {
+    await expectDownload(lab.open.exec, web1, { node: 'node-3', device: 'db-1', address: '10.2.0.11' }, { port: 5432 });
+    await expectDownload(lab.open.exec, web1, { node: 'node-3', device: 'outside', address: '203.0.113.10' });
+  });
 
   it('has logical flows', async () => {
     const id = (await networks.inspect(name)).switches.find((one) => one.name === 'db')?.id ?? '';
@@ -176,6 +183,8 @@ describe('after a node is killed', () => {
     await gateway('node-2');
     await ping('node-1', 'pod-1', '10.244.2.2');
     await ping('node-2', 'web-2', '10.2.0.11');
+    const pod = (n: number) => ({ node: `node-${n}`, device: `pod-${n}`, address: `10.244.${n}.2` });
+    await expectDownload(lab.open.exec, pod(1), pod(2));
   });
 
   it('a drill measures how long its gateway passes no packets', async () => {

@@ -7,7 +7,7 @@ import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/engines/subnets.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
-import { pingAll } from './tunnels.ts';
+import { expectWorkloads } from './tunnels.ts';
 
 const geneve = 'priority=100,udp,tp_dst=6081';
 const dropGeneve = `ovs-ofctl add-flow br-phy ${geneve},actions=drop`;
@@ -66,7 +66,7 @@ describe.each([
     await shows('up up up, chassis/not-working on node-3');
     await sh('node-3', `sv up ${controller}`);
     await shows('up up up');
-    await pingAll(await lab.nodes(), lab.exec);
+    await expectWorkloads(await lab.nodes(), lab.exec);
   });
 
   test('raise no warning while a node is killed and comes back', async () => {

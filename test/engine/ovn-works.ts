@@ -1,6 +1,6 @@
 import { pacemakerLog } from './pacemaker-lab.ts';
 import type { RecipeSuite, SuiteLab, SuiteRows } from './recipe-suite.ts';
-import { pingAll } from './tunnels.ts';
+import { expectWorkloads } from './tunnels.ts';
 import { until } from './until.ts';
 
 /** What the suites of recipes with OVN have in common. */
@@ -11,7 +11,7 @@ export const ovnSuite = {
   capabilities: '0000000000003000',
   networks: ['mgmt', 'underlay'],
   database: 'nb',
-  works: async ({ nodes, exec }: SuiteLab) => pingAll(await nodes(), exec),
+  works: async ({ nodes, exec }: SuiteLab) => expectWorkloads(await nodes(), exec),
   rows: ovnRows('ovn-nbctl', '/var/run/ovn/ovnnb_db.sock'),
 } as const;
 

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { forward } from '../../electron/engines/routing/forward.ts';
 import type { LabView } from '../../shared/model/lab.ts';
@@ -15,11 +16,58 @@ export type Exec = (
  */
 const limit = 60_000;
 
-/** The workload port of each node reaches all others. The first packet to a peer may be lost while its address is asked for. */
-export async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
+/** One end of a connection between workloads. */
+export interface WorkloadAt {
+  readonly node: string;
+  /** Its interface. */
+  readonly device: string;
+  readonly address: string;
+}
+
+/** The workload that a deploy gives a node. */
+export const workloadOf = (node: string): WorkloadAt => ({
+  node,
+  device: node.replace('node-', 'vm'),
+  address: node.replace('node-', '10.0.0.'),
+});
+
+/** One workload downloads from another over TCP. Unlike a ping, this fails if full packets do not fit the tunnel, or have wrong checksums. */
+export async function expectDownload(
+  exec: Exec,
+  client: WorkloadAt,
+  server: WorkloadAt,
+  { bytes = 1_000_000, port = randomInt(20_000, 30_000) } = {},
+): Promise<void> {
+  const listen = `TCP-LISTEN:${port},bind=${server.address},reuseaddr,accept-timeout=40`;
+  const connect = `TCP:${server.address}:${port},bind=${client.address},so-bindtodevice=${client.device}`;
+  const [served, got] = await Promise.all([
+    exec(server.node, 'socat', '-T20', '-u', `OPEN:/dev/zero,readbytes=${bytes}`, listen),
+    exec(
+      client.node,
+      'sh',
+      '-c',
+      'socat -T20 -u "$0" - | wc -c',
+      `${connect},connect-timeout=20,retry=400,interval=0.05`,
+    ),
+  ]);
+  if (Number(got.stdout) === bytes) return;
+  const what = `${client.device} got ${got.stdout.trim()} of ${bytes} bytes from ${server.device} over TCP`;
+  throw new Error(`${what}. ${got.stderr}${served.stderr}`);
+}
+
+/** The workload of each node pings all others, and downloads from the next one. */
+export async function expectWorkloads(nodes: readonly string[], exec: Exec): Promise<void> {
+  await pingAll(nodes, exec);
+  if (nodes.length < 2) return;
+  const next = (index: number) => workloadOf(nodes[(index + 1) % nodes.length] ?? '');
+  await Promise.all(nodes.map((node, index) => expectDownload(exec, workloadOf(node), next(index))));
+}
+
+/** The first packet to a peer may be lost while its address is asked for. */
+async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
   const reachesOthers = async (from: string) => {
     for (const to of nodes.filter((name) => name !== from)) {
-      const [port, address] = [from.replace('node-', 'vm'), to.replace('node-', '10.0.0.')];
+      const [port, address] = [workloadOf(from).device, workloadOf(to).address];
       let last = '';
       await until(
         async () => {
@@ -35,12 +83,12 @@ export async function pingAll(nodes: readonly string[], exec: Exec): Promise<voi
   await Promise.all(nodes.map(reachesOthers));
 }
 
-/** Pings between all nodes that run and are connected, if the lab was deployed with workloads on tunnels. */
+/** Pings and downloads between all nodes that run and are connected, if the lab was deployed with workloads on tunnels. */
 export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec): Promise<void> {
   const { demo, form } = request.settings;
   const hasWorkloads = demo === true && form !== false && networks.some(({ role }) => role === 'underlay');
   const up = nodes.filter(({ state, cut, aside }) => state === 'running' && !cut && aside === undefined);
-  return pingAll(hasWorkloads ? up.map(({ name }) => name) : [], exec);
+  return expectWorkloads(hasWorkloads ? up.map(({ name }) => name) : [], exec);
 }
 
 /**

@@ -11,11 +11,16 @@ const fresh = { found: found(), view: null };
 const deploy = (lab: Lab): readonly Step[] => recipes.get(lab.request.recipe)?.deploy(lab) ?? [];
 
 describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind) => {
-  test('ends with a ping to every other node', () => {
+  test('ends with a ping of full size to every other node', () => {
     expect(typed(deploy(labOf(kind, fresh))).slice(-2)).toEqual([
-      'node-1: ping -q -c 1 -i 0.02 -w 30 -I vm1 10.0.0.2',
-      'node-1: ping -q -c 1 -i 0.02 -w 30 -I vm1 10.0.0.3',
+      'node-1: ping -q -s 1472 -c 1 -i 0.02 -w 30 -I vm1 10.0.0.2',
+      'node-1: ping -q -s 1472 -c 1 -i 0.02 -w 30 -I vm1 10.0.0.3',
     ]);
+  });
+
+  test.each([true, false])('leaves room for the tunnel on every node, with demo=%s', (demo) => {
+    const lines = typed(deploy(labOf(kind, fresh, { demo }))).filter((line) => line.includes('br-int mtu_request='));
+    expect(lines.map((line) => line.split(':')[0])).toEqual(names);
   });
 
   test('tests the tunnels without a ping if there are no workloads', () => {

@@ -6,6 +6,9 @@ import type { OvnLab, OvnPlace } from './info.ts';
 /** Seconds for a packet to arrive. It takes milliseconds, but a busy machine installs its flows late. */
 const limit = 30;
 
+/** Data of a ping that makes a packet of 1500 bytes. A workload splits it at its MTU, so the ping fails if a full packet does not fit the tunnel. */
+const fullSize = ['-s', '1472'] as const;
+
 /**
  * The last step of a deploy: a packet through a tunnel of each node. Empty for one node, which has no tunnel.
  * @param demo whether the nodes have workload ports
@@ -35,7 +38,21 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
   const seconds = Math.max(limit, others.length * 3);
   // Open vSwitch drops the first packet in each direction while it looks up the other end, so ping repeats quickly.
   const ping = ({ number }: OvnPlace) =>
-    on(from.node, 'ping', '-q', '-c', '1', '-i', '0.02', '-w', String(seconds), '-I', port, `10.0.0.${number}`);
+    on(
+      from.node,
+      'ping',
+      '-q',
+      ...fullSize,
+      '-c',
+      '1',
+      '-i',
+      '0.02',
+      '-w',
+      String(seconds),
+      '-I',
+      port,
+      `10.0.0.${number}`,
+    );
   // Before its flows are installed nobody answers the port's ARP request, and the kernel only repeats it after a second.
   const installed = ['wait-until', 'interface', port, 'external-ids:ovn-installed=true'];
   const chain = [on(from.node, 'ovs-vsctl', `--timeout=${seconds}`, ...installed), ...others.map(ping)];
@@ -45,8 +62,8 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
       const to = others.find(({ number }) => words.at(-1) === `10.0.0.${number}`);
       if (to === undefined) return { message: `ovn-controller on ${from.node} did not install the flows of ${port}.` };
       return {
-        message: `No packet came back through the tunnel between ${from.node} and ${to.node}: ${port} cannot ping vm${to.number}.`,
-        fix: `The network ${lab}-underlay must pass ARP and UDP port 6081. Home and \`quorate doctor\` show whether the firewall of this machine blocks it.`,
+        message: `No packet came back through the tunnel between ${from.node} and ${to.node}: ${port} cannot ping vm${to.number} with packets of full size.`,
+        fix: `The network ${lab}-underlay must pass ARP, and UDP port 6081 up to its MTU. Home and \`quorate doctor\` show whether the firewall of this machine blocks it.`,
       };
     },
   });

@@ -36,13 +36,21 @@ export function revokeToken(peer: string, node: string): NodeCommand {
   return on(peer, 'ovsdb-client', 'transact', `unix:${common}/run/cluster/db.sock`, JSON.stringify(transaction));
 }
 
+/** The integration bridge, which ovn-controller may not have created yet. */
+const bridge = (datapath: DatapathType) =>
+  words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
+
+/** Only the integration bridge. */
+export const integrationBridge = (node: string, datapath: DatapathType): NodeCommand =>
+  on(node, 'microovn.ovs-vsctl', ...bridge(datapath));
+
 /** The port `vmK` of node-K on its integration bridge. */
 export function workloadPort({ node, number }: OvnPlace, datapath: DatapathType): NodeCommand {
   const port = `vm${number}`;
   return on(
     node,
     'microovn.ovs-vsctl',
-    ...words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
+    ...bridge(datapath),
     ...words(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
     `mac="${workloadMac(number)}"`,
     `external-ids:iface-id=${port}`,

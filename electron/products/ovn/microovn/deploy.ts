@@ -13,9 +13,10 @@ import { hasNoLeader } from '../health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { packetSteps } from '../packet.ts';
+import { mtuCommand } from '../workloads/mtu.ts';
 import type { LabNow } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import { addMember, joinMember, logicalPorts, revokeToken, workloadPort } from './commands.ts';
+import { addMember, integrationBridge, joinMember, logicalPorts, revokeToken, workloadPort } from './commands.ts';
 import { explain } from './explain.ts';
 import { healthStep } from './health.ts';
 
@@ -65,7 +66,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
         ]),
     ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
     ...joining.map(({ node }) => joinStep(node)).map(besideOthers),
-    ...(demo ? demoSteps(request, first.node, places) : []),
+    workloadStep(request, first.node, places),
     health,
     ...packetSteps(lab, places, demo, health),
     ...exampleSteps(lab, 'microovn.', places),
@@ -100,19 +101,24 @@ export function joinStep(node: string, undo?: readonly NodeCommand[]): CommandsS
   });
 }
 
-export function demoSteps(request: LabRequest, peer: string, places: readonly OvnPlace[]): readonly Step[] {
+/** Prepares these nodes for workloads. With the setting `demo`, also gives each one a workload on the switch ls0. */
+export function workloadStep(request: LabRequest, peer: string, places: readonly OvnPlace[]): Step {
   const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
-  return [
-    commandsStep(
-      `demo${suffix}`,
-      'Connect the workload ports with a logical switch',
-      [
-        [logicalPorts(peer, places)],
-        ...places.map((place) => [workloadPort(place, datapathOf(request)), on(place.node, 'workload-ports')]),
-      ],
-      { timeout: 90_000, busy: hasNoLeader, explain },
-    ),
-  ];
+  const datapath = datapathOf(request);
+  const mtu = (node: string) => mtuCommand(node, 'microovn.ovs-vsctl');
+  if (!readSettings(request).demo) {
+    const chains = places.map(({ node }) => [integrationBridge(node, datapath), mtu(node)]);
+    return commandsStep(`mtu${suffix}`, 'Set the MTU for workloads', chains, { timeout: 90_000, explain });
+  }
+  return commandsStep(
+    `demo${suffix}`,
+    'Connect the workload ports with a logical switch',
+    [
+      [logicalPorts(peer, places)],
+      ...places.map((place) => [workloadPort(place, datapath), mtu(place.node), on(place.node, 'workload-ports')]),
+    ],
+    { timeout: 90_000, busy: hasNoLeader, explain },
+  );
 }
 
 /** MicroOVN's daemon reads the election timer for new databases from its environment. */

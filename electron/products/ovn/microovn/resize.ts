@@ -11,7 +11,7 @@ import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { ovnDatabases } from './commands.ts';
-import { demoSteps, joinStep, membersOf, nodeKind, readSettings, readyStep, tokenStep } from './deploy.ts';
+import { workloadStep, joinStep, membersOf, nodeKind, readSettings, readyStep, tokenStep } from './deploy.ts';
 import { explain } from './explain.ts';
 import { joinedStep } from './health.ts';
 import { quorumBeyondCut } from '../../../recipes/across-cuts.ts';
@@ -28,7 +28,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     nodesStep(request, [place], nodeKind(request, image)),
     readyStep([place]),
     ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
-    ...(demo ? demoSteps(request, peer, [place]) : []),
+    workloadStep(request, peer, [place]),
     joinedStep(node, demo),
     joinedPacketStep(place, placeOf(peer, subnets)),
   ];

@@ -3,6 +3,7 @@ import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { imageAndNetworkSteps, nodeSpec, requestedNodes, placeOf } from '../../../recipes/lab-objects.ts';
 import type { OvnLab, OvnPlace } from '../info.ts';
 import { packetSteps } from '../packet.ts';
+import { mtuCommand } from '../workloads/mtu.ts';
 import { logicalPorts } from '../raft/commands.ts';
 import type { LabNow } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
@@ -124,6 +125,7 @@ export function clientsStep(places: readonly OvnPlace[], ip: string, settings: P
       on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
       chassisSettings(place, ip, settings),
       on(place.node, 'sv', 'up', ...clients(settings)),
+      mtuCommand(place.node),
       ...demo(place),
     ]),
   );

@@ -16,6 +16,7 @@ import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { packetSteps } from '../packet.ts';
+import { mtuCommand } from '../workloads/mtu.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import {
   chassisSettings,
@@ -137,6 +138,7 @@ function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly Ov
     on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
     chassisSettings(place, servers, settings),
     on(place.node, 'sv', 'up', ...(hasServers(request, place.node) ? services.clients : ['ovn-controller'])),
+    mtuCommand(place.node),
     ...(settings.demo ? [on(place.node, 'workload-ports')] : []),
   ];
 }

@@ -5,6 +5,7 @@ import type { NodeCommand } from '../../../steps/step.ts';
 import { subnetOf } from '../../../lib/ip.ts';
 import { on } from '../../../recipes/commands.ts';
 import { datapathOf } from '../datapath.ts';
+import { mtuCommand } from './mtu.ts';
 
 /** What stands before the names of OVN's programs in a recipe: `microovn.` or nothing. */
 export type Prefix = '' | 'microovn.';
@@ -57,6 +58,7 @@ export function plugCommands(request: LabRequest, prefix: Prefix, workload: Work
       `external-ids:quorate-subnet=${subnetOf(address)}`,
       ...(gateway === null ? [] : [`external-ids:quorate-gateway=${gateway}`]),
     ),
+    mtuCommand(node, `${prefix}ovs-vsctl`),
     on(node, 'workload-ports'),
   ];
 }

@@ -20,6 +20,9 @@ use constant PASSED => 0x7175ffff;
 # without CONFIG_CLS_U32_MARK.
 use constant HAS_MARK => '4,32 0 0 4294963220,21 0 1 %d,6 0 0 4294967295,6 0 0 0';
 
+# The largest MTU of Linux, with the headers of Ethernet and two VLANs. A shorter read would cut the frame.
+use constant LONGEST_FRAME => 65535 + 14 + 8;
+
 # Bytes that can wait in a tap. More are lost.
 use constant ROOM => 64 * 1024 * 1024;
 
@@ -106,7 +109,7 @@ sub remove_filter {
 sub receive {
   my ($self) = @_;
   for (1 .. 64) {
-    sysread $self->{tap}, my $frame, 65536 or return;
+    sysread $self->{tap}, my $frame, LONGEST_FRAME or return;
     $self->hold($frame);
   }
 }
