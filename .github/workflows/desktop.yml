@@ -42,7 +42,13 @@ jobs:
             release/*.AppImage
             release/*.deb
             release/*.rpm
-            release/*.tgz
             release/*.dmg
             release/*.exe
+          if-no-files-found: error
+      # Every system builds the npm package, under the same name.
+      - if: runner.os == 'Linux'
+        uses: actions/upload-artifact@v7
+        with:
+          name: release-npm
+          path: release/*.tgz
           if-no-files-found: error

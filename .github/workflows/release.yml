@@ -34,19 +34,35 @@ jobs:
           if-no-files-found: error
 
   publish:
-    if: github.ref_type == 'tag'
     needs: [test, all-tests, package, kit]
     runs-on: ubuntu-latest
     permissions:
       contents: write
     steps:
+      # Each into its own folder: `merge-multiple` unpacks them at the same time, and mixes files with one name without an error.
       - uses: actions/download-artifact@v8
         with:
           pattern: release-*
-          merge-multiple: true
-          path: release
+          path: artifacts
+      - name: Collect the packages
+        run: |
+          twice=$(find artifacts -type f -printf '%f\n' | sort --ignore-case | uniq --ignore-case --repeated)
+          if [ -n "$twice" ]; then
+            echo "More than one artifact has these files: $twice" >&2
+            exit 1
+          fi
+          mkdir release
+          find artifacts -type f -exec mv --target-directory=release {} +
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - name: Install the npm package
+        run: |
+          npm install --global --prefix installed ./release/quorate-*.tgz
+          installed/bin/quorate recipes
       - run: sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .
         working-directory: release
-      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes release/*
+      - if: github.ref_type == 'tag'
+        run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes release/*
         env:
           GH_TOKEN: ${{ github.token }}
