@@ -77,7 +77,7 @@ describe('an action', () => {
     expect((await undo('x not found')).state).toBe('undone');
   });
 
-  it('can cut the power of a node, which undoing it restores, and shows the result of a wait', async () => {
+  it('can kill a node, which undoing it restores, and shows the result of a wait', async () => {
     toy.answer = (words) => (words === 'after' ? { exitCode: 1 } : {});
     const failed = await toy.flow({ flow: 'cut', node: 'node-2' });
     expect(failed.title).toBe('cut on node-2');

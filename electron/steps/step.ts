@@ -172,7 +172,7 @@ export type Step =
       /** Values from that view, by the names under which later commands use them as captured words. */
       readonly captures?: (view: LabView) => Readonly<Record<string, string>>;
     })
-  /** Kills nodes without a clean shutdown, like a power failure. Undo starts them again. */
+  /** Kills nodes without a clean shutdown. Undo starts them again. */
   | (StepBase & { readonly kind: 'power-cut'; readonly nodes: readonly string[] })
   /** Runs a function of the backend instead of commands in a node, e.g. a drill's fault. `lines` are the commands a user would type for it. */
   | (StepBase & {

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 experiment: Kill the leader
-description: Kills the leader like a power failure, lets another node take over, and brings the old one back.
+description: Kills all programs of the leader, lets another node take over, and brings the old one back.
 steps:
   - wait: 3s
   - kill: leader

@@ -6,7 +6,7 @@ import { resourceActions } from './lxd-resource-actions.ts';
 
 /**
  * Runs every action on one real lab.
- * @param quick leaves out what takes almost a minute each: power cuts, and members that join after the deploy
+ * @param quick leaves out what takes almost a minute each: kills of whole nodes, and members that join after the deploy
  */
 export function lxdActionSuite(dialect: Dialect, quick = false): void {
   const lab = new LxdActionLab(dialect);

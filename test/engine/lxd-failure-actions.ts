@@ -3,7 +3,7 @@ import { listMembers, quorumIn, type LxdActionLab } from './lxd-action-lab.ts';
 
 /**
  * Actions that stop members and repair the cluster.
- * @param quick without power cuts, which take almost a minute
+ * @param quick without kills of whole nodes, which take almost a minute
  */
 export function failureActions(lab: LxdActionLab, quick: boolean): void {
   const { client, admin, service } = lab.dialect;
@@ -91,7 +91,7 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
     await lab.do('start-daemon', gone);
   });
 
-  it('cut the power of the leader and measure the outage', async ({ skip }) => {
+  it("kill the leader's node and measure the outage", async ({ skip }) => {
     skip(quick, 'It takes almost a minute, and `lxd-flows` tests the same plan.');
     await lab.threeVote();
     const old = await lab.leader();

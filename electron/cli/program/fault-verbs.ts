@@ -9,7 +9,7 @@ import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts
 
 /** In the order of the help. */
 const actionHelp: Readonly<Record<NodeAction, string>> = {
-  kill: 'kill nodes (SIGKILL), like a power failure',
+  kill: 'kill nodes (SIGKILL): all their programs crash',
   stop: 'shut down nodes (SIGTERM)',
   start: 'start stopped nodes',
   restart: 'restart nodes',

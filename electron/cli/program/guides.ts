@@ -78,7 +78,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   finish: { examples: { 'finish demo': 'create only what is missing' } },
   snapshot: {
     notes: [
-      'All nodes are paused briefly and saved with their disks and data volumes. Virtual machines are saved with their memory, and resume where they left off. The memory of containers is not saved: a restored lab starts as after a power failure, with everything that was written to disk.',
+      'All nodes are paused briefly and saved with their disks and data volumes. Virtual machines are saved with their memory, and resume where they left off. The memory of containers is not saved: a restored lab starts as after a crash of all programs, with everything that they had written to files.',
     ],
     examples: {
       'snapshot take demo before-upgrade': 'save the lab',
@@ -168,7 +168,12 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   graph: { examples: { 'graph demo | dot -Tsvg > network.svg': 'a picture, with Graphviz' } },
-  kill: { examples: { 'kill demo node-1': 'a power failure of one node', 'start demo node-1': 'bring it back' } },
+  kill: {
+    notes: [
+      'This is not a power failure: in a container, what was written to files survives, also without fsync. A virtual machine can lose about the last second.',
+    ],
+    examples: { 'kill demo node-1': 'a crash of one node', 'start demo node-1': 'bring it back' },
+  },
   cut: { examples: { 'cut demo node-1': 'it runs, but reaches no other node', 'reconnect demo node-1': 'undo it' } },
   link: {
     notes: [

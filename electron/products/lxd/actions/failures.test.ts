@@ -46,7 +46,7 @@ describe('the leader', () => {
     expect(typed('kill-leader', { dialect: incusDialect })[1]).toBe('node-1: pkill -KILL -x incusd');
   });
 
-  it('loses its power through the engine', () => {
+  it('is killed through the engine', () => {
     const steps = plan('cut-leader');
     expect(lines(steps)[0]).toBe('engine: docker kill a-node-1');
     expect(lines(steps)[1]).toMatch(/^node-2: bash -c .*lxc query \/1.0\/cluster\/members/);

@@ -8,7 +8,7 @@ import type { Dialect } from '../dialect.ts';
 import { leaderOf, peerOf, quorumIn, undoneBy } from './facts.ts';
 import { killDaemon, startAgain, stopDaemon } from './daemon.ts';
 
-/** Milliseconds until a call succeeds again. After a power cut, 10 to 40 s were measured. */
+/** Milliseconds until a call succeeds again. After a kill of the node, 10 to 40 s were measured. */
 const outageTimeout = 150_000;
 
 /** Number of calls while the leader stops. Each takes about 0.05 s, with 0.1 s in between. */
@@ -56,10 +56,10 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
     ),
     action(
       'cut-leader',
-      'Cut the power of the leader',
-      'The node vanishes with its address. The others wait for it, so the outage is much longer than after a kill. Measures how long calls to another member fail.',
+      "Kill the leader's node",
+      'The node vanishes with its address. The others wait for it, so the outage is much longer than after a kill of the daemon. Measures how long calls to another member fail.',
       (leader, peer) => [
-        { kind: 'power-cut', id: 'cut', title: `Cut the power of ${leader}`, timeout: 30_000, nodes: [leader] },
+        { kind: 'power-cut', id: 'cut', title: `Kill ${leader}`, timeout: 30_000, nodes: [leader] },
         firstAnswer(dialect, peer),
       ],
     ),
