@@ -34,7 +34,8 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
         const { inWorkbench } = await import('./process/in-workbench.ts');
         code = (await inWorkbench({ json, write, signal }, verb)) ?? 0;
       },
-      withEngine: async (verb) => {
+      withEngine: async (verb, json = false) => {
+        isJson = json;
         const { withEngine } = await import('./process/with-engine.ts');
         code = await withEngine(signal, verb);
       },

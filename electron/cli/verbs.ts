@@ -3,7 +3,6 @@ export { capture } from './capture/capture.ts';
 export { addMember, change, finish, removeMember } from './labs/change.ts';
 export { candidates, verbsOf } from './machine/complete.ts';
 export { apply } from './labs/apply.ts';
-export { copy } from './nodes/copy.ts';
 export { exportLab } from './labs/export.ts';
 export { forward } from './nodes/forward.ts';
 export { deploy } from './labs/deploy.ts';

@@ -41,6 +41,8 @@ export interface Attached {
 
 export interface AttachOptions {
   readonly tty: boolean;
+  /** Has the engine start it, not the node's agent. That takes longer, but its streams are faster. It must end when its input does. */
+  readonly direct?: boolean;
   readonly cols?: number;
   readonly rows?: number;
   readonly environment?: Readonly<Record<string, string>>;

@@ -1,33 +1,72 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Attached } from '../engines/node-access.ts';
-import { packTar } from '../lib/tar.ts';
+import { FrameReader } from '../engines/commands/frames.ts';
+import { copyFrame } from './copy-frames.ts';
+import { startCopyProgram, type CopyPlace, type CopyProgram } from './copy-program.ts';
 
-const lastName = '.quorate-end-of-copy';
+/** Where a copy goes in a node. */
+export interface CopyTarget {
+  readonly path: string;
+  /** The name of the copy if the path is a folder; `.` for that folder itself. */
+  readonly name: string;
+  /** Names in the copy that must not exist in the node when all has arrived. */
+  readonly fresh?: readonly string[];
+}
 
-/**
- * The beginning of a script that unpacks its input to `$work`, and ends if that is not complete. GNU tar does not notice an archive that is
- * cut between two files, so the sender adds {@link endOfCopy}.
- * `place FROM TO` then moves a file or a folder. A file that exists keeps its owner and mode, since a server may have to read it.
- */
-export const receive = `work=$(mktemp -d) || exit
-trap 'rm -rf "$work"' EXIT
-trap 'exit 1' HUP TERM PIPE
-tar -xif - --no-same-owner -C "$work" || exit
-[ -e "$work"/${lastName} ] || { echo 'The copy was interrupted.' >&2; exit 1; }
-place() { if [ -e "$2" ]; then cp -RPT -- "$1" "$2"; else mv -T -- "$1" "$2"; fi; }`;
+/** Files on their way to `resources/node-programs/receive-files.pl`. Nothing changes in the node before {@link end}. */
+export class CopyIn {
+  #state: 'starting' | 'reading' | 'over' = 'starting';
+  /** Ends the wait for the node. */
+  #wake = () => {};
+  #program!: CopyProgram;
 
-/** The last bytes for {@link receive}. */
-export const endOfCopy = (): Promise<Buffer> => packTar([{ path: lastName, content: new Uint8Array(), mode: 0o600 }]);
+  private constructor() {}
 
-/** Waits for the command of a copy. @throws LabError with the words of the node, unless it ends well */
-export async function copyEnded(attached: Attached, node: string): Promise<void> {
-  let words = '';
-  attached.onError((bytes) => (words = (words + Buffer.from(bytes).toString()).slice(-4000)));
-  const code = await new Promise((done) => attached.onEnd(done));
-  if (code === null) throw new LabError('node/not-running', `${node} stopped during the copy.`);
-  if (code === 0) return;
-  const fix = words.includes('Permission denied')
-    ? { fix: 'Choose another path, or copy as the owner of the files with `quorate cp --user NAME`.' }
-    : {};
-  throw new LabError('command/failed', `The copy has failed on ${node}.`, { detail: words, ...fix });
+  /** @throws LabError 'node/not-running' | 'engine/*' */
+  static async start(place: CopyPlace, { path, name, fresh = [] }: CopyTarget): Promise<CopyIn> {
+    const copy = new CopyIn();
+    copy.#program = await startCopyProgram(place, 'receive-files', [path, name, ...fresh], (attached) => {
+      const reader = new FrameReader((type) => {
+        if (type !== 'H') attached.endInput();
+        copy.#change(type === 'H' ? 'reading' : 'over');
+      });
+      attached.onData((bytes) => reader.feed(bytes));
+      attached.onEnd(() => copy.#change('over'));
+    });
+    return copy;
+  }
+
+  /** Sends frames (`copy-frames.ts`), and resolves when the node has room for more. One call at a time. @throws LabError */
+  async send(frames: Uint8Array): Promise<void> {
+    if (this.#state === 'starting') await new Promise<void>((go) => (this.#wake = go));
+    if (this.#state === 'reading') await this.#write(frames);
+    if (this.#state !== 'over') return;
+    await this.#program.ended;
+    throw new LabError('command/failed', 'The copy has ended early.');
+  }
+
+  /** Resolves when the files are in their place. @throws LabError */
+  async end(): Promise<void> {
+    await this.send(new Uint8Array());
+    await this.#write(copyFrame('E'));
+    await this.#program.ended;
+  }
+
+  /** The node removes what has arrived. Never fails. */
+  cancel(): Promise<void> {
+    this.#change('over');
+    return this.#program.stop();
+  }
+
+  #write(bytes: Uint8Array): Promise<void> {
+    return new Promise((sent) => {
+      this.#wake = sent;
+      if (bytes.length === 0 || this.#state === 'over') sent();
+      else this.#program.attached.write(bytes, sent);
+    });
+  }
+
+  #change(state: 'reading' | 'over'): void {
+    if (this.#state !== 'over') this.#state = state;
+    this.#wake();
+  }
 }

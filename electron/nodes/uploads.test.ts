@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -5,9 +6,10 @@ import * as v from 'valibot';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { uploadPart } from '../../shared/model/upload.ts';
 import { localNode, type LocalNode } from '../../test/fakes/engines/local-node.ts';
+import { nodeProgram } from '../engines/commands/program.ts';
 import { Uploads } from './uploads.ts';
 
-// The scripts need the tools of GNU.
+// The program in the node needs Linux.
 describe.runIf(process.platform === 'linux')('an upload', () => {
   let node: LocalNode;
   let uploads: Uploads;
@@ -33,7 +35,7 @@ describe.runIf(process.platform === 'linux')('an upload', () => {
     await uploads.write({ id, base64: bytes.subarray(700).toString('base64') });
     await uploads.write({ id, entry: { path: 'tree/empty', size: null }, base64: '' });
     await file(id, `tree/${long}/${long}`, '');
-    expect(readdirSync(node.folder)).toEqual([]);
+    expect(readdirSync(node.folder).filter((name) => !name.startsWith('.quorate-cp-'))).toEqual([]);
     await uploads.end(id);
     expect(readFileSync(at(odd)).equals(bytes)).toBe(true);
     expect(readdirSync(at('tree'), { recursive: true }).toSorted()).toEqual(['empty', long, `${long}/${long}`]);
@@ -63,6 +65,20 @@ describe.runIf(process.platform === 'linux')('an upload', () => {
     (await attach.mock.results[0]?.value).endInput();
     await vi.waitUntil(() => node.programs.running === 0, { timeout: 9000 });
     expect(readdirSync(at('tree'))).toEqual([]);
+  });
+
+  it('leaves nothing behind if its program is killed, once the next agent has started', async () => {
+    writeFileSync(at('a'), 'old');
+    const id = await start(['a'], ['a']);
+    await file(id, 'a', 'one', 4);
+    await vi.waitUntil(() => readdirSync(node.folder, { recursive: true }).length === 3, { timeout: 9000 });
+    node.killProgram();
+    await vi.waitUntil(() => node.programs.running === 0, { timeout: 9000 });
+    await expect(uploads.write({ id, base64: btoa('!') })).rejects.toThrow('The node is still running');
+    const [perl = '', ...words] = nodeProgram('agent');
+    execFileSync(perl, words, { input: '' });
+    await vi.waitUntil(() => readdirSync(node.folder).length === 1, { timeout: 9000 });
+    expect(readFileSync(at('a'), 'utf8')).toBe('old');
   });
 
   it('ends if a file has another size than announced', async () => {

@@ -3,8 +3,9 @@ import { LabError } from '../../shared/errors.ts';
 import type { UploadPart, UploadStart, UploadTarget } from '../../shared/model/upload.ts';
 import type { LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
+import { CopyIn } from './copy-in.ts';
 import { runningNodeOf } from './running-node.ts';
-import { Upload, uploadScript } from './upload.ts';
+import { Upload } from './upload.ts';
 
 /** Milliseconds. `part`: for a page to send the next part, and for the node to read it. `end`: to move the files to their place. */
 const limits = { look: 15_000, part: 60_000, end: 600_000 } as const;
@@ -40,10 +41,10 @@ export class Uploads {
   async start({ lab, node, folder, names, replace }: UploadStart): Promise<string> {
     const found = await runningNodeOf(this.engine, lab, node);
     const fresh = names.filter((name) => !replace.includes(name));
-    const words = [folder, String(fresh.length), ...fresh, ...names.filter((name) => replace.includes(name))];
-    const attached = await this.engine.attach(found.id, ['sh', '-c', uploadScript, 'sh', ...words], { tty: false });
+    // With the dot, a folder that is gone is not created.
+    const copy = await CopyIn.start({ engine: this.engine, node: found }, { path: `${folder}/.`, name: '.', fresh });
     const id = randomUUID();
-    this.#open.set(id, { upload: new Upload(attached, node), node });
+    this.#open.set(id, { upload: new Upload(copy), node });
     this.#limit(id, limits.part);
     return id;
   }

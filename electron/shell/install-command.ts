@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
-import { lstat, mkdir, readFile, readlink, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, readFile, readlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { replaceFile } from '../files/drafts.ts';
 
 /** What the command has to start. */
 export type Package =
@@ -27,7 +28,7 @@ export async function installCommand(app: Package): Promise<string> {
   if (app.kind === 'mac') await linkAsRoot(join(app.resources, 'bin', 'quorate'), path);
   else {
     await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, appImageScript(app.file), { mode: 0o755 });
+    await replaceFile(path, appImageScript(app.file), 0o755);
   }
   return path;
 }

@@ -22,7 +22,6 @@ use POSIX ();
 
 $0 = 'quorate-agent';
 
-my $answer_until = time + 15;
 my $is_answered;
 my $is_closed;     # Quorate is gone.
 my %running;       # by id: { in, unsent, unreported, ends, O, X, status, code, is_paused, is_unwanted }
@@ -163,6 +162,8 @@ sub handle_frame {
 my $input = '';
 
 send_unless_closed('H', 0, '');
+finish_killed_copies();
+my $answer_until = time + 15;
 while (1) {
   exit 0 if $is_closed && !%running;
   exit 0 if !$is_answered && time > $answer_until;

@@ -7,7 +7,8 @@ import { Decoder } from '../../captures/decode/decoder.ts';
 import { pcapHeader, pcapRecords } from '../../lib/pcap.ts';
 import { note, table, type Cli } from '../cli.ts';
 import { showingBuild } from '../labs/link.ts';
-import { prepareFile, streamOutput, type Output } from './capture-file.ts';
+import { streamOutput, type Output } from '../special-files.ts';
+import { prepareFile } from './capture-file.ts';
 import { readCapture, type CaptureOptions } from './capture-request.ts';
 
 export interface CaptureWords {

@@ -1,10 +1,11 @@
-import { access, constants, stat, writeFile } from 'node:fs/promises';
+import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import { reportHtml } from '../../../shared/experiment/report-html.ts';
 import { clientTable, faultTable, findings, timeWords, verdictWords } from '../../../shared/experiment/report-words.ts';
 import { experimentFigures, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
 import { printable } from '../../../shared/text/printable.ts';
+import { replaceFile } from '../../files/drafts.ts';
 import { note, print, table, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
 
@@ -33,7 +34,7 @@ export async function report(cli: Cli, ids: readonly string[], options: ReportOp
 export async function showReport(cli: Cli, view: ExperimentView, { html }: ReportOptions): Promise<void> {
   print(cli, view, () => reportLines(view));
   if (html === undefined) return;
-  await writeFile(html, reportHtml(view)).catch((error: unknown) => {
+  await replaceFile(html, reportHtml(view)).catch((error: unknown) => {
     throw cannotWrite(html, toWireError(error).message, `\`quorate report ${view.id} --html FILE\``);
   });
   note(cli, `Saved ${html}.`);

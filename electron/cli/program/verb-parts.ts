@@ -9,7 +9,7 @@ export type WorkbenchVerb = (cli: Cli, all: typeof verbs) => Promise<number | vo
 export interface Runner {
   withWorkbench(json: boolean, verb: WorkbenchVerb): Promise<void>;
   /** `verb` returns the exit code. */
-  withEngine(verb: (cli: EngineCli) => Promise<number>): Promise<void>;
+  withEngine(verb: (cli: EngineCli) => Promise<number>, json?: boolean): Promise<void>;
   print(text: string): void;
   serve(port: string): Promise<void>;
 }

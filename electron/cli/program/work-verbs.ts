@@ -34,7 +34,10 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .option('--user <name>', 'who reads or writes in the node; default: root')
     .addOption(json())
     .action((lab: string, from: string, to: string, options: Options<CopyOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.copy(cli, lab, from, to, options)),
+      runner.withEngine(
+        async (cli) => (await import('../nodes/copy.ts')).copy(cli, lab, from, to, options),
+        wantsJson(options),
+      ),
     );
   program
     .command('forward')

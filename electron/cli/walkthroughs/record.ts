@@ -1,5 +1,5 @@
-import { writeFile } from 'node:fs/promises';
 import { fromWireError, LabError, type WireError } from '../../../shared/errors.ts';
+import { replaceFile } from '../../files/drafts.ts';
 import { Recorder } from '../../walkthroughs/record/recorder.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
 
@@ -24,7 +24,7 @@ export async function recordWalkthrough(cli: Cli, lab: string, options: { readon
   recorder.close();
   const draft = await recorder.draft();
   if (options.out === undefined) return cli.write(draft);
-  await writeFile(options.out, draft).catch((error: Error) => {
+  await replaceFile(options.out, draft).catch((error: Error) => {
     // The recording cannot be repeated.
     cli.write(draft);
     const message = `Cannot write ${options.out}, so the draft was printed instead.`;

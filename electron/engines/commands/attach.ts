@@ -15,9 +15,10 @@ export async function attach(
   command: readonly string[],
   options: AttachOptions,
 ): Promise<Attached> {
-  const process: NodeProcess & Partial<Session> = options.tty
-    ? await sessions.start(id, command, { ...options, stdin: true })
-    : await agents.start(id, command, { ...options, stdin: true });
+  const process: NodeProcess & Partial<Session> =
+    options.tty || options.direct === true
+      ? await sessions.start(id, command, { ...options, stdin: true })
+      : await agents.start(id, command, { ...options, stdin: true });
   const attached = new AttachedStream(process.stream, options.tty, {
     kill: async (ended) =>
       void (await killSession(sessions, id, process.mark, 'HUP', { ended, until: Date.now() + 5000 })),

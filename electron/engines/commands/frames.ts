@@ -12,19 +12,36 @@ export function frameOf(type: string, id: number, bytes: Uint8Array = new Uint8A
 /** Reads frames from chunks, which can end anywhere in a frame. */
 export class FrameReader {
   #rest: Buffer = Buffer.alloc(0);
+  /** Of a frame that is passed on in pieces. */
+  #open = { id: 0, missing: 0 };
 
-  constructor(private readonly onFrame: (type: string, id: number, bytes: Buffer) => void) {}
+  /** @param inPieces a type whose content is passed on as it arrives, which saves copying it */
+  constructor(
+    private readonly onFrame: (type: string, id: number, bytes: Buffer) => void,
+    private readonly inPieces = '',
+  ) {}
 
   /** @returns null, or the text that was received instead of a frame */
   feed(chunk: Uint8Array): string | null {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     this.#rest = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]);
     for (;;) {
+      if (this.#open.missing > 0 && this.#rest.length > 0) {
+        const piece = this.#rest.subarray(0, this.#open.missing);
+        this.#rest = this.#rest.subarray(piece.length);
+        this.#open.missing -= piece.length;
+        this.onFrame(this.inPieces, this.#open.id, piece);
+      }
       const end = this.#rest.indexOf(newline);
       if (end < 0) return this.#rest.length < headLimit ? null : this.#rest.toString();
       const head = this.#rest.toString('utf8', 0, end);
       const [, type, id, length] = /^([A-Z]) (\d+) (\d+)$/.exec(head) ?? [];
       if (type === undefined || Number(length) > contentLimit) return head;
+      if (type === this.inPieces) {
+        this.#open = { id: Number(id), missing: Number(length) };
+        this.#rest = this.#rest.subarray(end + 1);
+        continue;
+      }
       const next = end + 1 + Number(length);
       if (this.#rest.length < next) return null;
       const content = this.#rest.subarray(end + 1, next);

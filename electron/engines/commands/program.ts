@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../package-root.ts';
 
 /** A file in `resources/node-programs/`. */
-export type NodeProgram = 'agent' | 'relay' | 'pipe';
+export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files';
 
 const commands = new Map<NodeProgram, readonly string[]>();
 
@@ -16,7 +16,8 @@ export function nodeProgram(name: NodeProgram): readonly string[] {
     // Error messages then contain this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
-  const command = ['perl', '-e', source('frames.pl') + source(`${name}.pl`)];
+  const files = ['frames', ...(name === 'agent' || name === 'receive-files' ? ['drafts'] : []), name];
+  const command = ['perl', '-e', files.map((file) => source(`${file}.pl`)).join('')];
   commands.set(name, command);
   return command;
 }

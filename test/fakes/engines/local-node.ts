@@ -14,6 +14,8 @@ export interface LocalNode {
   readonly programs: { started: number; running: number };
   /** Kills the last program, as if its node had died. */
   killProgram(): void;
+  /** Sends a signal to the last program. */
+  signalProgram(signal: NodeJS.Signals): void;
   /** Removes the folder. */
   remove(): void;
 }
@@ -23,11 +25,13 @@ export async function localNode(): Promise<LocalNode> {
   engine.imageTags.add('i');
   const folder = mkdtempSync(join(tmpdir(), 'quorate-node-'));
   const programs = { started: 0, running: 0 };
-  let kill = () => {};
+  let kill: (signal: NodeJS.Signals) => void = () => {};
   engine.onAttach = (program) => {
     const [command = '', ...words] = program.command;
     const child = spawn(command, words);
-    kill = () => void child.kill('SIGKILL');
+    kill = (signal) => void child.kill(signal);
+    // A program can end without reading its input.
+    child.stdin.on('error', () => undefined);
     programs.started++;
     programs.running++;
     child.on('close', (code) => {
@@ -53,5 +57,13 @@ export async function localNode(): Promise<LocalNode> {
   };
   const id = await engine.nodes.create(node, new AbortController().signal);
   await engine.nodes.start(id);
-  return { engine, id, folder, programs, killProgram: () => kill(), remove: () => rmSync(folder, { recursive: true }) };
+  return {
+    engine,
+    id,
+    folder,
+    programs,
+    killProgram: () => kill('SIGKILL'),
+    signalProgram: (signal) => kill(signal),
+    remove: () => rmSync(folder, { recursive: true }),
+  };
 }

@@ -1,0 +1,197 @@
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, truncateSync, appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { EngineHealth } from '../../../shared/model/engine.ts';
+import { localNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
+import { copyFrame } from '../../nodes/copy-frames.ts';
+import { copy } from './copy.ts';
+
+let node: LocalNode;
+let notes: string[];
+const at = (...names: string[]) => join(node.folder, ...names);
+const sh = (script: string, folder = '') =>
+  execFileSync('bash', ['-ec', script], { cwd: at(folder), encoding: 'latin1' });
+
+beforeEach(async ({ skip }) => {
+  skip(process.platform !== 'linux', 'The programs of this machine stand for those of a node.');
+  node = await localNode();
+  notes = [];
+});
+afterEach(() => {
+  sh('chmod -R u+rwx .');
+  node.remove();
+});
+
+function run(direction: 'in' | 'out', from: string, to: string, signal = new AbortController().signal) {
+  const [source, target] = [`${node.folder}/${from}`, `${node.folder}/${to}`];
+  const stream = { write: (line: string) => notes.push(line) };
+  const look = () => Promise.resolve({ state: 'ready' } as EngineHealth);
+  const cli = { engine: node.engine, look, signal, stdout: stream, stderr: stream };
+  return direction === 'in'
+    ? copy(cli, 'a', source, `node-1:${target}`, {})
+    : copy(cli, 'a', `node-1:${source}`, target, {});
+}
+
+/** Types, modes, owners, numbers of names, texts of links, and contents. */
+const stateOf = (folder = '') =>
+  sh(
+    `find . -printf '%p %y %m %U:%G %l' ! -type d -printf ' %n' , -printf '\\n' | sort; find . -type f -exec md5sum {} + | sort`,
+    folder,
+  );
+
+const asRoot = (script: string) => `[ "$(id -u)" != 0 ] || { ${script}; }`;
+const tree = 'mkdir -p s/d/e; echo new >s/a; echo new >s/d/b; ln -s a s/l';
+
+/** What exists, the source, and the target. */
+const allowed: Record<string, readonly [string, string, string]> = {
+  'a new file': ['echo new >s; chmod 751 s', 's', 't'],
+  'an empty file over a long one': [': >s; seq 9999 >t', 's', 't'],
+  'a file into a folder': ['echo new >s; mkdir t', 's', 't/'],
+  'over a private file': [`echo new >s; echo old >t; chmod 600 t; ${asRoot('chown 65534:65533 t')}`, 's', 't'],
+  'over a longer file with two names': ['echo new >s; seq 9999 >t; ln t u', 's', 't'],
+  'over a shorter file with two names': ['seq 999999 >s; echo old >t; ln t u', 's', 't'],
+  'through links': ['echo new >s; mkdir d; echo old >d/real; ln -s d/real u; ln -s u t', 's', 't'],
+  'into a link to a folder': [`${tree}; mkdir d; ln -s d t`, 's', 't'],
+  'to a device': [`echo new >s; ${asRoot('mknod t c 1 3 || true')}`, 's', 't'],
+  'a new folder': [`${tree}; mkfifo s/p; ln s/a s/twin; ln -s /nowhere s/dangling`, 's', 't/'],
+  'a folder into one that has it': [
+    `${tree}; mkdir -p t/s/d; chmod 700 t/s; echo old | tee t/s/l t/s/own real >t/s/d/b; chmod 600 t/s/d/b; ln -s ../../real t/s/a`,
+    's',
+    't',
+  ],
+  'the contents of a folder': [`${tree}; mkdir t; ln -s other t/l`, 's/.', 't'],
+  'read-only folders': [`${tree}; chmod 444 s/a; chmod 555 s/d s`, 's', 't'],
+  'a file in a read-only folder': ['echo new >s; mkdir t; echo old >t/s; chmod 555 t', 's', 't'],
+  'odd names': [
+    `mkdir -p s t/s; for n in -rf '*' $'a\\nb' $'\\xff\\xfe' ' ' "'\\$(x)" 0 $(printf %0255d 1); do mkdir "s/$n" "t/s/$n"; echo new >"s/$n/$n"; done`,
+    's',
+    't',
+  ],
+};
+
+const refused: Record<string, readonly [string, string, string, string]> = {
+  'through a dangling link': ['echo new >s; ln -s nowhere t', 's', 't', 'dangling link'],
+  'a folder over a file': [`${tree}; mkdir -p t/s; echo old | tee t/s/a >t/s/d`, 's', 't', 't/s/d: Cannot overwrite'],
+  'a folder over a link': [`${tree}; mkdir -p t/s else; ln -s ../../else t/s/d`, 's', 't', 't/s/d: Cannot overwrite'],
+  'a file over a folder': [`${tree}; mkdir -p t/s/d/b`, 's', 't', 't/s/d/b: Cannot overwrite'],
+  'into a missing folder': ['echo new >s', 's', 'no/t', 'uch file or directory'],
+  'a missing source': ['echo old >t', 's', 't', 'uch file or directory'],
+};
+
+const wordsOf = (copying: Promise<unknown>) =>
+  copying.then(
+    () => 'no error',
+    (error: { message: string; detail?: string }) => `${error.message} ${error.detail}`,
+  );
+
+describe.each(['in', 'out'] as const)('cp %s', (direction) => {
+  it.each(Object.entries(allowed))('does what cp -r does: %s', async (_title, [before, from, to]) => {
+    for (const side of ['ours', 'theirs']) sh(`mkdir ${side}; cd ${side}; ${before}`);
+    sh(`cp -r ${from} ${to}`, 'theirs');
+    await run(direction, `ours/${from}`, `ours/${to}`);
+    expect(stateOf('ours')).toBe(stateOf('theirs'));
+  });
+
+  it.each(Object.entries(refused))('changes nothing where cp -r fails: %s', async (_title, [before, from, to, why]) => {
+    sh(before);
+    const state = stateOf();
+    expect(await wordsOf(run(direction, from, to))).toContain(why);
+    expect(stateOf()).toBe(state);
+    expect(spawnSync('cp', ['-r', from, to], { cwd: at() }).status).toBe(1);
+  });
+
+  it('does not replace a pipe by a link, although cp -r does', async () => {
+    sh(`${tree}; mkdir -p t/s; mkfifo t/s/l`);
+    const state = stateOf();
+    expect(await wordsOf(run(direction, 's', 't'))).toContain('t/s/l: Only a file');
+    expect(stateOf()).toBe(state);
+  });
+
+  it('keeps the holes of a file', async () => {
+    sh('truncate -s 20M s; echo middle >>s; truncate -s 40M s');
+    await run(direction, 's', 't');
+    sh('cmp s t');
+    expect(statSync(at('t')).blocks * 512).toBeLessThan(2 ** 20);
+  });
+
+  it('writes to a pipe, with the holes', async () => {
+    sh('seq 99999 >s; truncate -s 2M s; mkfifo t');
+    const read = text(spawn('cat', [at('t')]).stdout);
+    await run(direction, 's', 't');
+    expect([(await read) === readFileSync(at('s'), 'utf8'), statSync(at('t')).isFIFO()]).toEqual([true, true]);
+  });
+
+  it('changes nothing and leaves nothing if it is cancelled', async () => {
+    sh('mkdir -p s/b t/s; echo new | tee s/a s/b/c >s/z; echo old >t/s/a; mkfifo t/s/z');
+    const [state, stop] = [stateOf(), new AbortController()];
+    // It waits at the pipe, which has no reader. An engine ends such a program with SIGHUP.
+    const copying = wordsOf(run(direction, 's', 't', stop.signal));
+    await vi.waitUntil(() => sh('find t -name c') !== '', { timeout: 9000 });
+    stop.abort();
+    node.signalProgram('SIGHUP');
+    expect(await copying).toContain('Cancelled');
+    await vi.waitUntil(() => node.programs.running === 0, { timeout: 9000 });
+    expect(stateOf()).toBe(state);
+  });
+});
+
+describe('a source that changes', () => {
+  /** Starts a copy of a long file, and calls `change` when its first bytes are on their way. */
+  function changing(direction: 'in' | 'out', change: () => void) {
+    sh('head -c 30M /dev/zero >s; echo old >t');
+    const start = node.engine.onAttach;
+    let isChanged = false;
+    const once = (bytes: Uint8Array) => {
+      if (isChanged || bytes.length < 1000) return;
+      isChanged = true;
+      change();
+    };
+    node.engine.onAttach = (program) => {
+      start(program);
+      if (direction === 'in') program.onInput(once);
+      else {
+        const print = program.print.bind(program);
+        program.print = (bytes) => (once(Buffer.from(bytes)), print(bytes));
+      }
+    };
+    return run(direction, 's', 't');
+  }
+
+  it.each(['in', 'out'] as const)('is copied %s as long as it was if it grows', async (direction) => {
+    await changing(direction, () => appendFileSync(at('s'), 'more'));
+    expect([statSync(at('t')).size, notes]).toEqual([30 * 2 ** 20, [`${at('s')} changed while it was read.\n`]]);
+  });
+
+  it.each(['in', 'out'] as const)('is not copied %s if it shrinks', async (direction) => {
+    expect(await wordsOf(changing(direction, () => truncateSync(at('s'), 5)))).toContain('became shorter');
+    expect([readFileSync(at('t'), 'utf8'), readdirSync(at())]).toEqual(['old\n', ['s', 't']]);
+  });
+});
+
+describe('a node that sends something else', () => {
+  const entry = (type: 'D' | 'F' | 'L', path: string) => copyFrame(type, 0o755, Buffer.from(path));
+  const [root, bytes, end] = [entry('D', ''), copyFrame('B', 0, Buffer.from('theirs')), copyFrame('E')];
+  const outside = () => entry('L', `l\0${at('outside')}`);
+
+  it.each<[string, () => Buffer[]]>([
+    ['a path that leads up', () => [root, entry('F', '../../outside/x'), bytes, end]],
+    ['the folder above', () => [root, entry('D', '..'), entry('F', '../x'), bytes, end]],
+    ['an absolute path', () => [root, entry('F', at('outside', 'x')), bytes, end]],
+    ['a file below its own link', () => [root, outside(), entry('F', 'l/x'), bytes, end]],
+    ['a folder over its own link', () => [root, outside(), entry('D', 'l'), entry('F', 'l/x'), bytes, end]],
+    ['a name of its own for the copy', () => [entry('F', 'x'), bytes, end]],
+    ['a link as the copy', () => [entry('L', `\0${at('outside')}`), end]],
+    ['no end', () => [root, entry('F', 'x'), bytes]],
+    ['no frames', () => [Buffer.from('hello\n')]],
+  ])('writes nothing: %s', async (_title, frames) => {
+    for (const folder of ['t', 'outside']) mkdirSync(at(folder));
+    node.engine.onAttach = (program) => {
+      program.print(Buffer.concat(frames()));
+      program.exit(0);
+    };
+    await expect(run('out', 's', 't')).rejects.toThrow(/The node has sent|already exists/);
+    expect([readdirSync(at(), { recursive: true }), existsSync(at('x'))]).toEqual([['outside', 't'], false]);
+  });
+});

@@ -1,0 +1,20 @@
+import { frameOf } from '../engines/commands/frames.ts';
+
+/**
+ * The frames of a copy, in both directions. A tar would need the size of a file before it is read, and cannot say that it is complete.
+ * A path is relative to what is copied, which comes first and has the empty path. A folder comes before its contents.
+ *
+ * | type | number | content | |
+ * |---|---|---|---|
+ * | `D`, `F`, `P` | mode | path | a folder, a file, a named pipe |
+ * | `L` | | path, a null byte, its text | a symbolic link |
+ * | `B` | | bytes | the next part of the file |
+ * | `Z` | length | | the next part is a hole |
+ * | `N`, `S` | | text | only from a node: a note for the user; something that could not be copied |
+ * | `E` | | | the copy is complete |
+ */
+export type CopyFrameType = 'D' | 'F' | 'P' | 'L' | 'B' | 'Z' | 'N' | 'S' | 'E';
+
+/** Creates a frame of a copy. */
+export const copyFrame = (type: CopyFrameType, number = 0, content?: Uint8Array): Buffer =>
+  frameOf(type, number, content);
