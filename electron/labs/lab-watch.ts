@@ -16,6 +16,8 @@ import type { Recipe } from '../recipes/recipe.ts';
 import { FormerMembers } from './former-members.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 import type { Recorder } from './recorder.ts';
+import { activeByFiles } from '../recipes/active-by-files.ts';
+import { StartRoles } from './start-roles.ts';
 import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../engines/subnets.ts';
 import { UsagePoll } from './usage-poll.ts';
@@ -66,6 +68,7 @@ export class LabWatch {
   #recipe: Recipe | undefined;
   #observer: Observer | null = null;
   #usage: UsagePoll | null = null;
+  #startRoles: StartRoles | null = null;
   /** Null during a run, which knows about proofs and experiments itself. */
   #removed: readonly string[] = [];
   #openRuns: OpenRunWatch | null = null;
@@ -100,7 +103,9 @@ export class LabWatch {
 
   /** True once every source has answered or was given up. Also true if there is nothing to observe. */
   get settled(): boolean {
-    return (this.#observer?.settled() ?? true) && (this.#openRuns?.settled ?? true);
+    return (
+      (this.#observer?.settled() ?? true) && (this.#openRuns?.settled ?? true) && (this.#startRoles?.settled ?? true)
+    );
   }
 
   /** True while a warning that the last view lacks may still come. */
@@ -200,7 +205,8 @@ export class LabWatch {
     const observations = this.#observer?.current() ?? null;
     if (observations === null) return null;
     const { databases, warnings } = this.#quotes.of(observations, this.parts.now());
-    return { ...observations, warnings, databases: this.#firstWrites.mark(databases, this.#runId !== null) };
+    const withRoles = this.#startRoles?.mark(databases, this.#found.nodes) ?? databases;
+    return { ...observations, warnings, databases: this.#firstWrites.mark(withRoles, this.#runId !== null) };
   }
 
   #all(): readonly FoundNode[] {
@@ -217,6 +223,8 @@ export class LabWatch {
       if (recipe === undefined) return;
       recorder.observing(lab, true);
       this.#observer = recipe.observe({ request, engine, now, onChange, links: () => this.#links });
+      if (recipe.startsActive !== undefined)
+        this.#startRoles = new StartRoles((id) => activeByFiles(engine, recipe, id), onChange);
       this.#followOpenRuns();
     }
     if (this.#usage === null && [...this.#watchers].some(({ usage }) => usage))
@@ -242,6 +250,7 @@ export class LabWatch {
     this.#usage?.close();
     this.#observer = null;
     this.#usage = null;
+    this.#startRoles = null;
     this.#followOpenRuns();
     this.parts.recorder.observing(this.parts.lab, false);
   }

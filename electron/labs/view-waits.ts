@@ -14,7 +14,7 @@ export interface SettleOptions {
   /** In milliseconds. */
   readonly timeout: number;
   /** Also wait for warnings that are about to come. A view at the time limit is then marked as `unsettled`. */
-  readonly warnings?: true;
+  readonly warnings?: boolean;
   /** False if the usage of the nodes is not needed. */
   readonly usage?: boolean | undefined;
 }

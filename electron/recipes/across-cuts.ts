@@ -3,12 +3,14 @@ import { hasVotes, isCutFrom, type DatabaseView } from '../../shared/model/datab
 import type { LabView } from '../../shared/model/lab.ts';
 import { someNodes } from '../../shared/text/link-summary.ts';
 import { plural } from '../../shared/text/sentences.ts';
-import { KnownLinks } from '../../shared/verdict/known-links.ts';
+import { isCutOffAlone } from '../../shared/verdict/promotion-forecast.ts';
 import { tallyOf } from '../../shared/verdict/quorum.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { Step } from '../steps/step.ts';
 import { procedureStep } from './commands.ts';
-import { replicaOn, responds } from './promote-by-hand.ts';
+import { replicaOn } from './promote-by-hand.ts';
+
+export { beyondCut } from '../../shared/verdict/beyond-cut.ts';
 
 // The engine runs commands in every node, whatever the links are. An operator could not, so actions do not either (docs/data-safety.md).
 
@@ -18,18 +20,6 @@ export const cutError = (lab: string, message: string, otherwise = ''): LabError
     field: 'node',
     fix: `End the cut first: ${quoted(lab, { do: 'heal' })}${otherwise === '' ? '' : `. ${otherwise}`}`,
   });
-
-/** The nodes on which an operator on this one cannot log in, not even through other members. A fault of one port does not prevent that. */
-export function beyondCut(view: LabView | null, node: string): readonly string[] {
-  if (view === null || view.networks.every(({ links }) => links === undefined)) return [];
-  const links = new KnownLinks(view);
-  const near = new Set([node]);
-  const passesOn = (name: string) =>
-    view.nodes.some((one) => one.name === name && one.state === 'running' && !one.cut && one.aside === undefined);
-  for (const one of near)
-    if (one === node || passesOn(one)) for (const { name } of view.nodes) if (!links.isCut(one, name)) near.add(name);
-  return view.nodes.map(({ name }) => name).filter((name) => !near.has(name));
-}
 
 /** The first database with votes whose quorum a node cannot use because of a cut link. Commands for the cluster would hang there. */
 export function quorumBeyondCut(view: LabView | null, node: string): DatabaseView | undefined {
@@ -59,9 +49,7 @@ export function refuseCutSource(lab: string, database: DatabaseView | undefined,
 
 /** @throws LabError 'input/invalid' if a copy that is to be promoted is cut off alone, while the others still work together */
 export function refuseAlone(lab: string, database: DatabaseView | undefined, node: string): void {
-  const others = (database?.replicas ?? []).filter((one) => one.node !== node && responds(database, one.node));
-  const areTogether = others.some((a) => others.some((b) => a !== b && !isCutFrom(a, b.node)));
-  if (!areTogether || !others.every((one) => isCutFrom(one, node))) return;
+  if (database === undefined || !isCutOffAlone(database, node)) return;
   const anyway = quoted(lab, { do: 'flow', flow: 'promote', node, settings: { others: false } });
   throw cutError(lab, `${node} is cut off, so no other server could follow it`, `To cause split brain: ${anyway}`);
 }

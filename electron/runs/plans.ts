@@ -1,6 +1,7 @@
 import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
-import { actionTitle } from '../../shared/text/action-title.ts';
+import { actionTitle, bringBackTitle } from '../../shared/text/action-title.ts';
+import { bringBack } from '../../shared/verdict/second-primary.ts';
 import type { ExperimentAsked } from '../../shared/model/experiment.ts';
 import { memberActions } from '../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../shared/model/request.ts';
@@ -229,7 +230,13 @@ export class Plans {
     more: { readonly again?: true } = {},
   ): Promise<{ readonly title: string; readonly steps: readonly Step[] }> {
     const { title, action, node, settings } = await this.readAction(lab, asked);
-    return { title, steps: planAction(action, { ...(await this.#actionRequest(lab)), ...more, node, settings }) };
+    const present = await this.#actionRequest(lab);
+    const role =
+      present.view === null || node === null ? undefined : bringBack(present.view, node, [action.info])?.backAs;
+    return {
+      title: role === undefined || node === null ? title : bringBackTitle(node, role),
+      steps: planAction(action, { ...present, ...more, node, settings }),
+    };
   }
 
   /** Everything that the plans of actions depend on, apart from the user's input. */

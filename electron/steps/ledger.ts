@@ -49,6 +49,8 @@ export function ledger(step: Step, lines: EngineLines, lab: string): readonly Le
       return [];
     case 'work':
       return step.lines;
+    case 'node':
+      return engine(nodeLines(lines.actions, step.action, `${lab}-${step.node}`, step.addresses));
     case 'power-cut':
       return engine(step.nodes.flatMap((node) => nodeLines(lines.actions, 'kill', `${lab}-${node}`)));
     case 'remove-nodes':

@@ -2,6 +2,7 @@ import type { LabLink } from '../../shared/model/link.ts';
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { prepareImage } from '../images/prepare-image.ts';
 import { allEnded } from '../lib/all-ended.ts';
+import { runNodeStep } from './act-on-node.ts';
 import { idOf, type Execution } from './execution.ts';
 import { addOutput, begin, end, freshCommand, type StepRecord } from './execution-record.ts';
 import { makeNetworks } from './make-networks.ts';
@@ -32,6 +33,8 @@ export async function runStep(record: StepRecord, execution: Execution): Promise
       return waitFor(step, record, execution);
     case 'power-cut':
       return cutPower(step, record, execution);
+    case 'node':
+      return runNodeStep(step, record, execution);
     case 'work':
       return doWork(step, record, execution);
     case 'remove-nodes':

@@ -1,5 +1,5 @@
 import type { NetworkSpec, NodeSpec } from '../engines/specs.ts';
-import type { LabView } from '../../shared/model/lab.ts';
+import type { LabView, NodeAddress } from '../../shared/model/lab.ts';
 
 /**
  * One word of a command: literal text, or the trimmed output of an earlier command, by the name of its `capture`. A captured secret is
@@ -71,6 +71,14 @@ export interface Operator {
   file(node: string, path: string): Promise<string | null>;
   /** The same for the files in a folder, by name. @throws LabError, also if the path is a link */
   folder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
+}
+
+/** A file that is changed while its node is stopped. */
+export interface StartFile {
+  readonly path: string;
+  readonly mode: number;
+  /** @param text empty if there is no such file */
+  readonly edit: (text: string) => string;
 }
 
 interface StepBase {
@@ -174,6 +182,16 @@ export type Step =
     })
   /** Kills nodes without a clean shutdown. Undo starts them again. */
   | (StepBase & { readonly kind: 'power-cut'; readonly nodes: readonly string[] })
+  /** Does to a node what its menu does. It has no undo. */
+  | (StepBase & {
+      readonly kind: 'node';
+      readonly node: string;
+      readonly action: 'start' | 'kill' | 'resume' | 'cut' | 'restore';
+      /** Of the node before the step, for the commands that are shown. */
+      readonly addresses: readonly NodeAddress[];
+      /** Written before a start. Not every engine can do that: the note then says so, and later steps must not rely on it. */
+      readonly file?: StartFile;
+    })
   /** Runs a function of the backend instead of commands in a node, e.g. a drill's fault. `lines` are the commands a user would type for it. */
   | (StepBase & {
       readonly kind: 'work';

@@ -60,6 +60,7 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
     case 'copy':
     case 'networks':
     case 'work':
+    case 'node':
     case 'power-cut':
     case 'remove-nodes':
     case 'remove-networks':

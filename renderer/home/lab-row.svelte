@@ -77,7 +77,7 @@
     if (wanted.do === 'open') return shell.router.go({ page: 'lab', lab: name });
     busy = true;
     if (wanted.do === 'finish-restore') await new SnapshotTasks(shell).finishRestore(name);
-    else if (wanted.do === 'start-all') await tasks.act(name, 'start');
+    else if (wanted.do === 'start-all') await tasks.start(name);
     else await new Remedies(shell).apply(name, wanted.remedy);
     busy = false;
   }
@@ -90,9 +90,9 @@
       title: words.row.startAll,
       separator: true,
       disabled: isSaving,
-      run: () => void tasks.act(name, 'start'),
+      run: () => void tasks.start(name),
     },
-    { id: 'stop', title: words.row.stopAll, disabled: isSaving, run: () => void tasks.act(name, 'stop') },
+    { id: 'stop', title: words.row.stopAll, disabled: isSaving, run: () => void tasks.stop(name) },
     ...snapshotItems(shell, name, lab.runId !== null),
     { id: 'script', title: words.row.script, separator: true, run: onScript },
     { id: 'destroy', title: words.row.destroy, danger: true, separator: true, run: () => void tasks.destroy(name) },

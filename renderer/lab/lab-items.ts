@@ -103,14 +103,14 @@ export function labItems({
       title: words.startAll,
       icon: Play,
       disabled: isSaving || !states.some((state) => state === 'stopped' || state === 'created'),
-      run: () => void labTasks.act(lab.name, 'start'),
+      run: () => void labTasks.start(lab.name),
     },
     {
       id: 'stop',
       title: words.stopAll,
       icon: Square,
       disabled: isSaving || !states.some((state) => state === 'running' || state === 'paused'),
-      run: () => void labTasks.act(lab.name, 'stop'),
+      run: () => void labTasks.stop(lab.name),
     },
     ...snapshots.map((item) => ({ ...item, icon: item.id === 'restore' ? History : Camera })),
     {

@@ -80,6 +80,7 @@ export class LabParts {
       openNodeActions: (node) => this.menus.openNodeActions(node),
       hasActions: (node) => this.flows.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),
+      bringBack: (node) => this.repairs.bringBack(node),
     });
     this.breaks = new BreakList(lab, this.tasks, this.drills, this.links, this.experiments);
     this.menus = new PointMenus(lab, this);

@@ -1,9 +1,11 @@
 import { diskSize, totalBytes } from '../../shared/text/disk-size.ts';
 import { foreignOwner } from '../../shared/model/foreign-owner.ts';
-import type { LabSummary, LabView } from '../../shared/model/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
+import { firstView } from './first-view.ts';
 import type { Question } from './questions.svelte.ts';
+import { Remedies } from './remedies.ts';
 import type { Shell } from './shell.svelte.ts';
 import { words } from './words.ts';
 
@@ -20,23 +22,27 @@ export class LabTasks {
   }
 
   /** Finishes an interrupted deploy. @param from the follow-up action to continue with, counted from 1. Default: the first that is not done */
-  async finish(lab: string, from?: number): Promise<void> {
-    const asked = { lab, ...(from === undefined ? {} : { from }) };
-    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', asked));
-    if (started === undefined) return;
-    this.shell.follow(lab, started.runId);
-    this.shell.router.go({ page: 'lab', lab });
+  finish(lab: string, from?: number): Promise<void> {
+    return new Remedies(this.shell).apply(lab, { do: 'finish', ...(from === undefined ? {} : { from }) });
   }
 
-  /** Starts all nodes at once, and asks before it stops them. */
-  async act(lab: string, action: 'start' | 'stop'): Promise<void> {
-    if (action === 'stop' && !(await this.shell.questions.ask(stopQuestion(lab, this.shell.stores.lab(lab))))) return;
-    await this.shell.attempt(this.shell.client.call('lab.act', { lab, action }));
+  /** Starts all nodes at once, and resumes those that are paused. */
+  async start(lab: string): Promise<void> {
+    const { shell } = this;
+    const nodes = shell.stores.lab(lab)?.nodes.map(({ name }) => name) ?? [];
+    if ((await new Remedies(shell).check(lab, { do: 'start', nodes }, words.ask.startAll)) === 'no') return;
+    await shell.attempt(shell.client.call('lab.act', { lab, action: 'start' }));
+  }
+
+  /** Stops all nodes at once, after a question. */
+  async stop(lab: string): Promise<void> {
+    if (!(await this.shell.questions.ask(stopQuestion(lab, this.shell.stores.lab(lab))))) return;
+    await this.shell.attempt(this.shell.client.call('lab.act', { lab, action: 'stop' }));
   }
 
   /** Asks first and lists all objects, then goes to the steps, which end with the receipt. */
   async destroy(lab: string): Promise<void> {
-    const answer = await this.shell.questions.askWithOption(await destroyQuestion(this.shell, lab));
+    const answer = await this.shell.questions.choose(await destroyQuestion(this.shell, lab));
     if (answer === 'no') return;
     const asked = { lab, ...(answer === 'with-option' ? { keepSnapshots: true } : {}) };
     const started = await this.shell.attempt(this.shell.client.call('lab.destroy', asked));
@@ -108,17 +114,4 @@ async function snapshotsText(client: Client, lab: string): Promise<string | null
   if (snapshots === null) return words.ask.snapshotsUnknown;
   if (snapshots.length === 0) return null;
   return `${snapshots.map(({ name }) => name).join(', ')} (${diskSize(totalBytes(snapshots))})`;
-}
-
-/** The current view of a lab. Null if it takes more than a second, because a question must not wait for a lost engine. */
-function firstView(client: Client, lab: string): Promise<LabView | null> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => done(null), 1000);
-    const done = (view: LabView | null) => {
-      clearTimeout(timer);
-      queueMicrotask(() => undo());
-      resolve(view);
-    };
-    const undo = client.subscribe('lab', { lab }, done, () => done(null));
-  });
 }

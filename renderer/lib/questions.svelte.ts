@@ -17,10 +17,12 @@ export interface Question {
   /** Title of the other button, which repeats verb and name, e.g. `Destroy microovn-1`. */
   readonly go: string;
   readonly danger?: boolean;
+  /** `go` does harm that can be avoided, so it stands apart. The primary button is the safe way with the title `instead`, or else `keep`. */
+  readonly risky?: { readonly instead: string | null };
 }
 
-/** `with-option`: confirmed with the checkbox checked. */
-export type Answer = 'no' | 'yes' | 'with-option';
+/** `with-option`: confirmed with the checkbox checked. `instead`: the safe way of a risky question. */
+export type Answer = 'no' | 'yes' | 'with-option' | 'instead';
 
 /** Shows one question at a time. */
 export class Questions {
@@ -33,11 +35,11 @@ export class Questions {
 
   /** True if the user confirmed. False after the safe button or Esc, or if another question replaced this one. */
   async ask(question: Question): Promise<boolean> {
-    return (await this.askWithOption(question)) !== 'no';
+    return (await this.choose(question)) !== 'no';
   }
 
-  /** The same for a question with an option. */
-  askWithOption(question: Question): Promise<Answer> {
+  /** The same for a question with an option or a safe way. */
+  choose(question: Question): Promise<Answer> {
     this.#answer('no');
     this.#asked = question;
     return new Promise((resolve) => (this.#answer = resolve));

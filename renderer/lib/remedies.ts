@@ -1,8 +1,9 @@
 import { quoted, type Remedy } from '../../shared/verdict/remedy.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { LabTasks } from './lab-tasks.ts';
-import { asksFirst } from './remedy-title.ts';
+import { checkComeback } from './comebacks.ts';
 import type { Shell } from './shell.svelte.ts';
+
+type OnNodes = Extract<Remedy, { nodes: unknown }>;
 
 /** Applies remedies from any screen. Those with a question or a terminal are passed on to the screen of their lab. */
 export class Remedies {
@@ -12,19 +13,41 @@ export class Remedies {
     const { shell } = this;
     if (remedy.do === 'snapshots') return shell.snapshotDialogs.open('list', lab);
     if (remedy.do === 'heal') return void (await shell.attempt(shell.client.call('links.heal', { lab })));
-    if ('nodes' in remedy && !asksFirst(remedy)) return this.act(lab, remedy);
+    if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringUp(lab, remedy);
     const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
     if (failed !== undefined && !(await this.#endFailedRun(failed))) return;
-    if (remedy.do === 'finish') return new LabTasks(shell).finish(lab, remedy.from);
+    if (remedy.do === 'finish') return this.#finish(lab, remedy.from);
     const refusal = failed?.error?.fix?.includes(quoted(lab, remedy)) === true ? failed.error.message : '';
     shell.remedyHandover.give({ lab, remedy, refusal });
     shell.router.go({ page: 'lab', lab });
   }
 
-  /** Starts, resumes etc. all nodes at once, without a question. */
-  async act(lab: string, { do: action, nodes }: Extract<Remedy, { nodes: unknown }>): Promise<void> {
+  /**
+   * Asks first if bringing these nodes back would make a second primary, and applies the safe way if the user chooses that.
+   * @param does the title of the button, if it is not that of the remedy
+   * @returns `no` if the caller must not go on
+   */
+  async check(lab: string, remedy: OnNodes, does?: string): Promise<'harmless' | 'agreed' | 'no'> {
+    const decision = await checkComeback(this.shell, lab, remedy, does);
+    if (decision.to === 'go') return decision.asked ? 'agreed' : 'harmless';
+    if (decision.to === 'instead') await this.apply(lab, decision.remedy);
+    return 'no';
+  }
+
+  async #finish(lab: string, from?: number): Promise<void> {
+    const asked = { lab, ...(from === undefined ? {} : { from }) };
+    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', asked));
+    if (started === undefined) return;
+    this.shell.follow(lab, started.runId);
+    this.shell.router.go({ page: 'lab', lab });
+  }
+
+  /** All nodes at once. */
+  async #bringUp(lab: string, remedy: OnNodes): Promise<void> {
     const { shell } = this;
-    await Promise.all(nodes.map((node) => shell.attempt(shell.client.call('node.act', { lab, node, action }))));
+    if ((await this.check(lab, remedy)) === 'no') return;
+    const act = (node: string) => shell.attempt(shell.client.call('node.act', { lab, node, action: remedy.do }));
+    await Promise.all(remedy.nodes.map(act));
   }
 
   /** A failed run holds its lab until the user decides. Choosing a remedy keeps what the run has done. @returns whether the lab is free of it */

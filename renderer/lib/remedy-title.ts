@@ -1,12 +1,21 @@
-import { actionTitle } from '../../shared/text/action-title.ts';
+import { actionTitle, bringBackTitle } from '../../shared/text/action-title.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { listed } from '../../shared/text/sentences.ts';
 
 /** Whether the user is asked before a remedy is applied to nodes. */
-export const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
+const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
   remedy.caution !== undefined || remedy.do === 'restart' || remedy.do === 'kill';
+
+/** Whether an action runs without its dialog: it brings back an old primary, and is refused if that would erase writes. */
+export const runsAtOnce = (
+  { flow, backAs, settings }: Extract<Remedy, { do: 'flow' }>,
+  actions: readonly ActionInfo[],
+): boolean =>
+  backAs !== undefined &&
+  settings === undefined &&
+  actions.some(({ id, parameters }) => id === flow && parameters.some(({ key }) => key === 'force'));
 
 /** The title of a remedy's button, e.g. `Start node-1`, `Promote node-2…`. @param actions of the lab's recipe */
 export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): string {
@@ -14,7 +23,9 @@ export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): str
     case 'flow': {
       const action = actions.find(({ id }) => id === remedy.flow) ?? { title: remedy.flow };
       const forced = String(remedy.settings?.['force']) === 'true';
-      return `${actionTitle(action, remedy.node ?? null)}${forced ? ' by force' : ''}…`;
+      const { node = null, backAs } = remedy;
+      const title = node === null || backAs === undefined ? actionTitle(action, node) : bringBackTitle(node, backAs);
+      return `${title}${forced ? ' by force' : ''}${runsAtOnce(remedy, actions) ? '' : '…'}`;
     }
     case 'type':
       return `Type ${remedy.command}`;

@@ -1,8 +1,16 @@
+import type { WireError } from '../../shared/errors.ts';
 import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
 import { took } from '../lib/format.ts';
 import { words } from '../lib/words.ts';
 import { progressOf } from '../lib/progress.ts';
 import type { MarkKind } from '../parts/kinds.ts';
+
+/** Why a check of an action or a removal has refused it. Null for a run in which something went wrong, and for any other. */
+export function refusalOf(run: RunView): WireError | null {
+  const error = failedStep(run)?.error ?? run.error;
+  const isChecked = run.kind === 'flow' || run.kind === 'remove-node';
+  return isChecked && run.state === 'failed' && error?.code === 'input/invalid' ? error : null;
+}
 
 /** The heading above the steps. */
 export function runTitle(run: RunView): string {
@@ -11,7 +19,7 @@ export function runTitle(run: RunView): string {
     case 'running':
       return all === 0 ? words.run.starting : words.run.step(at, all);
     case 'failed':
-      return words.run.stoppedAt(at, all);
+      return refusalOf(run) === null ? words.run.stoppedAt(at, all) : words.run.refused;
     case 'undoing':
       return words.run.undoing;
     case 'done':
@@ -69,6 +77,7 @@ function labAfter(run: RunView): string {
 /** Under the heading: the time of the run so far or in total, and of the last run of this kind. */
 export function runNote(run: RunView, now: number, lastTime: number | null): string {
   const time = took((run.endedAt ?? now) - run.startedAt);
+  if (refusalOf(run) !== null) return labAfter(run);
   if (run.state === 'failed') return `${failureText(run)} ${labAfter(run)}`.trim();
   if (run.state === 'undone')
     return `${words.run.undone(run.receipt?.remained.length ?? 0)} ${words.run.inTotal(time)}.`;
@@ -93,6 +102,7 @@ export function footerText(run: RunView): string {
   if (kind === 'restore-snapshot' && isOpen)
     return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
   if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
+  if (refusalOf(run) !== null) return title;
   const hasCreated = made.containers + made.networks > 0;
   if (kind === 'flow' && !hasCreated) return wentBack(run) ? title : words.run.actionChanges;
   if (!isOpen) return title;

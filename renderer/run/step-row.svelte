@@ -11,7 +11,7 @@
   import Mark from '../parts/mark.svelte';
   import CommandOutput from './command-output.svelte';
   import JoinAnatomy from './join-anatomy.svelte';
-  import { stepText } from './run-text.ts';
+  import { refusalOf, stepText } from './run-text.ts';
 
   interface Props {
     run: RunView;
@@ -25,15 +25,17 @@
   const id = $props.id();
 
   const text = $derived(stepText(step));
+  /** The reason of a refusal stands above the steps, which then stay folded. */
+  const isRefused = $derived(refusalOf(run) !== null);
   /** If the run continues, the step is being repeated, e.g. with another subnet, and its failure does not matter. */
-  const stopped = $derived(step.state === 'failed' && run.state !== 'running');
+  const stopped = $derived(step.state === 'failed' && run.state !== 'running' && !isRefused);
   /** The output of an action is its result. */
   const hasResult = $derived(
     run.kind === 'flow' && step.state === 'done' && step.commands.some((command) => command.output.trim() !== ''),
   );
   /** What the user chose. Until then, the running step, the failed step, and the result of an action are open. */
   let chosen = $state<boolean | null>(null);
-  const open = $derived(chosen ?? (step.state === 'running' || stopped || hasResult));
+  const open = $derived(chosen ?? (step.state === 'running' || stopped || (hasResult && !isRefused)));
   const foldable = $derived(step.commands.length > 0);
   const note = $derived(
     !open
@@ -63,7 +65,10 @@
     role={foldable ? 'button' : undefined}
     onclick={foldable ? () => (chosen = !open) : undefined}
   >
-    <Mark kind={text.mark} name={step.state} />
+    {#if isRefused && step.state === 'failed'}<Mark kind="warn" name={words.run.refused} />{:else}<Mark
+        kind={text.mark}
+        name={step.state}
+      />{/if}
     <span class="on cut">{step.on}</span>
     <span class="what">
       {#if text.command === null || open}<span class="title cut">{text.title}</span>{:else}<code class="cut"

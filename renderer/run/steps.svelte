@@ -14,8 +14,9 @@
   import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
   import { LastTime } from './last-time.ts';
   import Receipt from './receipt.svelte';
+  import Refusal from './refusal.svelte';
   import { cancelQuestion } from './questions.ts';
-  import { failedStep, footerText, progressWithin, runNote, runTitle } from './run-text.ts';
+  import { failedStep, footerText, progressWithin, refusalOf, runNote, runTitle } from './run-text.ts';
   import StepRow from './step-row.svelte';
   import WaysOut from './ways-out.svelte';
 
@@ -58,12 +59,14 @@
   });
   /** The result of the run replaces the title. */
   const result = $derived(resultOf(run));
+  const refusal = $derived(refusalOf(run));
   const isPartlyRestored = $derived(run.kind === 'restore-snapshot' && run.state === 'cancelled');
   const hasLab = $derived(run.kind !== 'destroy' && summary !== undefined);
 
   /** For screen readers, one sentence per step. */
   const announcement = $derived.by(() => {
-    if (run.state === 'failed') return words.run.announceFailure(now?.title ?? run.title, run.error?.message ?? '');
+    if (run.state === 'failed' && refusal === null)
+      return words.run.announceFailure(now?.title ?? run.title, run.error?.message ?? '');
     if (run.state === 'running' && !cancelling)
       return words.run.announceStep(progress.at, progress.all, now?.title ?? '');
     return `${run.title}: ${title}`;
@@ -73,6 +76,7 @@
   $effect(() => {
     const at = progress.at - 1;
     if (run.state !== 'running' && run.state !== 'failed') return;
+    if (refusal !== null) return void list?.parentElement?.scrollTo({ top: 0 });
     list?.children[at]?.scrollIntoView({ block: 'nearest' });
     // A failed step can be longer than the window, and its buttons matter most.
     if (run.state === 'failed') list?.querySelector('.ways-out')?.scrollIntoView({ block: 'nearest' });
@@ -137,19 +141,26 @@
       aria-valuenow={run.steps.filter((step) => step.state === 'done' || step.state === 'skipped').length}
     >
       {#each run.steps as step (step.id)}
-        <i class={step.state}><b style="width:{progressWithin(step) * 100}%"></b></i>
+        <i class={step.state} class:refused={refusal !== null}><b style="width:{progressWithin(step) * 100}%"></b></i>
       {/each}
     </div>
   </header>
   <div class="scroll">
     {#if run.receipt}<Receipt receipt={run.receipt} />{/if}
-    {#if run.state === 'failed' && failedStep(run) === undefined}
+    {#if refusal !== null}
+      <Refusal runId={run.id} error={refusal} />
+    {:else if run.state === 'failed' && failedStep(run) === undefined}
       <div class="stopped"><WaysOut {run} step={undefined} {onShell} /></div>
     {/if}
     <ol bind:this={list}>
       {#each run.steps as step (step.id)}
         {#snippet ways()}<WaysOut {run} {step} {onShell} />{/snippet}
-        <StepRow {run} {step} {lab} help={step.state === 'failed' && run.state === 'failed' ? ways : undefined} />
+        <StepRow
+          {run}
+          {step}
+          {lab}
+          help={step.state === 'failed' && run.state === 'failed' && refusal === null ? ways : undefined}
+        />
       {/each}
     </ol>
   </div>
@@ -203,6 +214,10 @@
   }
   .progress .failed b {
     background: var(--danger);
+  }
+  .progress .failed.refused,
+  .progress .failed.refused b {
+    background: var(--warn);
   }
   .scroll {
     flex: 1;

@@ -2,6 +2,8 @@
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
   import type { RunView, StepView } from '../../shared/model/run.ts';
+  import { secondPrimary } from '../../shared/verdict/second-primary.ts';
+  import { Remedies } from '../lib/remedies.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -24,11 +26,14 @@
   const fix = $derived(step?.error?.fix ?? run.error?.fix);
   /** The node of the step. Undefined for a step on the engine or on all nodes. */
   const failedOn = $derived(step?.commands.find(({ state }) => state === 'failed')?.on ?? step?.on);
-  const node = $derived(shell.stores.lab(run.lab)?.nodes.find(({ name }) => name === failedOn));
+  const lab = $derived(shell.stores.lab(run.lab));
+  const node = $derived(lab?.nodes.find(({ name }) => name === failedOn));
   const isDown = $derived(node?.state === 'stopped' || node?.state === 'created');
 
   /** @param start a stopped node that the step needs */
   async function retry(start?: string): Promise<void> {
+    if (start !== undefined && (await new Remedies(shell).check(run.lab, { do: 'start', nodes: [start] })) === 'no')
+      return;
     busy = true;
     if (start !== undefined)
       await shell.attempt(shell.client.call('node.act', { lab: run.lab, node: start, action: 'start' }));
@@ -57,7 +62,8 @@
   </p>
   <div class="row">
     {#if node !== undefined && isDown}
-      <Button small kind="primary" icon={RotateCw} {busy} onclick={() => void retry(node.name)}>
+      {@const isRisky = lab !== undefined && secondPrimary(lab, 'start', [node.name], []) !== null}
+      <Button small kind={isRisky ? 'plain' : 'primary'} icon={RotateCw} {busy} onclick={() => void retry(node.name)}>
         {words.run.startAndRetry(node.name)}
       </Button>
     {/if}

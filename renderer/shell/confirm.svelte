@@ -4,6 +4,7 @@
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
   import RichText from '../parts/rich-text.svelte';
+  import RiskyButtons from '../parts/risky-buttons.svelte';
   import type { Question } from '../lib/questions.svelte.ts';
 
   const shell = getShell();
@@ -29,6 +30,7 @@
   <Dialog
     open
     title={asked.title}
+    {...asked.risky === undefined ? {} : { width: 580 }}
     {...asked.lead === undefined ? {} : { lead: asked.lead }}
     onClose={() => shell.questions.answer('no')}
     focus={() => safe}
@@ -53,13 +55,23 @@
       </label>
     {/if}
     {#snippet actions()}
-      <Button bind:element={safe} onclick={() => shell.questions.answer('no')}>{asked.keep}</Button>
-      <Button
-        kind={asked.danger ? 'danger-primary' : 'primary'}
-        onclick={() => shell.questions.answer(isChecked ? 'with-option' : 'yes')}
-      >
-        {asked.go}
-      </Button>
+      {#if asked.risky === undefined}
+        <Button bind:element={safe} onclick={() => shell.questions.answer('no')}>{asked.keep}</Button>
+        <Button
+          kind={asked.danger ? 'danger-primary' : 'primary'}
+          onclick={() => shell.questions.answer(isChecked ? 'with-option' : 'yes')}
+        >
+          {asked.go}
+        </Button>
+      {:else}
+        <RiskyButtons
+          bind:cancel={safe}
+          go={asked.go}
+          keep={asked.keep}
+          instead={asked.risky.instead}
+          onAnswer={(answer) => shell.questions.answer(answer)}
+        />
+      {/if}
     {/snippet}
   </Dialog>
 {/if}

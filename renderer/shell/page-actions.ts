@@ -147,9 +147,9 @@ function tasksOf(shell: Shell, { name: lab, state, recipe: kind }: LabSummary, o
       group,
       title: words.palette.startLab(lab),
       ...saving,
-      run: () => void tasks.act(lab, 'start'),
+      run: () => void tasks.start(lab),
     },
-    { id: `stop:${lab}`, group, title: words.palette.stopLab(lab), ...saving, run: () => void tasks.act(lab, 'stop') },
+    { id: `stop:${lab}`, group, title: words.palette.stopLab(lab), ...saving, run: () => void tasks.stop(lab) },
     ...snapshotActions(shell, lab),
     { id: `destroy:${lab}`, group, title: words.palette.destroyLab(lab), run: () => void tasks.destroy(lab) },
   ];

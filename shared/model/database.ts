@@ -159,6 +159,8 @@ export interface Replica extends Observed {
   readonly connected: boolean | null;
   /** Whether it is the leader, or the copy that takes the writes. */
   readonly leads: boolean | null;
+  /** Whether its files would make it take writes at its next start. Only set while its server is down, and if the files can be read. */
+  readonly startsLeading?: boolean;
   /** Whether it has a vote in elections. */
   readonly votes: boolean | null;
   /** The Raft term, or what else counts the leaders (`traits.words.term`). */

@@ -113,11 +113,23 @@ export interface ActionInfo {
   readonly whichNode?: string;
   /** Set for the action that starts a stopped server, and for the one that makes an old primary a standby. */
   readonly repairs?: 'server' | 'old primary';
+  /** Set for the action with which a person promotes its node. */
+  readonly promotes?: Promotes;
+  /** Its purpose is to make a second primary. */
+  readonly splits?: true;
   readonly parameters: readonly Parameter[];
   /** The data that will be lost, for the question before it runs. Missing if none will. */
   readonly loses?: string;
   /** The setting that a lab needs for this action. Other labs refuse it (`RecipeAction.check`). */
   readonly where?: Where;
+}
+
+/** What a promotion does with the other servers, for its forecast. */
+export interface Promotes {
+  /** The states in which it ends the role of an old primary on its side of a partition. Empty if Quorate does not know what its steps do. */
+  readonly ends: readonly ('responding' | 'hung' | 'paused')[];
+  /** What else it does, in whole sentences. */
+  readonly also?: string;
 }
 
 /** A setting and its required value. */

@@ -6,7 +6,11 @@ const placeholder = /\bNODE\b/g;
 export const menuTitle = ({ title }: Pick<ActionInfo, 'title'>, node: string | null): string =>
   title.replaceAll(placeholder, node ?? 'a node');
 
-/** The same where nothing else names the node, e.g. `List the instances on node-2`. */
+/** The title of the action that brings back an old primary. @param role e.g. `standby` */
+export const bringBackTitle = (node: string, role: string): string =>
+  `Bring ${node} back as ${/^[aeio]/i.test(role) ? 'an' : 'a'} ${role}`;
+
+/** As {@link menuTitle} where nothing else names the node, e.g. `List the instances on node-2`. */
 export function actionTitle(action: Pick<ActionInfo, 'title'>, node: string | null, separator = ' on '): string {
   const title = menuTitle(action, node);
   return node === null || title !== action.title ? title : `${title}${separator}${node}`;

@@ -23,6 +23,10 @@ export type Remedy =
       readonly node?: string;
       /** The settings of the action. */
       readonly settings?: Readonly<Record<string, Setting>>;
+      /** Set if it brings back an old primary that is away: the product's word for its new role, e.g. `standby`. */
+      readonly backAs?: string;
+      /** What the user has to know before, in whole sentences. The app then asks first. */
+      readonly caution?: string;
     }
   | {
       readonly do: 'type';

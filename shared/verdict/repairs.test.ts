@@ -74,7 +74,10 @@ test('warns before it brings back a primary that another has replaced', () => {
 });
 
 test('a start that would cause a split comes after the repairs that cannot', () => {
-  const judged = lab(['stopped', 'running', 'running'], activeBackup(['dead', 'active', 'stopped'], 2));
+  const judged = lab(
+    ['stopped', 'running', 'running'],
+    changed(activeBackup(['dead', 'active', 'stopped'], 2), {}, {}, { leads: false }),
+  );
   expect(offered(judged)).toEqual(['restart a node-3', 'start a node-1?']);
 });
 
@@ -93,7 +96,7 @@ test('with a manager, starts the old server as a backup, but does not join the s
     'start a node-1',
   ]);
   expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2, managed)))).toEqual([]);
-  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2)))).toEqual(['reconnect a node-1']);
+  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2)))).toEqual(['reconnect a node-1?']);
 });
 
 test('starts a stopped server with the action of the recipe, or else restarts its node', () => {
@@ -105,4 +108,33 @@ test('starts a stopped server with the action of the recipe, or else restarts it
   const silent = lab(all, dqlite(['up', 'up', 'silent']));
   expect([offered(silent, actions), offered(silent)]).toEqual([['do a start-server node-3'], ['restart a node-3']]);
   expect(offered(lab(all, activeBackup(['stopped', 'active', 'backup'], 2)), actions)).toEqual(['do a rejoin node-1']);
+});
+
+const byHand = [
+  { id: 'promote', promotes: { ends: [] } },
+  { id: 'rejoin', repairs: 'old primary' },
+  { id: 'start-server', repairs: 'server' },
+] as const;
+
+test.for([
+  ['stopped', 'dead', 'start'],
+  ['paused', 'dead', 'resume'],
+  ['cut', 'cut', 'reconnect'],
+] as const)('after a failover, first brings back a %s old primary as a backup', ([condition, state, verb]) => {
+  const judged = lab([condition, 'running', 'running'], activeBackup([state, 'active', 'backup'], 2));
+  expect(offered(judged, byHand)).toEqual(['do a rejoin node-1', `${verb} a node-1?`]);
+  expect(repairsOf(judged, byHand)[0]).toMatchObject({ backAs: 'backup' });
+});
+
+test('the advice of a warning gets a caution if it would make a second primary', () => {
+  const advising = (flow: string, node: string) => ({
+    warnings: [{ code: 'database/no-active', message: '', remedies: [{ do: 'flow', flow, node }] }] as const,
+  });
+  const stopped = changed(activeBackup(['stopped', 'active'], 2), { leads: true });
+  expect(offered(lab(['running', 'running'], stopped, advising('start-server', 'node-1')), byHand)).toEqual([
+    'do a rejoin node-1',
+    'do a start-server node-1?',
+  ]);
+  const cut = lab(['cut', 'running'], activeBackup(['cut', 'backup'], 1), advising('promote', 'node-2'));
+  expect(offered(cut, byHand)).toEqual(['reconnect a node-1', 'do a promote node-2?']);
 });

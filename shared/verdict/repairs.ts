@@ -1,17 +1,17 @@
-import { copyWords } from './copy-words.ts';
-import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasVotes } from '../model/database.ts';
 import { quorumOf } from './quorum.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import { commandOf, type Remedy } from './remedy.ts';
-import { listed } from '../text/sentences.ts';
+import { promotionForecast } from './promotion-forecast.ts';
+import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
 import { verdictOf } from './verdict.ts';
 import type { Judged } from './judged.ts';
 
-type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
+type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
 /**
- * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question (docs/data-safety.md): a node that would
- * come back as a second primary has a caution, and actions compare the copies first.
+ * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question (docs/data-safety.md): what would
+ * make a second primary has a caution and comes last, and actions compare the copies first.
  * @param actions of the recipe
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
@@ -20,71 +20,57 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
   if (lab.warnings?.some(({ code }) => code === 'proof/running' || code === 'experiment/running') === true) return [];
   // Any other repair would be discarded by that.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
-  const nodes = nodeRepairs(lab);
   const all: readonly Remedy[] = [
     // Starting a node that was never started does not let it join.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
-    ...nodes.filter((remedy) => !('caution' in remedy)),
+    ...lab.nodes.flatMap(({ name, state, outside }) =>
+      outside === true || state === 'gone' || state === 'created' ? [] : (bringBack(lab, name, actions) ?? []),
+    ),
+    ...nodeRepairs(lab),
     ...(lab.warnings ?? []).flatMap(({ remedies = [] }) => remedies),
     ...serverRepairs(lab, actions),
-    ...nodes.filter((remedy) => 'caution' in remedy),
     ...(lab.state === 'incomplete' && verdictOf(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
-  return [...new Map(all.map((remedy) => [commandOf('', remedy), remedy])).values()];
+  const distinct = [...new Map(all.map((remedy) => [commandOf('', remedy), remedy])).values()];
+  return distinct
+    .map((remedy) => described(lab, remedy, actions))
+    .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));
+}
+
+/** The remedy with what the user has to know: that it would make a second primary, or that it is the way to avoid one. */
+function described(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
+  if (remedy.do === 'flow' && remedy.node !== undefined) {
+    const { flow, node, settings = {} } = remedy;
+    const back = bringBack(lab, node, actions);
+    if (back?.flow === flow) return { ...back, ...remedy };
+    const promotes = actions.find(({ id }) => id === flow)?.promotes;
+    const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
+    const split = promotes && promotionForecast(lab.databases, { node, promotes, settings, far })?.split;
+    if (split != null) return { ...remedy, caution: split };
+  }
+  const caution = secondPrimaryBy(lab, remedy, actions)?.caution;
+  return caution === undefined || !(remedy.do === 'flow' || 'nodes' in remedy) ? remedy : { ...remedy, caution };
 }
 
 /** Brings back members that are stopped, paused or disconnected. Several are started together, so that the one with the newest data can lead. */
-function nodeRepairs({ nodes, databases }: Judged): readonly Remedy[] {
+function nodeRepairs(lab: Judged): readonly Remedy[] {
   const named = (wanted: (node: Judged['nodes'][number]) => boolean) =>
-    nodes.filter((node) => node.outside !== true && wanted(node)).map(({ name }) => name);
-  const cut = named((node) => node.cut === true && node.state === 'running');
+    lab.nodes.filter((node) => node.outside !== true && wanted(node)).map(({ name }) => name);
   // When the sides meet, the manager chooses whose writes are lost.
-  const isManagedSplit = databases.some((one) => one.promotedBy !== undefined && quorumOf(one).state === 'split');
+  const isManagedSplit = lab.databases.some((one) => one.promotedBy !== undefined && quorumOf(one).state === 'split');
   const ways = [
     ['start', named(({ state }) => state === 'stopped')],
     ['resume', named(({ state }) => state === 'paused')],
+    ['restore', named((node) => node.cut === true && node.state === 'running' && !isManagedSplit)],
   ] as const;
-  const back = ways.flatMap(([action, names]): readonly Remedy[] => {
-    const cautions = names.map((node) => databases.flatMap((one) => cautionFor(one, node, action) ?? [])[0]);
-    const safe = names.filter((_, at) => cautions[at] === undefined);
+  return ways.flatMap(([way, names]): readonly Remedy[] => {
+    const second = secondPrimary(lab, way, names, []);
+    const safe = names.filter((node) => second?.nodes.includes(node) !== true);
     return [
-      ...(safe.length === 0 ? [] : [{ do: action, nodes: safe }]),
-      ...cautions.flatMap((caution, at) =>
-        caution === undefined ? [] : [{ do: action, nodes: names.slice(at, at + 1), caution }],
-      ),
+      ...(safe.length === 0 ? [] : [{ do: way, nodes: safe }]),
+      ...(second?.nodes.map((node) => ({ do: way, nodes: [node], caution: second.caution })) ?? []),
     ];
   });
-  return [...back, ...(cut.length === 0 || isManagedSplit ? [] : [{ do: 'restore', nodes: cut } as const])];
-}
-
-/** What can go wrong if this node comes back. Null if nothing can. */
-function cautionFor(database: DatabaseView, node: string, action: 'start' | 'resume'): string | null {
-  const own = database.replicas.find((one) => one.node === node);
-  const { promotedBy, short } = database;
-  if (hasVotes(database) || own === undefined || own.leads === false) return null;
-  // A manager starts every server as a backup.
-  if (promotedBy !== undefined && action === 'start') return null;
-  const newer = successorsOf(own, database);
-  if (newer.length === 0) return null;
-  const words = copyWords(database);
-  const was = `${own.leads === null ? `If ${node}` : node} was ${words.theActive} of ${short}${own.leads === null ? ',' : ', and'}`;
-  const then =
-    promotedBy === undefined
-      ? `Make it a ${words.backup} before clients write to it.`
-      : `${promotedBy} then chooses whose writes are lost. To keep those of ${listed(newer)}, kill ${node} and start it instead.`;
-  return `${was} it comes back in that role, although ${listed(newer)} has replaced it. This is split brain. ${then}`;
-}
-
-/** The nodes that were promoted after this one, as far as the copies show it. */
-function successorsOf(own: Replica, database: DatabaseView): readonly string[] {
-  const active = quorumOf(database).leaders.filter((node) => node !== own.node);
-  if (active.length > 0) return active;
-  const away = database.replicas.filter((one) => one !== own && !one.answers && one.leads !== false);
-  const later = away.filter(({ leads, term }) => leads === true && (term ?? 0) > (own.term ?? Infinity));
-  if (later.length > 0) return later.map(({ node }) => node);
-  if (away.some(({ leads, term }) => leads === true && (term ?? Infinity) < (own.term ?? 0))) return [];
-  const sources = database.replicas.flatMap(({ answers, sync }) => (answers ? (sync?.node ?? []) : []));
-  return sources.includes(own.node) ? [] : away.map(({ node }) => node).filter((node) => sources.includes(node));
 }
 
 /** Starts servers that are down on running members. Without an active copy, the warning about that knows which one to start. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { expect, type Page } from '@playwright/test';
+import { expect, type Locator, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import type { ServerFacts } from '../../electron/products/postgres/observe/database-view.ts';
 import { primary, standby } from '../fakes/products/postgres-servers.ts';
@@ -63,7 +63,7 @@ test('without a primary, the strip and the menu of any node offer to start it, o
 
   await buttons(page).last().click();
   const dialog = page.getByRole('dialog', { name: 'Promote node-3' });
-  await expect(dialog).toContainText('had not yet replicated');
+  await expect(dialog).toContainText('node-1, which was the primary, is down');
   await dialog.getByRole('button', { name: 'Promote node-3' }).click();
   await expect
     .poll(() => inputsOf(door, 'lab.flow'))
@@ -71,17 +71,59 @@ test('without a primary, the strip and the menu of any node offer to start it, o
   expect(door.complaints).toEqual([]);
 });
 
-test('it asks before it starts an old primary, and then offers to end the split', async ({ page }) => {
-  const promoted = primary('node-2', [], { timeline: 2 });
+const promoted = primary('node-2', [], { timeline: 2 });
+const back = 'Bring node-1 back as a standby';
+const primaryIn = (where: Locator) => where.locator('.primary, .danger-primary');
+
+test('after a failover, the primary button brings the old primary back as a standby', async ({ page }) => {
   const door = await open(page, [killed(primary('node-1', [])), promoted]);
-  await buttons(page).getByText('Start node-1…').click();
-  const question = page.getByRole('dialog', { name: 'Start node-1?' });
-  await expect(question).toContainText('split brain');
+  await expect(buttons(page)).toHaveText([back, 'Start node-1…']);
+  await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
+  await expect(primaryIn(page.locator('body'))).toHaveText([back, back]);
+  await buttons(page).first().click();
+  await expect.poll(() => inputsOf(door, 'lab.flow')).toEqual([{ lab: 'microovn-1', flow: 'rejoin', node: 'node-1' }]);
   expect(inputsOf(door, 'node.act')).toEqual([]);
-  await question.getByRole('button', { name: 'Start node-1' }).click();
+});
+
+test('every start of an old primary asks, and offers the safe way first', async ({ page }) => {
+  const door = await open(page, [killed(primary('node-1', [])), promoted]);
+  const question = page.getByRole('dialog', { name: /^Start (node-1|all nodes)\?$/ });
+  const fromPalette = async (text: string) => {
+    await page.keyboard.press('Control+Shift+P');
+    await page.keyboard.type(text);
+    await page.keyboard.press('Enter');
+  };
+  await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
+  for (const start of [
+    () => page.getByRole('button', { name: 'Start…' }).click(),
+    () => fromPalette('Start node-1…'),
+    () => buttons(page).last().click(),
+  ]) {
+    await start();
+    await expect(question).toContainText('although node-2 is the primary now');
+    await expect(primaryIn(question)).toHaveText(back);
+    await question.getByRole('button', { name: 'Cancel' }).click();
+  }
+  expect(inputsOf(door, 'node.act')).toEqual([]);
+  await buttons(page).last().click();
+  await question.getByRole('button', { name: 'Start node-1 anyway' }).click();
   await expect.poll(() => inputsOf(door, 'node.act')).toHaveLength(1);
   door.push(viewOf([primary('node-1', []), promoted]));
   await expect(buttons(page)).toHaveText(['Make node-1 a standby…']);
+});
+
+test('a promotion that splits the lab says so, and is not the primary button', async ({ page }) => {
+  await open(page, [primary('node-1', [2]), standby('node-2', 1)]);
+  await page.keyboard.press('Control+Shift+P');
+  await page.keyboard.type('Promote node-2');
+  await page.keyboard.press('Enter');
+  const dialog = page.getByRole('dialog', { name: 'Promote node-2' });
+  await expect(dialog).toContainText('node-1 stops taking writes first, and will follow node-2');
+  await expect(primaryIn(dialog)).toHaveText('Promote node-2');
+  await dialog.getByRole('checkbox', { name: 'Let the others follow it' }).uncheck();
+  await expect(dialog).toContainText('node-1 stays the primary, so the lab will be split');
+  await expect(dialog).not.toContainText('refused');
+  await expect(primaryIn(dialog)).toHaveText('Cancel');
 });
 
 test('a warning has buttons instead of commands, with their values', async ({ page }) => {
@@ -100,13 +142,18 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
   await expect.poll(() => inputsOf(door, 'lab.flow')).toMatchObject([{ settings: { how: 'copy', force: true } }]);
 });
 
-test('the question before a forced repair says what its refusal has counted', async ({ page }) => {
+test('a refusal shows its reason first, and the question before a forced repair repeats it', async ({ page }) => {
   const door = await open(page, [primary('node-1', []), primary('node-2', [], { timeline: 2 })]);
   const fix = 'To accept the loss: `quorate do microovn-1 rejoin node-1 --set force=true`';
   const error = { code: 'input/invalid', message: 'Data would be lost. node-1 has 1 transaction.', fix } as const;
   const [first] = poolRun('done').steps;
   const steps = first === undefined ? [] : [{ ...first, state: 'failed', error } as const];
   door.listRun({ ...poolRun('done'), lab: 'microovn-1', state: 'failed', steps, error });
+  const pane = page.locator('[data-region="steps"]');
+  await expect(pane.getByRole('alert')).toContainText('node-1 has 1 transaction');
+  await expect(pane.locator('header')).toContainText('Refused');
+  await expect(pane).not.toContainText(/failed|Retry/);
+  await expect(primaryIn(pane)).toHaveText('Close');
   await page.getByRole('button', { name: 'Make node-1 a standby by force…' }).click();
   const dialog = page.getByRole('dialog');
   await expect(dialog.getByRole('group', { name: 'What will be lost' })).toContainText('node-1 has 1 transaction');

@@ -59,7 +59,8 @@ test('postgres: the strip leads from a dead primary through a split back to a pr
     .getByRole('banner')
     .getByRole('button', { name: /^Actions/ })
     .click();
-  await confirm(page, 'Start node-1…', page.getByRole('menuitem'));
+  await page.getByRole('menuitem', { name: 'Start node-1…' }).click(slow);
+  await page.getByRole('button', { name: 'Start node-1 anyway' }).click();
   await expect(lab.verdict).toHaveText('PostgreSQL is split', slow);
   await sql('node-1', 'CREATE TABLE only_here AS SELECT 1');
   await expect(buttons(page)).toHaveText(['Make node-1 a standby…']);
@@ -70,6 +71,14 @@ test('postgres: the strip leads from a dead primary through a split back to a pr
   await confirm(page, 'Make node-1 a standby by force…', page.getByRole('button'));
   await closeSteps(page);
   await expect(lab.verdict).toHaveText('Can lose only node-1 or node-3', slow);
+
+  await act('kill', 'node-2');
+  await confirm(page, 'Promote node-');
+  await closeSteps(page);
+  await page.reload();
+  await buttons(page).getByText('Bring node-2 back as a standby').click(slow);
+  await closeSteps(page);
+  expect(await sql('node-2', 'SELECT pg_is_in_recovery()')).toMatch(/^t/);
 });
 
 test('lxd: without a quorum, the menu has no action that needs the database, and the strip recovers it', async ({

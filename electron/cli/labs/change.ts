@@ -5,6 +5,7 @@ import { isCut } from '../../labs/lab-view.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
+import { warnOfSecondPrimary } from './second-primary.ts';
 import { unknownLab } from '../../lib/unknown.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
@@ -27,6 +28,7 @@ export async function change(cli: Cli, action: NodeAction, lab: string, node: st
   const needsStates = !cli.json && ['kill', 'stop', 'start', 'restart'].includes(action);
   const found = needsStates ? (await cli.engine.list(lab)).nodes : [];
   const before = found.filter((one) => nodes.includes(one.node));
+  await warnOfSecondPrimary(cli, action, lab, nodes);
   if (node === undefined && (action === 'stop' || action === 'start'))
     await cli.client.call('lab.act', { lab, action });
   else

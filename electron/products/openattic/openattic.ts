@@ -5,7 +5,6 @@ import { untilEnded } from '../../recipes/commands.ts';
 import { canaryOf } from '../postgres/canary.ts';
 import { networks } from '../postgres/commands.ts';
 import { forms } from '../postgres/deploy.ts';
-import { rejoinAction } from '../postgres/actions/rejoin.ts';
 import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
 import { sqlClient } from '../postgres/test-client.ts';
 import { defineRecipe, needing } from '../../recipes/recipe.ts';
@@ -13,7 +12,7 @@ import { client, useDatabaseOn } from './commands.ts';
 import { deploySteps } from './deploy.ts';
 import { createMirrorAction, deleteMirrorAction } from './actions/mirrors.ts';
 import { createPoolAction, createVolumeAction, deleteAction } from './actions/objects.ts';
-import { addStandbyAction, pointAction, promoteAndPointAction } from './actions/replication.ts';
+import { addStandbyAction, pointAction, promoteAndPointAction, rejoinAndPointAction } from './actions/replication.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import type { LogFile } from '../../recipes/log-file.ts';
 import { startsActive } from '../postgres/server-state.ts';
@@ -95,7 +94,7 @@ export const openattic = defineRecipe({
     ]),
     addStandbyAction,
     promoteAndPointAction,
-    rejoinAction,
+    rejoinAndPointAction,
     pointAction,
     replayAction,
     startServerAction,

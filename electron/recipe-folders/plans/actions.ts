@@ -10,6 +10,7 @@ import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../recipes/recipe.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { withComeback } from './come-back.ts';
 import { FileSteps } from './file-steps.ts';
 import { checkPromotion } from './guards.ts';
 import { mainIn, membersIn, withMember, type Members } from './members.ts';
@@ -38,6 +39,7 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
       ...(whichNode === null ? {} : { whichNode }),
       ...(loses === null ? {} : { loses }),
       ...(repairs === null ? {} : { repairs }),
+      ...(file.databases.some(({ promote }) => promote === id) ? { promotes: { ends: [], also: help } } : {}),
     },
     ...(needs === null ? {} : { needs }),
     ...(action.onlyReads ? { onlyReads: true } : {}),
@@ -50,8 +52,9 @@ function planOf(file: RecipeFile, action: FileAction, asked: ActionRequest): rea
   const promoted = file.databases.find(({ promote }) => promote === action.id);
   if (promoted !== undefined)
     return [...promotionSteps(file, action, asked, promoted), roleStep(promoted, node, 'leader')];
-  const steps = actionSteps(file, action, asked);
-  return action.repairs === 'old primary' ? [...steps, roleStep(mainDatabase(file), node, 'follower')] : steps;
+  if (action.repairs !== 'old primary') return actionSteps(file, action, asked);
+  const steps = withComeback(file, asked, (awake) => actionSteps(file, action, awake));
+  return [...steps, roleStep(mainDatabase(file), node, 'follower')];
 }
 
 /** As in the built-in recipes, a promotion leaves the servers beyond a partition as they are. */

@@ -5,6 +5,7 @@ import { listed } from '../../../shared/text/sentences.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
+import { activeByFiles } from '../../recipes/active-by-files.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 
@@ -48,24 +49,6 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     if (second === undefined || all.length < 2) continue;
     const others = active.map(({ node }) => node).filter((node) => node !== second);
     throw refusal(lab, info, { second, others, isCertain: active.some(({ node }) => node === second) });
-  }
-}
-
-/** Null if the files cannot be read. */
-async function activeByFiles(
-  engine: Pick<NodeAccess, 'copyFrom'>,
-  recipe: BeforeStart['recipe'],
-  id: string,
-): Promise<readonly string[] | null> {
-  const file = async (path: string) => {
-    const bytes = await engine.copyFrom(id, path);
-    return bytes === null ? null : new TextDecoder().decode(bytes);
-  };
-  try {
-    return (await recipe.startsActive?.(file)) ?? [];
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    return null;
   }
 }
 

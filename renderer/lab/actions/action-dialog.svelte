@@ -2,15 +2,24 @@
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
   import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
+  import { listed } from '../../../shared/text/sentences.ts';
+  import { beyondCut } from '../../../shared/verdict/beyond-cut.ts';
+  import { promotionForecast } from '../../../shared/verdict/promotion-forecast.ts';
+  import { secondPrimaryBy } from '../../../shared/verdict/second-primary.ts';
+  import { Remedies } from '../../lib/remedies.ts';
+  import { remedyTitle } from '../../lib/remedy-title.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
   import { fieldAmong, filledIn, inTitles, titlesOf } from '../../lib/parameters.ts';
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
   import Field from '../../parts/field.svelte';
   import Notice from '../../parts/notice.svelte';
   import ParameterField from '../../parts/parameter-field.svelte';
+  import RiskyButtons from '../../parts/risky-buttons.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { valuesOf } from './choices.ts';
+  import Forecast from './forecast.svelte';
   import type { RequestedAction, ActionTasks } from './action-tasks.svelte.ts';
 
   interface Props {
@@ -21,6 +30,7 @@
 
   const words = labWords.flows;
   const lab = getLab();
+  const shell = getShell();
   const action = untrack(() => asked.action);
   const nodes = $derived(
     lab.live?.nodes.filter(({ state, aside }) => state !== 'gone' && aside === undefined).map(({ name }) => name) ?? [],
@@ -42,10 +52,28 @@
   const errorAt = (key: string) => (wrong === key ? errorText : undefined);
   const fixAt = (key: string) => (wrong === key ? error?.fix : undefined);
   const isForced = $derived(String(values['force']) === 'true');
-  /** A refusal has counted the writes of its own node. */
-  const loses = $derived(
-    isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : action.loses,
+  const forecast = $derived.by(() => {
+    const [{ promotes }, { live }] = [action, lab];
+    if (promotes === undefined || live === null) return null;
+    return promotionForecast(live.databases, { node, promotes, settings: values, far: beyondCut(live, node) });
+  });
+  const flows = $derived(lab.recipe?.flows ?? []);
+  const second = $derived(lab.live && secondPrimaryBy(lab.live, { do: 'flow', flow: action.id, node }, flows));
+  const split = $derived(forecast?.split ?? second?.caution ?? null);
+  const isRisky = $derived(split !== null || action.splits === true);
+  /** Force only changes something if the node is compared with another. */
+  const parameters = $derived(
+    action.parameters.flatMap((one) => {
+      if (one.key !== 'force' || forecast === null || asked.settings['force'] !== undefined) return [one];
+      if (forecast.compared.length > 0)
+        return [{ ...one, help: words.forceOver(node, listed(forecast.compared, 'or')) }];
+      return isForced ? [one] : [];
+    }),
   );
+  /** The forecast has the losses of a promotion whose steps Quorate knows. */
+  const usualLoss = $derived(forecast !== null && action.promotes?.ends.length !== 0 ? undefined : action.loses);
+  /** A refusal has counted the writes of its own node. */
+  const loses = $derived(isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : usualLoss);
   const asksNothing = $derived(action.parameters.length === 0 && action.on === 'lab');
 
   async function start(): Promise<void> {
@@ -60,6 +88,15 @@
     busy = false;
   }
 
+  const go = $derived(isForced ? words.forced(menuTitle(action, node)) : menuTitle(action, node));
+
+  function answer(chosen: 'yes' | 'no' | 'instead'): void {
+    if (chosen === 'yes') return void start();
+    const instead = chosen === 'instead' ? second?.safe : null;
+    tasks.close();
+    if (instead != null) void new Remedies(shell).apply(lab.name, instead);
+  }
+
   function set(key: string, value: string | number | boolean): void {
     values[key] = value;
     if (wrong === key) error = null;
@@ -69,11 +106,11 @@
 <Dialog
   open
   title={actionTitle(action, asked.node === null ? null : node, ' · ')}
-  lead={action.help}
-  width={action.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : 520}
+  lead={forecast?.lead ?? action.help}
+  width={action.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : second === null ? 520 : 640}
   onClose={() => tasks.close()}
   focus={() =>
-    asksNothing && action.loses !== undefined
+    isRisky || (asksNothing && action.loses !== undefined)
       ? safe
       : (form?.querySelector<HTMLElement>('input, select, textarea') ?? null)}
 >
@@ -83,9 +120,11 @@
     bind:this={form}
     onsubmit={(event) => {
       event.preventDefault();
-      if (!busy) void start();
+      if (!busy && !isRisky) void start();
     }}
   >
+    {#if split !== null}<Notice kind="danger" title={words.split} text={split} />{/if}
+    {#if forecast !== null}<Forecast {forecast} also={action.promotes?.also} />{/if}
     {#if action.on === 'node'}
       <Field title={words.node} help={action.whichNode ?? ''} error={errorAt('node')} fix={fixAt('node')}>
         {#snippet control({ id, describedBy, invalid })}
@@ -95,7 +134,7 @@
         {/snippet}
       </Field>
     {/if}
-    {#each action.parameters as parameter (parameter.key)}
+    {#each parameters as parameter (parameter.key)}
       <ParameterField
         {parameter}
         value={values[parameter.key]}
@@ -110,10 +149,21 @@
     {/if}
   </form>
   {#snippet actions()}
-    <Button bind:element={safe} onclick={() => tasks.close()}>{words.cancel}</Button>
-    <Button kind={loses === undefined && !isForced ? 'primary' : 'danger-primary'} type="submit" form="action" {busy}>
-      {isForced ? words.forced(menuTitle(action, node)) : menuTitle(action, node)}
-    </Button>
+    {#if isRisky}
+      <RiskyButtons
+        bind:cancel={safe}
+        go={split === null ? go : words.anyway(go)}
+        keep={words.cancel}
+        instead={second?.safe == null ? null : remedyTitle(second.safe, flows)}
+        {busy}
+        onAnswer={answer}
+      />
+    {:else}
+      <Button bind:element={safe} onclick={() => tasks.close()}>{words.cancel}</Button>
+      <Button kind={loses === undefined && !isForced ? 'primary' : 'danger-primary'} type="submit" form="action" {busy}>
+        {go}
+      </Button>
+    {/if}
   {/snippet}
 </Dialog>
 

@@ -4,7 +4,7 @@ import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
 import type { Verdict } from '../../../shared/verdict/judged.ts';
 import type { WantedRemedy } from '../../lib/wanted-remedy.svelte.ts';
-import { remedyTitle } from '../../lib/remedy-title.ts';
+import { remedyTitle, runsAtOnce } from '../../lib/remedy-title.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
@@ -56,12 +56,18 @@ export class RepairTasks {
     this.lab.resize({ sideShown: true });
   }
 
+  /** What brings back an old primary that is away. Null for any other node, and while the lab is being changed. Reactive. */
+  bringBack(node: string): Repair | null {
+    return this.all.find(({ remedy }) => remedy.do === 'flow' && remedy.node === node && 'backAs' in remedy) ?? null;
+  }
+
   of(remedy: Remedy): Repair {
     const { name, recipe } = this.lab;
     return {
       id: commandOf(name, remedy),
       title: remedyTitle(remedy, recipe?.flows ?? []),
       remedy,
+      ...('caution' in remedy ? { isRisky: true } : {}),
       run: () => {
         this.lab.past.live();
         return new Remedies(this.shell).apply(name, remedy);
@@ -80,20 +86,13 @@ export class RepairTasks {
     const { tasks, flows } = this.parts;
     if (remedy.do === 'flow') {
       const action = this.lab.recipe?.flows.find(({ id }) => id === remedy.flow);
-      if (action !== undefined) flows.ask(action, remedy.node ?? null, remedy.settings, refusal);
+      if (action === undefined) return;
+      if (runsAtOnce(remedy, [action])) await this.shell.attempt(flows.start(action, remedy.node ?? null, {}));
+      else flows.ask(action, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#type(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await tasks.askToAddMember();
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);
-    else if ('nodes' in remedy) {
-      if (remedy.caution === undefined) for (const node of remedy.nodes) await tasks.act(node, remedy.do);
-      else if (await this.#confirm(remedy, remedy.caution)) await new Remedies(this.shell).act(this.lab.name, remedy);
-    }
-  }
-
-  #confirm(remedy: Remedy, lead: string): Promise<boolean> {
-    const words = labWords.break;
-    const does = remedyTitle(remedy, []).replace('…', '');
-    return this.shell.questions.ask({ title: words.question(does), lead, keep: words.cancel, go: does, danger: true });
+    else if ('nodes' in remedy) for (const node of remedy.nodes) await tasks.act(node, remedy.do);
   }
 
   #type(command: string, on: string | undefined): void {

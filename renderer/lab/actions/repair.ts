@@ -5,5 +5,7 @@ export interface Repair {
   readonly id: string;
   readonly title: string;
   readonly remedy: Remedy;
+  /** It would make a second primary, so it is never a primary button. */
+  readonly isRisky?: true;
   run(): Promise<void>;
 }

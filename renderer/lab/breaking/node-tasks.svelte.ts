@@ -16,8 +16,11 @@ import Zap from '@lucide/svelte/icons/zap';
 import type { LucideIcon } from '@lucide/svelte';
 import type { NodeView } from '../../../shared/model/lab.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { isWayBack, secondPrimary } from '../../../shared/verdict/second-primary.ts';
+import { Remedies } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuItem } from '../../parts/menu.svelte';
+import type { Repair } from '../actions/repair.ts';
 import { captureWords } from '../capture/words.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
@@ -46,6 +49,7 @@ interface NodeDoors {
   openNodeActions(node: string): void;
   hasActions(node: string): boolean;
   openBreak(node: string): void;
+  bringBack(node: string): Repair | null;
 }
 
 /** Actions on nodes, with their confirmations, for the side panel, menus, keys and the palette. */
@@ -68,11 +72,25 @@ export class NodeTasks {
     return this.shell.stores.savingOf(this.lab.name) === undefined ? actionsFor(node) : [];
   }
 
-  /** Runs an action. Asks first if the cluster would lose the node. */
+  /** Whether an action would make a second primary. Reactive. */
+  isRisky(node: string, action: NodeAction): boolean {
+    const { live } = this.lab;
+    return live !== null && isWayBack(action) && secondPrimary(live, action, [node], []) !== null;
+  }
+
+  /** The safe way to bring back an old primary. Null for any other node. Reactive. */
+  bringBack(node: string): Repair | null {
+    return this.doors.bringBack(node);
+  }
+
+  /** Runs an action. Asks first if the cluster would lose the node, or get a second primary. */
   async act(node: string, action: NodeAction): Promise<void> {
     const view = this.lab.live;
     if (view === null || this.busy(node)) return;
-    if (isHarm(action)) {
+    const remedies = new Remedies(this.shell);
+    const checked = isWayBack(action) ? await remedies.check(this.lab.name, { do: action, nodes: [node] }) : 'harmless';
+    if (checked === 'no') return;
+    if (isHarm(action) && checked !== 'agreed') {
       const question = harmQuestion(view, node, action, { lines: this.lab.nodeLines, measured: false });
       if (!(await this.shell.questions.ask(question))) return;
     }
@@ -117,8 +135,18 @@ export class NodeTasks {
   }
 
   /** A short title for a button next to the node's name, e.g. `Reconnect`. */
-  shortTitle(action: NodeAction): string {
-    return words.titles[action];
+  shortTitle(node: string, action: NodeAction): string {
+    return this.#marked(words.titles[action], node, action);
+  }
+
+  /** With an ellipsis if a question follows. */
+  #marked(title: string, node: string, action: NodeAction): string {
+    return isHarm(action) || this.isRisky(node, action) ? words.asks(title) : title;
+  }
+
+  #bringBackItem(node: string): readonly MenuItem[] {
+    const back = this.bringBack(node);
+    return back === null ? [] : [{ id: 'bring-back', title: back.title, icon: CirclePlay, run: () => void back.run() }];
   }
 
   icon(action: NodeAction): LucideIcon {
@@ -131,10 +159,9 @@ export class NodeTasks {
   }
 
   #actionItem(node: NodeView, action: NodeAction): MenuItem {
-    const title = words.titles[action];
     return {
       id: action,
-      title: isHarm(action) ? words.asks(title) : title,
+      title: this.shortTitle(node.name, action),
       icon: icons[action],
       run: () => void this.act(node.name, action),
     };
@@ -169,7 +196,11 @@ export class NodeTasks {
     const capture = { id: 'capture', title: captureWords.item, icon: Radar, run: () => this.doors.openCapture(node) };
     const upload = { id: 'upload', title: labWords.upload.item, icon: FileUp, run: () => this.doors.openUpload(node) };
     const breaks = { id: 'break', title: words.item, icon: Zap, keys: 'B', run: () => this.doors.openBreak(node) };
-    const changes = [...repairs, ...(actions.some((action) => action !== 'restart' && isHarm(action)) ? [breaks] : [])];
+    const changes = [
+      ...this.#bringBackItem(node),
+      ...repairs,
+      ...(actions.some((action) => action !== 'restart' && isHarm(action)) ? [breaks] : []),
+    ];
     return [
       { id: 'shell', title: words.shell, icon: SquareTerminal, keys: 'Enter', run: () => this.doors.openShell(node) },
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.doors.openLogs(node) },
@@ -187,9 +218,10 @@ export class NodeTasks {
     if (seen === undefined) return [];
     const actions = this.allowed(seen).map((action) => {
       const title = words.of(words.titles[action], node);
-      return { ...this.#actionItem(seen, action), title: isHarm(action) ? words.asks(title) : title };
+      return { ...this.#actionItem(seen, action), title: this.#marked(title, node, action) };
     });
     return [
+      ...this.#bringBackItem(node),
       ...actions,
       ...this.#removeItem(seen).map((item) => ({ ...item, title: labWords.lab.columns.removeOf(node) })),
     ];

@@ -31,6 +31,8 @@
   // Only reads the clock while it is running.
   const watch = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay));
   const result = $derived(resultFacts(drill));
+  /** After a promotion. Unlike the drill's own repair, it keeps clients away from the old primary, and compares the copies. */
+  const comeback = $derived(drills.remedy === null ? null : tasks.bringBack(drill.target.node));
   const back = $derived(
     drill.restoredAt === undefined || drill.at === null
       ? words.broughtBack(drill.target.node)
@@ -91,13 +93,15 @@
       {#if drills.canRetry}
         <Button small kind="primary" icon={RotateCw} onclick={() => void drills.retry()}>{words.retry}</Button>
       {/if}
-      {#if drills.remedy !== null}
+      {#if comeback !== null}
+        <Button small kind="primary" onclick={() => void comeback.run()}>{comeback.title}</Button>
+      {:else if drills.remedy !== null}
         <Button small icon={tasks.icon(drills.remedy.action)} onclick={() => void drills.repair()}>
           {drills.remedy.title}
         </Button>
       {/if}
     </div>
-    {#if drills.remedy !== null}
+    {#if drills.remedy !== null && comeback === null}
       {#if drills.remedy.lines.length <= 2}
         {@render lines(drills.remedy.lines)}
       {:else}

@@ -5,6 +5,8 @@ import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
+import type { WayBack } from '../../../shared/verdict/second-primary.ts';
+import { Remedies } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import { harmQuestion } from '../breaking/question.ts';
 import type { LabState } from '../lab-state.svelte.ts';
@@ -13,7 +15,7 @@ import { labWords } from '../words.ts';
 const words = labWords.drill;
 
 /** The action that repairs each fault. Null if a command in a node does. */
-const remedies: Readonly<Record<Fault, NodeAction | null>> = {
+const remedies: Readonly<Record<Fault, WayBack | null>> = {
   kill: 'start',
   pause: 'resume',
   cut: 'restore',
@@ -128,8 +130,10 @@ export class DrillTasks {
 
   /** Repairs the broken node. */
   async repair(): Promise<void> {
-    const id = this.#run?.id;
-    if (id === undefined) return;
+    const [id, drill] = [this.#run?.id, this.drill];
+    if (id === undefined || drill === null) return;
+    const way = remedies[drill.fault] ?? 'restart';
+    if ((await new Remedies(this.shell).check(this.lab.name, { do: way, nodes: [drill.target.node] })) === 'no') return;
     const started = await this.shell.attempt(this.lab.client.call('drill.repair', { runId: id }));
     if (started !== undefined) this.shell.follow(this.lab.name, started.runId, 'drill');
   }

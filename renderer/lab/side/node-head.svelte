@@ -28,6 +28,7 @@
   const card = $derived(lab.cards.get(node.name));
   const hasShell = $derived(node.state === 'running');
   const repair = $derived(tasks.allowed(node).find((action) => ['start', 'resume', 'restore'].includes(action)));
+  const back = $derived(tasks.bringBack(node.name));
   const state = $derived.by(() => {
     const since = node.since === null ? '' : words.since(lab.now - node.since);
     if (node.state === 'running') return words.running(node.cut, since);
@@ -40,16 +41,22 @@
   <!-- There are no actions for a past view. -->
   {#if lab.past.shown === null}
     <div class="actions">
+      {#if back !== null}<Button kind="primary" small onclick={() => void back.run()}>{back.title}</Button>{/if}
       {#if hasShell}
-        <Button kind="primary" small icon={SquareTerminal} onclick={() => onOpenShell(node.name)}>{words.shell}</Button>
+        <Button
+          kind={back === null ? 'primary' : 'plain'}
+          small
+          icon={SquareTerminal}
+          onclick={() => onOpenShell(node.name)}>{words.shell}</Button
+        >
       {/if}
       {#if repair !== undefined}
         <Button
-          kind={hasShell ? 'plain' : 'primary'}
+          kind={hasShell || tasks.isRisky(node.name, repair) ? 'plain' : 'primary'}
           small
           icon={tasks.icon(repair)}
           busy={tasks.busy(node.name)}
-          onclick={() => void tasks.act(node.name, repair)}>{tasks.shortTitle(repair)}</Button
+          onclick={() => void tasks.act(node.name, repair)}>{tasks.shortTitle(node.name, repair)}</Button
         >
       {/if}
       {#if breaks.has(node.name)}

@@ -6,7 +6,7 @@
 
   interface Props {
     /** One or two, the best first. */
-    repairs: readonly Pick<Repair, 'id' | 'title' | 'run'>[];
+    repairs: readonly Pick<Repair, 'id' | 'title' | 'run' | 'isRisky'>[];
     ground: Verdict['ground'];
     /** Several databases leave no room for two buttons side by side. */
     stacked: boolean;
@@ -25,7 +25,7 @@
 <div class="repairs {ground}" class:stacked role="group" aria-label={labWords.strip.repairs}>
   {#each repairs as repair, index (repair.id)}
     <Button
-      kind={index === 0 ? 'primary' : 'plain'}
+      kind={index === 0 && repair.isRisky !== true ? 'primary' : 'plain'}
       small={stacked && repairs.length > 1}
       title={repair.title}
       busy={busy === repair.id}

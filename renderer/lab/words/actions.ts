@@ -14,6 +14,11 @@ export const actionWords = {
     node: 'Node',
     loses: 'What will be lost',
     forced: (title: string) => `${title} by force`,
+    forecast: 'What will happen',
+    split: 'This causes split brain',
+    anyway: (title: string) => `${title} anyway`,
+    forceOver: (node: string, others: string) =>
+      `Without it, the promotion is refused if ${node} lacks writes of ${others}.`,
     cancel: 'Cancel',
     notStarted: 'Not started',
     close: 'Close the steps',

@@ -6,6 +6,8 @@ const inQuotes = (title: string) => `"${title}"`;
 /** Runs: their steps, questions and receipts. */
 export const runWords = {
   ask: {
+    startAll: 'Start all nodes',
+    anyway: (does: string) => `${does} anyway`,
     stopAll: (lab: string) => `Stop all nodes of ${lab}?`,
     stopAllLead: 'Its databases are not available until you start the nodes again. No data is lost.',
     nodes: 'Nodes',
@@ -99,6 +101,8 @@ export const runWords = {
     cancel: 'Cancel…',
     asScript: 'Show as script',
     retry: 'Retry',
+    refused: 'Refused',
+    closeRefusal: 'Close',
     startAndRetry: (node: string) => `Start ${node} and retry`,
     keep: 'Keep as is',
     undo: 'Undo…',

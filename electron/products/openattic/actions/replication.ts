@@ -13,6 +13,7 @@ import {
 import { copyStep, passwordStep } from '../../postgres/deploy.ts';
 import { runningNode } from '../../postgres/actions/guards.ts';
 import { promoteAction } from '../../postgres/actions/promote.ts';
+import { otherPrimary, rejoinAction } from '../../postgres/actions/rejoin.ts';
 import { missingStandby, status } from '../../postgres/health-step.ts';
 import { databaseOf, primaryOf } from '../../postgres/server-state.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
@@ -72,13 +73,27 @@ const prepareStep = (primary: string): Step =>
     ],
   ]);
 
+const pointing = 'Then every host is configured to use the new primary.';
+
 /** The same as in a lab with only PostgreSQL, and every host then uses the new primary. */
 export const promoteAndPointAction: RecipeAction = {
   info: {
     ...promoteAction.info,
-    help: `${promoteAction.info.help} Then every host is configured to use the new primary.`,
+    help: `${promoteAction.info.help} ${pointing}`,
+    promotes: { ends: promoteAction.info.promotes?.ends ?? [], also: pointing },
   },
   plan: (asked) => [...promoteAction.plan(asked), ...pointSteps(asked, asked.node ?? '')],
+};
+
+/** The host of an old primary has missed the promotion, and would go on using its own copy. */
+export const rejoinAndPointAction: RecipeAction = {
+  ...rejoinAction,
+  plan: (asked) => {
+    const steps = rejoinAction.plan(asked);
+    const hosts = registered(asked.view).filter((host) => host === asked.node);
+    const [host] = hosts;
+    return host === undefined ? steps : [...steps, pointStep(hosts, otherPrimary(databaseOf(asked), host))];
+  },
 };
 
 /** For hosts that were not running during a promotion. */

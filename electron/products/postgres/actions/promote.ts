@@ -37,6 +37,7 @@ export const promoteAction = nodeAction({
     help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, or killed if it hangs, and started again if the promotion fails. Servers beyond a partition are left as they are, so a primary there causes split brain.',
     group: 'Roles',
     whichNode: 'The standby to promote.',
+    promotes: { ends: ['responding', 'hung', 'paused'] },
     parameters: [
       {
         key: 'others',

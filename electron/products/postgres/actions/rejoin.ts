@@ -14,6 +14,7 @@ import { missingStandby, status } from '../health-step.ts';
 import { databaseOf, hostOf, primaryOf } from '../server-state.ts';
 import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import { unloggedLoss } from '../unlogged.ts';
+import { comeBack } from './come-back.ts';
 import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
@@ -24,7 +25,7 @@ export const rejoinAction = nodeAction({
   info: {
     id: 'rejoin',
     title: 'Make NODE a standby',
-    help: 'Lets a server follow the current primary, even if it was a primary itself. Refused if it has commits that the primary lacks. `pg_rewind` replaces only what has changed since the two diverged. If that is not possible, copy everything.',
+    help: 'Lets a server follow the current primary, even if it was a primary itself. An old primary that is stopped, paused or disconnected is brought back without taking writes. Refused if it has commits that the primary lacks. `pg_rewind` replaces only what has changed since the two diverged. If that is not possible, copy everything.',
     group: 'Roles',
     whichNode: 'The old primary, or a standby that does not replicate.',
     repairs: 'old primary',
@@ -48,12 +49,14 @@ export const rejoinAction = nodeAction({
 });
 
 function plan(asked: NodeActionRequest): readonly Step[] {
-  const node = runningNode(asked);
   const database = databaseOf(asked);
+  const back = comeBack(asked, database);
+  const node = back === null ? runningNode(asked) : asked.node;
   const primary = otherPrimary(database, node);
   refuseCutSource(asked.request.name, database, node, primary);
   const host = hostOf(asked, primary);
-  const { kind } = replicaOn(database, node) ?? {};
+  const before = replicaOn(database, node)?.kind;
+  const kind = back?.kind ?? before;
   if (kind === 'none')
     throw new LabError('input/invalid', `${node} has no copy of the database.`, {
       field: 'node',
@@ -65,22 +68,33 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const byCopying = quoted(asked.request.name, { do: 'flow', flow: 'rejoin', node, settings });
   const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
 
-  async function compare(operator: Operator, copy: Copy | null, isFirst: boolean): Promise<string> {
+  async function compare(operator: Operator, copy: Copy | null, isFirst: boolean, role = kind): Promise<string> {
     const keeper = await askServer(operator, primary);
     const loss = await lossOf(operator, node, copy, keeper);
-    const unlogged = isFirst && kind === 'active' ? await unloggedLoss(operator, node) : null;
+    const unlogged = isFirst && role === 'active' ? await unloggedLoss(operator, node) : null;
     const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
     const consent = consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {});
-    const lost = acceptLosses([loss, unlogged], consent, `Save them first, e.g. with \`pg_dump\` on ${node}.`);
+    const now = back !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
+    const lost = acceptLosses([loss, unlogged], consent, `${now}Save them first, e.g. with \`pg_dump\` on ${node}.`);
     if (obstacle !== null)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
     return lost ?? `${primary} has every commit of ${node}.`;
   }
 
   return [
+    // Its restart empties the unlogged tables.
+    ...(back !== null && before === 'active'
+      ? [
+          procedureStep('compare-apart', `Check what only ${node} has`, async (operator) =>
+            compare(operator, await askServer(operator, node), true, before),
+          ),
+        ]
+      : []),
+    ...(back?.steps ?? []),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
       await checkLogin(operator, node, primary, host);
-      return compare(operator, await readCopy(operator, database, node), true);
+      const copy = back?.kind === 'standby' ? askServer(operator, node) : readCopy(operator, database, node);
+      return compare(operator, await copy, true);
     }),
     ...prepare,
     ...(isStopped ? [] : [stopStep(`Stop the server of ${node}`, [node])]),
@@ -119,7 +133,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
  * The primary to follow. In a split of two it is the other one.
  * @throws LabError 'input/invalid' with field `node`
  */
-function otherPrimary(database: DatabaseView, node: string): string {
+export function otherPrimary(database: DatabaseView, node: string): string {
   const { leaders } = quorumOf(database);
   const [other, third] = leaders.filter((one) => one !== node);
   if (other !== undefined && third === undefined) return other;

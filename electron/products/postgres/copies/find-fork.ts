@@ -5,7 +5,7 @@ import { forkOf, type Copy, type Fork, type Timeline } from './history.ts';
 import type { ServedCopy } from './read-copy.ts';
 
 /**
- * As `forkOf`, and checks that a primary's own timeline is really the one that the other copy knows. Two promotions at the same position give the same
+ * As `forkOf`, and checks that a copy's own timeline is really the one that the other copy knows. Two promotions at the same position give the same
  * history file, but the first record of each has the time of its promotion. If that record is gone on either node, the history is believed.
  * @throws LabError 'command/timeout'
  */
@@ -13,7 +13,7 @@ export async function findFork(operator: Operator, copy: Copy, other: ServedCopy
   const fork = forkOf(copy, other);
   const own = copy.history.at(-1);
   if (fork === null || own === undefined || fork.isTwin === true) return fork;
-  if (!copy.isPrimary || fork.index === 0 || fork.index < copy.history.length - 1) return fork;
+  if (fork.index === 0 || fork.index < copy.history.length - 1) return fork;
   const [one, two] = [await firstRecord(operator, copy.node, own), await firstRecord(operator, other.node, own)];
   return one === '' || two === '' || one === two ? fork : { index: fork.index, position: own.begin, isTwin: true };
 }

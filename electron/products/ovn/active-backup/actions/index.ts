@@ -1,6 +1,7 @@
 import type { RecipeAction } from '../../../../recipes/recipe.ts';
 import { excludeAction } from './exclude.ts';
 import { promoteAction } from './promote.ts';
+import { rejoinAction } from './rejoin.ts';
 import { demoteAction, repointAction } from './roles.ts';
 import { startNorthdAction, startServersAction, statusAction } from './servers.ts';
 import { repairSplitAction, restartAloneAction, startActiveAction } from './split.ts';
@@ -8,6 +9,7 @@ import { repairSplitAction, restartAloneAction, startActiveAction } from './spli
 /** In the order shown. */
 export const actions: readonly RecipeAction[] = [
   promoteAction,
+  rejoinAction,
   demoteAction,
   repointAction,
   excludeAction,

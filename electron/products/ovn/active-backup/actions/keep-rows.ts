@@ -1,7 +1,8 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../../../steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../../../steps/step.ts';
 import { difference, rowWords } from '../../observe/sync/behind.ts';
+import { isHeld, nowhere } from '../../observe/sync/held.ts';
 import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
 import { acceptLosses, type Consent } from '../../../../recipes/losses.ts';
 import { backupWords, notCopied, onlyOn, rowsOn } from '../../ovsdb-copies.ts';
@@ -33,8 +34,9 @@ export function compareStep(
     for (const { node, database } of replaced) {
       const active = activeNodes(view, database).filter((one) => !far.includes(one) || one === node);
       // A backup has nothing that the active server has not given it.
-      if (active.length > 0 && !active.includes(node)) continue;
-      const isSource = active.length === 1 && replicaOn(databaseIn(view, database), keeper)?.leads === false;
+      const held = isHeld(replicaOn(databaseIn(view, database), node));
+      if (active.length > 0 && !active.includes(node) && !held) continue;
+      const isSource = !held && active.length === 1 && replicaOn(databaseIn(view, database), keeper)?.leads === false;
       losses.push(await (isSource ? notCopied : onlyOn)(operator, database, node, keeper));
     }
     const others = listed([...new Set(replaced.map(({ node }) => node))]);
@@ -44,9 +46,9 @@ export function compareStep(
 }
 
 /** Makes active servers refuse writes, so that none is acknowledged after the last comparison. They keep their rows and still serve their backups. */
-export function holdWritesStep(servers: readonly Server[]): Step {
+export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
   const hold = ({ node, database }: Server): readonly NodeCommand[] => [
-    appctl(node, database, 'set-active-ovsdb-server', 'unix:/run/nowhere'),
+    appctl(node, database, 'set-active-ovsdb-server', `unix:${nowhere}`),
     appctl(node, database, 'connect-active-ovsdb-server'),
   ];
   return commandsStep(

@@ -27,6 +27,7 @@ export const promoteAction = nodeAction({
     help: 'Makes a backup the active server, and moves ovn-northd to it. All other running servers replicate from it, including the one that was active. Refused if one of them has writes that this backup lacks. An active server that hangs is killed. Servers beyond a partition are left as they are, so an active one there causes split brain.',
     group: 'Roles',
     whichNode: 'The backup to promote.',
+    promotes: { ends: ['responding', 'hung'] },
     parameters: [
       databaseParameter,
       {

@@ -7,6 +7,7 @@ import { nodeAction, type ActionRequest, type NodeActionRequest } from '../../..
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
+import { isHeld } from '../../observe/sync/held.ts';
 import { statusOf, missingBackup } from '../health-step.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
@@ -89,7 +90,9 @@ function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
   const servers = which.map((database) => ({ node, database }));
   const settings = { source: source.node, database: String(asked.settings['database']) };
   // Without an active server, a backup can have the only copy of a write.
-  const alone = servers.filter(({ database }) => activeNodes(view, database).length === 0);
+  const alone = servers.filter(
+    ({ database }) => activeNodes(view, database).length === 0 || isHeld(replicaOn(databaseIn(view, database), node)),
+  );
   return [
     ...(alone.length === 0
       ? []

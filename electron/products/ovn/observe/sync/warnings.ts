@@ -5,6 +5,7 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy, quoted, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
+import { isHeld } from './held.ts';
 import { unknownCause } from '../../../../recipes/causes.ts';
 import { splitWords } from './split-words.ts';
 import type { RowDifference } from './behind.ts';
@@ -166,12 +167,18 @@ function notInSync(
   // A manager such as Pacemaker sets the source of its backups itself, and would undo this.
   const byHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
   const fix = byHand
-    ? advise(lab, `Let ${node} replicate from ${leader}`, {
-        do: 'flow',
-        flow: 'repoint',
-        node,
-        settings: { source: leader },
-      })
+    ? advise(
+        lab,
+        `Let ${node} replicate from ${leader}`,
+        isHeld(replica)
+          ? actionRemedy('rejoin', node)
+          : {
+              do: 'flow',
+              flow: 'repoint',
+              node,
+              settings: { source: leader },
+            },
+      )
     : { fix: unknownCause };
   return [{ code, message, ...fix, node, database: id }];
 }

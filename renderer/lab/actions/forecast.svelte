@@ -1,0 +1,31 @@
+<script lang="ts">
+  import type { PromotionForecast } from '../../../shared/verdict/promotion-forecast.ts';
+  import RichText from '../../parts/rich-text.svelte';
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    forecast: PromotionForecast;
+    /** What else the action does, in whole sentences. */
+    also: string | undefined;
+  }
+  let { forecast, also }: Props = $props();
+
+  const effects = $derived([...forecast.effects, ...(also === undefined || also === '' ? [] : [also])]);
+</script>
+
+{#if effects.length > 0}
+  <ul aria-label={labWords.flows.forecast} aria-live="polite">
+    {#each effects as sentence (sentence)}<li><RichText text={sentence} /></li>{/each}
+  </ul>
+{/if}
+
+<style>
+  ul {
+    display: grid;
+    gap: 4px;
+    padding: 10px 12px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-8);
+    overflow-wrap: anywhere;
+  }
+</style>
