@@ -139,6 +139,14 @@ export interface Engine extends LabListing, NodeAccess {
   close(): void;
 }
 
+/** Container engines other than the default one. */
+export interface Alternatives {
+  /** Those that respond, best first. */
+  readonly others: readonly Engine[];
+  /** If Docker is installed but cannot be used, the command that changes this, in backticks. */
+  readonly dockerFix: string | null;
+}
+
 /** All engines in use. They are read together. What creates or changes a lab takes that lab's own engine. */
 export interface Engines extends LabListing, NodeAccess {
   readonly networks: Pick<EngineNetworks, 'subnets'>;
@@ -148,6 +156,8 @@ export interface Engines extends LabListing, NodeAccess {
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
    */
   at(place?: string): Promise<Engine>;
+  /** What could run a lab that the default engine cannot. Nothing if the user has chosen that engine. */
+  alternatives(): Promise<Alternatives>;
   /** The engine that has this lab or its snapshots; the default one if there is no such lab. */
   of(lab: string): Promise<Engine>;
 }

@@ -25,11 +25,26 @@ export type Need =
   | 'containers'
   | 'other-roots';
 
-/** What Quorate expects of every engine: to grant each need of a node, and these. */
-export type Ability = Need | 'networks' | 'pause' | 'memory-limit' | 'process-limit';
+/**
+ * What Quorate expects of every engine: to grant each need of a node, and these.
+ * - `networks`, `nodes`: create any.
+ * - `traffic`, `internal-traffic`: pass packets between nodes, in a network with a route to the outside and in one without.
+ * - `downloads`: let the build of an image reach package servers.
+ */
+export type Ability =
+  | Need
+  | 'networks'
+  | 'nodes'
+  | 'traffic'
+  | 'internal-traffic'
+  | 'downloads'
+  | 'pause'
+  | 'memory-limit'
+  | 'process-limit';
 
 /** Something that an engine cannot do as it is set up. The same words are a note of its health, and the refusal. */
 export interface Lack extends EngineNote {
+  /** Empty if nothing is sure to fail. */
   readonly abilities: readonly Ability[];
 }
 

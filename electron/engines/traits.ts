@@ -49,3 +49,7 @@ export interface EngineTraits {
   /** What it cannot do as it is set up. Calls that need one of these are refused, and limits are left out. */
   readonly lacks?: readonly Lack[];
 }
+
+/** Whether an engine builds images and runs containers from them itself. */
+export const runsContainers = ({ kind }: Pick<EngineTraits, 'kind'>): boolean =>
+  kind === 'docker' || kind === 'podman' || kind === 'fake';

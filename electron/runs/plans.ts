@@ -6,7 +6,6 @@ import type { ExperimentAsked } from '../../shared/model/experiment.ts';
 import { memberActions } from '../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../shared/model/request.ts';
 import { planDrill } from '../drills/plan-drill.ts';
-import { refuseLacking } from '../engines/lacks.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { destroySteps } from './destroy-steps.ts';
@@ -55,11 +54,7 @@ export class Plans {
         this.subnets.choose(lab, roles, avoid),
         imageTags(this.deps.images, recipe),
       ]);
-      const steps = recipe.deploy({ ...emptyLab, request, subnets, ...tags });
-      // Otherwise the user would wait for the image first.
-      const needs = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes.flatMap((node) => node.needs) : []));
-      refuseLacking(this.deps.engine, ['networks', ...needs]);
-      return steps;
+      return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
     };
     const replan = async (failed: LabError | null) => {
       const taken = this.subnets.of(lab);

@@ -10,6 +10,7 @@ import { proofTitle, type ProofAsked, type ProofPreview } from '../../shared/mod
 import type { FollowUp, LabRequest, RequestInput } from '../../shared/model/request.ts';
 import type { RunKind } from '../../shared/model/run.ts';
 import { takeTitle, type Snapshot } from '../../shared/model/snapshot.ts';
+import type { Engine } from '../engines/engine.ts';
 import { cardOf, readShipped } from '../experiments/sources.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
@@ -33,14 +34,14 @@ import { previewProof } from './proofs/preview.ts';
 import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
 import { refuseUnapproved } from './approval.ts';
-import { knownRecipeOf } from '../recipes/catalogue.ts';
+import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
 
 /** Everything that users can ask to be changed in a lab. */
 export class Runs extends LiveRuns {
   /** Checks a request and its plan, and fills in its defaults, without creating anything. @throws LabError 'input/*' | 'engine/*' */
   async check(input: RequestInput): Promise<LabRequest> {
     const request = this.#read(input, await takenNames(this.deps.engine, input.name));
-    await engineFor(this.deps.engine, request);
+    await this.#engineFor(request);
     const steps = await planDeploy(this.deps, this.subnets, request);
     await refuseUnapproved(this.deps.recipes, steps, () => Promise.resolve(emptyLab.found));
     return request;
@@ -53,7 +54,7 @@ export class Runs extends LiveRuns {
     const request = this.#read(input, names);
     const lab = request.name;
     const runId = await this.begin(lab, (plans) => plans.deploy(request), {
-      at: engineFor(this.deps.engine, request),
+      at: this.#engineFor(request),
       always: true,
     });
     return { runId, lab };
@@ -212,6 +213,11 @@ export class Runs extends LiveRuns {
   /** Also refuses the names of labs that are being deployed and are not in the engine yet. */
   #read(input: RequestInput, names: readonly string[]): LabRequest {
     return readRequest(input, { recipes: this.deps.recipes, taken: [...names, ...this.busyLabs()] });
+  }
+
+  #engineFor(request: LabRequest): Promise<Engine> {
+    const forms = recipeOf(this.deps.recipes, request).formsCluster?.(request) ?? true;
+    return engineFor(this.deps.engine, { request, forms, plan: () => planDeploy(this.deps, this.subnets, request) });
   }
 
   async #plansOf(lab: string): Promise<Plans> {

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { thisHost } from '../lib/host.ts';
 import { knownSockets } from '../engines/discovery/known-sockets.ts';
 
@@ -84,6 +84,48 @@ it.runIf(process.platform === 'linux')(
     expect(calls()).toMatch(/gpasswd --add \S+ docker\n.*chown \S+ \/var\/run\/docker.sock\n$/s);
   },
 );
+
+describe.runIf(process.platform === 'linux')('with Podman beside a stopped Docker', () => {
+  const blocked = [{ message: 'The packet filter drops traffic.', fix: 'iptables …' }];
+
+  /** Docker responds as soon as the set-up has run a command that starts it. */
+  function ensureBeside(notes: readonly object[], containers = ''): Promise<string> {
+    for (const name of ['dockerd', 'systemctl', 'setsid']) program(name);
+    writeFileSync(join(folder, 'podman'), `#!/bin/sh\nprintf '${containers}'\n`, { mode: 0o755 });
+    writeFileSync(join(folder, 'calls'), '');
+    const [docker, stopped, podman] = [
+      { state: 'ready', engine: 'docker', version: '28' },
+      { state: 'missing', message: 'No engine.', fix: 'service docker start' },
+      { state: 'ready', engine: 'podman', version: '5', notes },
+    ].map((health) => JSON.stringify(health));
+    const isStarted = `require('fs').readFileSync(__dirname + '/calls', 'utf8') !== ''`;
+    const health = `${isStarted} ? ${docker} : process.env.QUORATE_ENGINE === 'docker' ? ${stopped} : ${podman}`;
+    writeFileSync(join(folder, 'cli.cjs'), `console.log(JSON.stringify({ engine: ${health} }))`);
+    return ensureEngine(join(folder, 'cli.cjs'), 'any');
+  }
+
+  it('--yes starts Docker, unless that would disturb a Podman that works', async () => {
+    vi.stubEnv('npm_config_yes', 'true');
+    expect(await ensureBeside(blocked, 'a-node-1')).toBe('docker 28 responds');
+    expect(await ensureBeside([])).toBe('docker 28 responds');
+    expect(await ensureBeside([], 'a-node-1')).toBe('podman 5 responds');
+    expect(calls()).toBe('');
+  });
+
+  it('without consent, changes nothing, and only mentions Docker if Podman has a problem', async () => {
+    expect(await ensureBeside(blocked)).toMatch(
+      /^podman 5 responds\n.*drops traffic.*Start it\?.*service docker start/s,
+    );
+    expect(calls()).toBe('');
+    expect(await ensureBeside([{ message: 'No instances.', fix: '' }])).toBe('podman 5 responds');
+  });
+
+  it('leaves a Podman that the user has chosen', async () => {
+    vi.stubEnv('npm_config_yes', 'true');
+    vi.stubEnv('QUORATE_ENGINE', 'podman');
+    expect(await ensureBeside(blocked)).toBe('podman 5 responds');
+  });
+});
 
 it.runIf(process.platform === 'linux')('knows a trace of every engine that the app would find', () => {
   vi.stubEnv('XDG_RUNTIME_DIR', '/run/user/1000');

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { shellLine } from '../../shared/text/shell-line.ts';
+import { expectDownload, workloadOf, type Exec } from '../engine/tunnels.ts';
 import { bareMachine, type BareMachine } from './bare-machine.ts';
 
 /**
@@ -75,6 +77,37 @@ describe.runIf(canRun).each(['root', 'sudoer', 'typist'] as const)('as %s on a b
     for (const words of [ping, 'kill microovn-1 node-2', 'start microovn-1 node-2', ping, 'destroy microovn-1'])
       expect((await run(`npm run -s quorate -- ${words} </dev/null`)).code, words).toBe(0);
   });
+
+  if (user === 'root')
+    describe('with Podman beside a stopped Docker', () => {
+      const quorate = (words: string) => run(`npm run -s quorate -- ${words} </dev/null`);
+      beforeAll(async () => {
+        const install = 'apt-get update -qq && apt-get install -qq -y --no-install-recommends podman netavark';
+        const stop =
+          'kill $(cat /run/docker.pid) && timeout 60 sh -c "while [ -e /run/docker.pid ]; do sleep 0.1; done"';
+        // As Docker leaves them, unless packets were forwarded before its first start.
+        const filter = 'iptables -P FORWARD DROP && echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables';
+        expect((await run(`${install} >/dev/null && ${stop} && ${filter}`)).code).toBe(0);
+      }, timeout);
+
+      test('a plain deploy is refused before its first step, with both fixes', async () => {
+        const { code, output } = await quorate('deploy microovn');
+        expect(output).toMatch(/^quorate: The packet filter .*\n +fix: `iptables .*`service docker start`\n$/);
+        expect(code).not.toBe(0);
+      });
+
+      test('the first command starts Docker, and two workloads exchange 10 MB', async () => {
+        const { code, output } = await run(firstCommands[user]);
+        expect(output).toMatch(/container engine … docker /);
+        expect(code).toBe(0);
+        const exec: Exec = async (node, ...command) => {
+          const ended = await quorate(shellLine(['exec', 'microovn-1', node, '--', ...command]));
+          return { exitCode: Number(ended.code), stdout: ended.output, stderr: '' };
+        };
+        await expectDownload(exec, workloadOf('node-1'), workloadOf('node-2'), { bytes: 10_000_000 });
+        expect((await quorate('destroy microovn-1')).code).toBe(0);
+      });
+    });
 
   if (user === 'sudoer')
     test('npm test installs what its suites need', async () => {

@@ -46,7 +46,14 @@ export async function openLab(
   const images = new Images({ engine, resources });
   const labs = new Labs({ engine, recipes });
   const only = () => Promise.resolve(engine);
-  const runs = new Runs({ engine: { ...engine, at: only, of: only }, labs, images, recipes, closeTerminals: () => 0 });
+  const alternatives = () => Promise.resolve({ others: [], dockerFix: null });
+  const runs = new Runs({
+    engine: { ...engine, at: only, of: only, alternatives },
+    labs,
+    images,
+    recipes,
+    closeTerminals: () => 0,
+  });
   await images.ensure(image, () => undefined, new AbortController().signal);
   const exec: OpenLab['exec'] = async (node, ...command) => {
     const id = (await labs.find(name)).nodes.find((one) => one.node === node)?.id ?? '';

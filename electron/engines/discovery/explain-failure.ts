@@ -1,4 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
+import { delimiter } from 'node:path';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { hasProgram, type Host } from '../../lib/host.ts';
 import type { Failure } from './probe.ts';
@@ -91,8 +92,12 @@ async function groupOf(socketPath: string): Promise<string> {
   }
 }
 
+/** Whether Docker's daemon is installed. Debian has it in a folder that only root has on the PATH. */
+export const hasDockerDaemon = (host: Host): Promise<boolean> =>
+  hasProgram({ ...host, env: { PATH: [host.env['PATH'] ?? '', '/usr/sbin'].join(delimiter) } }, 'dockerd');
+
 async function installFix(host: Host, kind: Failure['kind']): Promise<string> {
-  if (host.platform !== 'linux' || (await hasProgram(host, kind === 'docker' ? 'dockerd' : kind)))
+  if (host.platform !== 'linux' || (await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind))))
     return startFix(host, kind);
   if (kind === 'podman') return `${sudo(host)}apt-get install podman`;
   const system = await readFile('/etc/os-release', 'utf8').catch(() => '');

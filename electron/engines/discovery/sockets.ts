@@ -48,6 +48,12 @@ export async function findSockets(host: Host): Promise<Candidates> {
   return { candidates, refused, named: false };
 }
 
+/** Whether the user has said which engine to use, with a variable or with Docker's current context. */
+export async function hasChosenEngine(host: Host): Promise<boolean> {
+  const isSet = (name: string) => (host.env[name] ?? '') !== '';
+  return ['DOCKER_HOST', 'CONTAINER_HOST', 'QUORATE_ENGINE'].some(isSet) || (await currentContext(host)) !== null;
+}
+
 /** The addresses of one place: `docker` and `podman` are the first of their kind that respond, everything else is a Docker context. */
 export async function socketsAt(host: Host, place: string): Promise<Candidates> {
   if (place !== 'docker' && place !== 'podman') return only(await fromContext(host, place));

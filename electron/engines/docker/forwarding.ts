@@ -2,14 +2,14 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
-import type { EngineNote } from '../../../shared/model/engine.ts';
+import type { Lack } from '../specs.ts';
 
 /** Reads the packet filter of this machine. Tests pass their own. */
 export interface PacketFilter {
   /** `1` if iptables also filters packets between ports of the same bridge; null if the kernel does not have this setting. */
   bridged(): Promise<string | null>;
-  /** Output of `iptables -S FORWARD`; null without permission or without iptables. */
-  forward(): Promise<string | null>;
+  /** Output of `iptables -S`; null without permission or without iptables. */
+  rules(): Promise<string | null>;
   /** Whether Podman has its rules in a table of nftables. It creates them with its first network. */
   usesNftables(): Promise<boolean>;
 }
@@ -25,13 +25,23 @@ async function run(program: string, ...words: readonly string[]): Promise<string
 
 const thisMachine: PacketFilter = {
   bridged: () => readFile('/proc/sys/net/bridge/bridge-nf-call-iptables', 'utf8').catch(() => null),
-  forward: () => run('iptables', '-S', 'FORWARD'),
+  rules: () => run('iptables', '-S'),
   usesNftables: async () => (await run('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
 };
 
 /** Rules that accept traffic between all Podman bridges, and traffic that leaves them. */
-const acceptsBetween = /^-A FORWARD( -i podman\+)?( -o podman\+)? -j ACCEPT$/m;
-const acceptsOut = /^-A FORWARD( -i podman\+)? -j ACCEPT$/m;
+const acceptsBetween = /^(-i podman\+ )?(-o podman\+ )?-j ACCEPT$/m;
+const acceptsOut = /^(-i podman\+ )?-j ACCEPT$/m;
+
+/** The rules of a chain and of those that it always jumps to, such as DOCKER-USER, without the names of their chains and without comments. */
+function rulesOf(all: string, chain: string): string {
+  const start = `-A ${chain} `;
+  const own = all.split('\n').filter((line) => line.startsWith(start));
+  const rules = own.map((line) => line.slice(start.length).replace(/-m comment --comment ("(\\.|[^"\\])*"|\S+) /, ''));
+  // iptables refuses loops of jumps.
+  const jumpedTo = rules.flatMap((rule) => /^-j (\S+)$/.exec(rule)?.[1] ?? []);
+  return [...rules, ...jumpedTo.map((next) => rulesOf(all, next))].join('\n');
+}
 
 /**
  * Docker sets the policy of FORWARD to DROP. That hits rootful Podman in two ways; rootless Podman has its bridges in a network namespace.
@@ -39,33 +49,37 @@ const acceptsOut = /^-A FORWARD( -i podman\+)? -j ACCEPT$/m;
  *   network of LXD labs. If iptables also filters bridged packets, these networks do not work.
  * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. What that accepts is still dropped by FORWARD, so nodes also have no way out
  *   (github.com/containers/netavark issue 977).
- * @returns at most one note; its fix is empty if the filter could not be read
+ * @returns at most one; without abilities and a fix if the filter could not be read
  */
-export async function forwardingNotes(filter: PacketFilter = thisMachine): Promise<readonly EngineNote[]> {
+export async function forwardingLacks(filter: PacketFilter = thisMachine): Promise<readonly Lack[]> {
   const [bridged, usesNftables] = await Promise.all([filter.bridged(), filter.usesNftables()]);
   const filtersBridges = bridged?.trim() === '1';
   if (!filtersBridges && !usesNftables) return [];
-  const chain = await filter.forward();
-  if (chain === null) {
+  const all = await filter.rules();
+  if (all === null) {
     const message = 'The packet filter of this machine might drop traffic of Podman nodes.';
-    return [{ message, why: 'Only root can read its rules.', fix: '' }];
+    return [{ abilities: [], message, why: 'Only root can read its rules.', fix: '' }];
   }
-  if (!/^-P FORWARD DROP$/m.test(chain)) return [];
+  if (!/^-P FORWARD DROP$/m.test(all)) return [];
+  const chain = rulesOf(all, 'FORWARD');
   const isCutOff = usesNftables && !acceptsOut.test(chain);
-  if (!isCutOff && (!filtersBridges || acceptsBetween.test(chain))) return [];
+  const dropsBetween = filtersBridges && !acceptsBetween.test(chain);
+  if (!isCutOff && !dropsBetween) return [];
   const policy = 'Docker sets the policy of the FORWARD chain to DROP, which also affects Podman.';
   const sudo = userInfo().uid === 0 ? '' : 'sudo ';
   const accept = (rule: string) => `${sudo}iptables -I FORWARD ${rule} -j ACCEPT`;
   if (isCutOff)
     return [
       {
+        abilities: dropsBetween ? ['downloads', 'traffic', 'internal-traffic'] : ['downloads'],
         message: 'The packet filter of this machine drops traffic of Podman nodes.',
-        why: `${policy} Nodes cannot reach other networks, e.g. to download packages or images.`,
+        why: `${policy} Nodes cannot reach ${dropsBetween ? 'each other, or ' : ''}other networks, e.g. to download packages or images.`,
         fix: `${accept('-i podman+')} && ${accept('-o podman+ -m conntrack --ctstate RELATED,ESTABLISHED')}`,
       },
     ];
   return [
     {
+      abilities: ['internal-traffic'],
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
       why: `${policy} Tunnels between nodes carry no traffic, and in some clusters no second node can join.`,
       fix: accept('-i podman+ -o podman+'),

@@ -1,9 +1,11 @@
+import { hostname } from 'node:os';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import type { DockerApi } from './api.ts';
 import { lacksOf, tunProblem, type EngineSetUp } from './lacks.ts';
-import { forwardingNotes } from './forwarding.ts';
+import { forwardingLacks } from './forwarding.ts';
+import { notesOf } from '../lacks.ts';
 import type { Lack } from '../specs.ts';
-import { selinuxNotes } from './selinux.ts';
+import { selinuxLacks } from './selinux.ts';
 
 interface VersionAnswer {
   readonly Version: string;
@@ -82,11 +84,12 @@ export async function readEngine(
   const affectsNodes = isLocal && process.platform === 'linux';
   const title = podman ? 'Podman' : 'Docker';
   const tun = affectsNodes && rootless ? await tunProblem() : null;
-  const lacks = lacksOf({ title, rootless, tun, ...(own === null ? dockerSetUp(info) : podmanSetUp(own, rootless)) });
-  const notes = [
-    ...(affectsNodes && podman && !rootless ? await forwardingNotes() : []),
-    ...(affectsNodes && has('selinux') ? await selinuxNotes() : []),
-    ...lacks.map(({ message, why, fix }) => ({ message, why, fix })),
+  // A socket here can also lead into a virtual machine or a container, which has a packet filter and a policy of its own.
+  const sharesRules = affectsNodes && info.Name === hostname();
+  const lacks = [
+    ...(sharesRules && podman && !rootless ? await forwardingLacks() : []),
+    ...(sharesRules && has('selinux') ? await selinuxLacks() : []),
+    ...lacksOf({ title, rootless, tun, ...(own === null ? dockerSetUp(info) : podmanSetUp(own, rootless)) }),
   ];
   const identity = podman ? `podman ${info.Name} ${info.DockerRootDir}` : `docker ${info.ID}`;
   const health: EngineHealth = {
@@ -100,7 +103,7 @@ export async function readEngine(
     tried,
     message: `${title} ${version.Version} is ready.`,
     fix: '',
-    ...(notes.length === 0 ? {} : { notes }),
+    ...notesOf(lacks),
   };
   return { health, lacks, identity, apiVersion };
 }

@@ -10,7 +10,7 @@ import { dockerLines } from '../docker/lines.ts';
 import { NodeMaker } from './create-node.ts';
 import { followEvents } from './events.ts';
 import { NodeFiles } from './files.ts';
-import { readHealth } from './health.ts';
+import { readHealth, type ClusterFacts } from './health.ts';
 import { HostWatch } from './host-watch.ts';
 import { listHosts } from './hosts.ts';
 import { ClusterImages } from './images.ts';
@@ -26,6 +26,7 @@ import type { Remote } from './remotes.ts';
 import { ClusterSnapshots } from './snapshots.ts';
 import { ClusterUsage } from './usage.ts';
 import { ClusterVolumes } from './volumes.ts';
+import type { Lack } from '../specs.ts';
 import { label } from '../labels.ts';
 
 /** Milliseconds for our own commands in a node. */
@@ -65,6 +66,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       .filter(({ state }) => state === 'running' || state === 'paused' || state === 'unreachable')
       .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
 
+  let lacks: readonly Lack[] = [];
   const whyNoLinks = 'Links between nodes on an Incus cluster cannot be changed.';
   return {
     get traits() {
@@ -74,10 +76,15 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
         lines: incusLines,
         script,
         whyNoLinks,
+        lacks,
         timeoutFactor: api.timeoutFactor,
       } as const;
     },
-    health: () => health(api, place),
+    health: async () => {
+      const found = await checkHealth(api, place);
+      lacks = found.lacks;
+      return found.health;
+    },
 
     images,
     networks: {
@@ -129,21 +136,24 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
 /** Asks a cluster that is not in use. */
 export function remoteHealth(remote: Remote): Promise<EngineHealth> {
   const api = new IncusApi(remote);
-  return health(api, `incus:${remote.name}`).finally(() => api.close());
+  return checkHealth(api, `incus:${remote.name}`)
+    .then(({ health }) => health)
+    .finally(() => api.close());
 }
 
-async function health(api: IncusApi, place: string): Promise<EngineHealth> {
+async function checkHealth(api: IncusApi, place: string): Promise<ClusterFacts> {
   try {
     return await readHealth(api);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const unknown = { engine: 'incus', version: null, apiVersion: null, cores: null, memoryMiB: null };
-    return {
+    const health: EngineHealth = {
       ...unknown,
       state: error.code === 'engine/denied' ? 'denied' : 'stopped',
       tried: [`${place}: ${error.detail ?? error.message}`],
       message: error.message,
       fix: '',
     };
+    return { health, lacks: [] };
   }
 }

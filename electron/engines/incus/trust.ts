@@ -47,7 +47,7 @@ export async function addRemote(
     const hosts = await listHosts(api);
     const known = [...addresses, ...hosts.map(({ address }) => address)];
     const remote = { ...draft, project, addresses: [...new Set(known)] };
-    const health = await inProject(remote, readHealth);
+    const { health } = await inProject(remote, readHealth);
     await remotes.write(remote);
     return { remote, health };
   } catch (error) {

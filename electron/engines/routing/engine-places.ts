@@ -3,21 +3,21 @@ import type { EngineHealth, EngineNote, PlaceInfo } from '../../../shared/model/
 import { LabError } from '../../../shared/errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { notReady } from '../discovery/detect.ts';
-import type { Engine } from '../engine.ts';
+import { hasChosenEngine } from '../discovery/sockets.ts';
+import type { Alternatives, Engine } from '../engine.ts';
 import type { Found } from '../found.ts';
-import type { EngineTraits } from '../traits.ts';
+import { runsContainers } from '../traits.ts';
 import { EngineWatch } from './engine-watch.ts';
-import { looking } from '../discovery/explain-failure.ts';
+import { knownSockets } from '../discovery/known-sockets.ts';
+import { hasDockerDaemon, looking } from '../discovery/explain-failure.ts';
 import { thisHost, type Host } from '../../lib/host.ts';
 import type { KeptLabs } from './kept-labs.ts';
 import { ConnectedEngine } from './connected-engine.ts';
-import type { Detected, Place } from '../place.ts';
+import type { Detected, Place, PlaceSource } from '../place.ts';
 import { allPlaces } from '../discovery/places.ts';
 
 /** Milliseconds that a search waits for engines which had labs before. Later their labs are shown as unreachable until they respond. */
 const keptTimeout = 10_000;
-
-const containerEngines: readonly EngineTraits['kind'][] = ['docker', 'podman', 'fake'];
 
 /**
  * The engines in use: the main one, which is the first that a search found, and those that responded to the same search, have labs, or were
@@ -26,6 +26,7 @@ const containerEngines: readonly EngineTraits['kind'][] = ['docker', 'podman', '
 export class EnginePlaces {
   readonly #main: ConnectedEngine;
   readonly #host: Host;
+  readonly #allPlaces: () => Promise<readonly Place[]>;
   readonly #kept: KeptLabs | null;
   #others: readonly ConnectedEngine[] = [];
   /** The engines at the last change, and whether they responded. */
@@ -43,10 +44,12 @@ export class EnginePlaces {
       readonly main?: EngineWatch | undefined;
       readonly kept?: KeptLabs | undefined;
       readonly host?: Host;
+      readonly places?: PlaceSource;
     } = {},
   ) {
-    const { main = new EngineWatch(), kept = null, host = thisHost() } = options;
+    const { main = new EngineWatch(), kept = null, host = thisHost(), places = allPlaces } = options;
     this.#host = host;
+    this.#allPlaces = () => places(host);
     this.#kept = kept;
     this.#main = new ConnectedEngine(main, kept);
     let before: Detected | null = null;
@@ -70,9 +73,33 @@ export class EnginePlaces {
 
   /** The engine for new labs if nothing else is chosen: the main one, or while it does not respond, the first other container engine. */
   get preferred(): ConnectedEngine {
-    return (
-      this.inUse.find(({ isReady, engine }) => isReady && containerEngines.includes(engine.traits.kind)) ?? this.#main
-    );
+    return this.#containerEngines[0] ?? this.#main;
+  }
+
+  get #containerEngines(): readonly ConnectedEngine[] {
+    return this.inUse.filter(({ isReady, engine }) => isReady && runsContainers(engine.traits));
+  }
+
+  /** See `Engines.alternatives`. Docker is asked again, since it may have been started after the search. */
+  async alternatives(): Promise<Alternatives> {
+    if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
+    const { preferred } = this;
+    const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#useDocker() : null;
+    // An engine that is only in use for its labs can be on another machine.
+    const isLocal = ({ place }: ConnectedEngine) => knownSockets(this.#host).some((one) => one.place === place?.name);
+    const others = this.#containerEngines.filter((connected) => connected !== preferred && isLocal(connected));
+    return { others: others.map(({ engine }) => engine), dockerFix };
+  }
+
+  /** @returns `Alternatives.dockerFix` */
+  async #useDocker(): Promise<string | null> {
+    try {
+      await this.at('docker');
+      return null;
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      return (await hasDockerDaemon(this.#host)) ? (error.fix ?? null) : null;
+    }
   }
 
   /** The health of the preferred engine, with notes about labs that are hidden. */
@@ -146,7 +173,7 @@ export class EnginePlaces {
   async list(check: boolean): Promise<readonly PlaceInfo[]> {
     await this.#mainFound();
     const used = this.inUse.flatMap(({ place }) => place ?? []);
-    const unused = (await allPlaces(this.#host)).filter(({ name }) => used.every((one) => one.name !== name));
+    const unused = (await this.#allPlaces()).filter(({ name }) => used.every((one) => one.name !== name));
     const offered = await Promise.all(unused.map(async (place) => (await place.isOffered?.()) ?? true));
     const all = [...used, ...unused.filter((_place, index) => offered[index])];
     return Promise.all(
@@ -161,7 +188,7 @@ export class EnginePlaces {
 
   /** Forgets the engines that were removed from this machine, e.g. their Docker context. Returns the names of the labs that they had. */
   async forgetRemoved(): Promise<readonly string[]> {
-    const places = await allPlaces(this.#host);
+    const places = await this.#allPlaces();
     const isThere = await Promise.all(
       this.#others.map(async ({ isReady, place }) => {
         const known = places.find(({ name }) => name === place?.name);
@@ -192,7 +219,7 @@ export class EnginePlaces {
     const kept = (await this.#kept?.read()) ?? new Map<string, Found>();
     const unused = [...kept].filter(([name]) => this.inUse.every(({ place }) => place?.name !== name));
     if (unused.length === 0) return;
-    const places = await allPlaces(this.#host);
+    const places = await this.#allPlaces();
     const searches = unused.map(async ([name, last]) => {
       const place = places.find((one) => one.name === name) ?? removedPlace(name);
       const connect = () => this.#connectTo(place);
@@ -205,7 +232,7 @@ export class EnginePlaces {
   }
 
   async #connect(name: string): Promise<ConnectedEngine> {
-    const places = await allPlaces(this.#host);
+    const places = await this.#allPlaces();
     const place = places.find((one) => one.name === name);
     if (place === undefined) throw unknownPlace(name, [...new Set(places.map((one) => one.name))]);
     const detected = await this.#connectTo(place);
@@ -222,7 +249,7 @@ export class EnginePlaces {
   async #healthOf(name: string): Promise<EngineHealth> {
     const connected = this.inUse.find(({ place }) => place?.name === name);
     if (connected !== undefined) return connected.watch.look();
-    const place = (await allPlaces(this.#host)).find((one) => one.name === name) ?? removedPlace(name);
+    const place = (await this.#allPlaces()).find((one) => one.name === name) ?? removedPlace(name);
     if (place.look !== undefined) return place.look();
     const { health, close } = await place.connect(this.#main.engine.images);
     await close();

@@ -108,6 +108,7 @@ export function joinEngines(places: EnginePlaces): Engines {
 
   return {
     at: async (place) => (place === undefined ? places.preferred : await places.at(place)).engine,
+    alternatives: () => places.alternatives(),
     of,
     health: () => places.look(),
     list: async (lab) => {

@@ -5,6 +5,8 @@ import { promisify } from 'node:util';
 import { shellLine } from '../../../shared/text/shell-line.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { hasProgram, type Host } from '../../lib/host.ts';
+import { notesOf } from '../lacks.ts';
+import type { Lack } from '../specs.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { kitFolder, vmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';
@@ -63,7 +65,7 @@ export async function lookForQemu(
     memoryMiB: Math.round(totalmem() / (1024 * 1024)),
     message: `QEMU ${version} is ready${speedOf(accelerator)}.`,
     fix: '',
-    ...(accelerator.kind === 'kvm' ? {} : { notes: [slowNote(accelerator)] }),
+    ...notesOf(accelerator.kind === 'kvm' ? [] : [slowness(accelerator)]),
   };
   return { health, accelerator };
 }
@@ -73,9 +75,10 @@ function speedOf({ kind, isUntried }: Accelerator): string {
   return kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor';
 }
 
-function slowNote({ why }: Accelerator) {
+function slowness({ why }: Accelerator): Lack {
   const isDenied = why.includes('permission');
   return {
+    abilities: [],
     message: 'Virtual machines are emulated: slow.',
     why: `KVM does not work: ${why}. Labs take several times as long, and their time limits are longer.`,
     fix: isDenied ? 'sudo usermod -aG kvm $USER' : '',

@@ -1,5 +1,6 @@
 import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type {
+  Alternatives,
   Engine,
   EngineImages,
   EngineNetworks,
@@ -110,6 +111,10 @@ export class FakeEngine implements Engine, Engines {
   /** It is the only engine. */
   at(): Promise<Engine> {
     return Promise.resolve(this);
+  }
+
+  alternatives(): Promise<Alternatives> {
+    return Promise.resolve({ others: [], dockerFix: null });
   }
 
   of(): Promise<Engine> {

@@ -1,0 +1,51 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
+import { found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
+import type { Host } from '../../lib/host.ts';
+import { EnginePlaces } from './engine-places.ts';
+import { EngineWatch } from './engine-watch.ts';
+
+/** The search has found Podman, since Docker did not run. */
+async function besideDocker(env: Host['env'] = {}) {
+  const home = await mkdtemp(join(tmpdir(), 'quorate-test-'));
+  onTestFinished(() => rm(home, { recursive: true }));
+  await writeFile(join(home, 'dockerd'), '', { mode: 0o755 });
+  const [podman, docker] = [new FakeEngine({ kind: 'podman' }), runningEngine('docker')];
+  docker.goAway();
+  const place = (name: string, engine: FakeEngine) => ({ name, title: name, connect: () => found(engine, name) });
+  const all = () => Promise.resolve([place('docker', docker), place('far', runningEngine('far'))]);
+  const host: Host = { platform: 'linux', env: { PATH: home, ...env }, home, uid: 0 };
+  const places = new EnginePlaces({ main: new EngineWatch(() => found(podman, 'podman')), host, places: all });
+  onTestFinished(() => places.close());
+  await places.look();
+  const alternatives = async () => {
+    const { others, dockerFix } = await places.alternatives();
+    return [others.map(({ traits }) => traits.cli), dockerFix];
+  };
+  return { docker, places, alternatives };
+}
+
+it('says how to start Docker, and finds it when it has been started', async () => {
+  const { docker, alternatives } = await besideDocker();
+  expect(await alternatives()).toEqual([[], '`fake start`']);
+  docker.comeBack();
+  expect(await alternatives()).toEqual([['docker'], null]);
+});
+
+it('offers no engine of another machine', async () => {
+  const { places, alternatives } = await besideDocker();
+  await places.at('far');
+  expect((await alternatives())[0]).toEqual([]);
+});
+
+it.each(['QUORATE_ENGINE', 'CONTAINER_HOST', 'DOCKER_HOST', 'DOCKER_CONTEXT'])(
+  'offers nothing if %s is set',
+  async (name) => {
+    const { docker, alternatives } = await besideDocker({ [name]: 'podman' });
+    docker.comeBack();
+    expect(await alternatives()).toEqual([[], null]);
+  },
+);
