@@ -19,11 +19,17 @@ export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNo
   });
 }
 
-/** A node whose streams can be used. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
-export async function runningNodeOf(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
+/** The nodes of a lab in any state; at least one. @throws LabError 'input/unknown' | 'engine/*' */
+export async function nodesOfLab(engine: LabListing, lab: string): Promise<readonly FoundNode[]> {
   const { nodes, missing } = await engine.list(lab);
   if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
   if (nodes.length === 0) throw unknownLab(lab);
+  return nodes;
+}
+
+/** A node whose streams can be used. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
+export async function runningNodeOf(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
+  const nodes = await nodesOfLab(engine, lab);
   const node = nodes.find((candidate) => candidate.node === name);
   if (!node) throw unknownNode(lab, name, nodes);
   if (node.state === 'running') return node;

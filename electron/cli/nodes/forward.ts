@@ -1,123 +1,107 @@
-import { once } from 'node:events';
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { leaderWord } from '../../../shared/connections.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
-import { needEngine, note, type Cli } from '../cli.ts';
-import { firstValue } from '../first-value.ts';
-import { runningNodeOf } from '../../nodes/running-node.ts';
-import { databaseFor, leaderIn, readPorts } from './forward-target.ts';
-import { pipeToPort } from './port-pipe.ts';
-import { SparePipes } from './spare-pipes.ts';
+import type { LabSummary } from '../../../shared/model/lab.ts';
+import { nodesOfLab, runningNodeOf } from '../../nodes/running-node.ts';
+import { needEngine, note, table, type Cli } from '../cli.ts';
+import { followLeader, type LeaderRoute } from './forward-leader.ts';
+import { allWord, mapPorts, readPorts, type Mapping } from './forward-target.ts';
+import { LocalPort } from './local-port.ts';
+import { NodePipes } from './node-pipes.ts';
 
-/** Milliseconds for which a new connection waits for a leader. MicroOVN's elections take 16 s. */
-const leaderLimit = 30_000;
+/** Milliseconds for which the same message about a connection is not repeated. A pool tries again many times a second. */
+const quietTime = 5000;
 
-/** Where connections go. */
-interface Target {
-  /** The node at the start. Null if none leads. */
-  readonly first: string | null;
-  /** The node for a new connection. @throws LabError */
-  node(): Promise<string>;
-  close(): void;
+interface Forward extends Mapping {
+  readonly listener: LocalPort;
 }
 
 /**
- * Makes a port of a node, or of the leader, reachable on 127.0.0.1 until Ctrl-C. It prints that address once it listens.
+ * Makes ports of a node, of the leader or of all nodes reachable on 127.0.0.1 until Ctrl-C. It prints the addresses once it listens.
+ * @param words each `PORT[:LOCAL]`
  * @throws LabError 'input/*' | 'node/not-running' before it listens; 'engine/not-found' when the lab is destroyed
  */
-export async function forward(cli: Cli, lab: string, node: string, ports: string): Promise<void> {
-  const { port, local } = readPorts(ports);
+export async function forward(cli: Cli, lab: string, target: string, words: readonly string[]): Promise<void> {
+  const asked = words.map(readPorts);
+  const ports = [...new Set(asked.map(({ port }) => port))];
   await needEngine(cli);
-  /** With the node of each, once it has one. */
-  const clients = new Map<Socket, string | null>();
-  const pipes = new SparePipes(cli.engine, lab, port);
-  const onLeader = (leader: string) => {
-    void pipes.prepare(leader);
-    note(cli, `${leader} leads.`);
-    for (const [client, to] of clients) if (to !== null && to !== leader) client.destroy();
-  };
-  const target = node === leaderWord ? await leaderOf(cli, lab, port, onLeader) : await fixedNode(cli, lab, node);
-  const serve = async (client: Socket) => {
-    clients.set(client, null);
-    client.on('error', () => client.destroy()).once('close', () => clients.delete(client));
-    try {
-      const to = await target.node();
-      if (client.destroyed) return;
-      clients.set(client, to);
-      await pipeToPort(await pipes.take(to), { node: to, port }, client);
-    } catch (error) {
-      client.destroy();
-      if (!(error instanceof LabError)) throw error;
-      if (!cli.signal.aborted) note(cli, `A connection was closed: ${error.message}`);
-    }
-  };
-  const server = createServer(
-    { allowHalfOpen: true, pauseOnConnect: true, noDelay: true },
-    (client) => void serve(client),
-  );
-  try {
-    if (target.first !== null) await pipes.prepare(target.first);
-    const address = `127.0.0.1:${await listen(server, port, local)}`;
-    cli.write(`${cli.json ? JSON.stringify({ lab, node, port, address }) : address}\n`);
-    note(cli, `${address} leads to port ${port} of ${node === leaderWord ? 'the leader' : node}, until Ctrl-C.`);
-    await untilEnd(cli, lab);
-  } finally {
-    server.close();
-    target.close();
-    pipes.close();
-    for (const client of clients.keys()) client.destroy();
-  }
-}
-
-async function fixedNode(cli: Cli, lab: string, node: string): Promise<Target> {
-  await runningNodeOf(cli.engine, lab, node);
-  return { first: node, node: () => Promise.resolve(node), close: () => {} };
-}
-
-async function leaderOf(cli: Cli, lab: string, port: number, onLeader: (node: string) => void): Promise<Target> {
-  const inspected = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
-  const database = databaseFor(inspected, port);
-  let known: string | null = null;
-  const close = cli.client.subscribe('lab', { lab, boundPortsOnly: true }, (view) => {
-    const leader = leaderIn(view, database);
-    if (leader !== null && leader !== known) onLeader((known = leader));
-  });
-  const node = async () => {
-    const view = await firstValue(
-      cli,
-      'lab',
-      { lab, boundPortsOnly: true },
-      { what: 'a leader', timeout: leaderLimit, fits: (one) => leaderIn(one, database) !== null },
+  const nodes = await nodesOf(cli, lab, target);
+  const mappings = mapPorts(nodes, asked, target === allWord);
+  const refused = withoutRepeats((message) => note(cli, message));
+  const pipes = new NodePipes(cli.engine, lab, ports).on('refused', refused);
+  const leaders = new Map<number, LeaderRoute>();
+  const forwards = mappings.map(({ node, port, local }): Forward => {
+    const listener = new LocalPort(
+      local,
+      (client) => (node === leaderWord ? leaders.get(port)?.connect(client) : pipes.connect(node, port, client)),
+      (message) => note(cli, message),
     );
-    return leaderIn(view, database) ?? '';
-  };
-  return { first: leaderIn(inspected, database), node, close };
+    return { node, port, local, listener };
+  });
+  try {
+    if (target === leaderWord)
+      for (const port of ports) leaders.set(port, await followLeader(cli, { lab, port }, pipes, refused));
+    else await Promise.all(nodes.map((node) => pipes.open(node)));
+    const obstacle = target === leaderWord || target === allWord ? null : pipes.obstacle(target);
+    if (obstacle !== null) throw new LabError('node/not-running', obstacle);
+    for (const { listener, port } of forwards) await listener.open(port);
+    if (target !== leaderWord) {
+      // A client with several addresses only tries the next one if it is refused, not if it is accepted and then closed.
+      const adjust = () =>
+        forwards.forEach(({ node, port, listener }) => listener.refuseFor(pipes.obstacle(node, port)));
+      pipes.on('change', adjust);
+      adjust();
+    }
+    announce(cli, lab, target, forwards);
+    await untilEnd(cli, lab, (summary) => pipes.follow(summary.nodes));
+  } finally {
+    pipes.close();
+    for (const route of leaders.values()) route.close();
+    for (const { listener } of forwards) listener.close();
+  }
 }
 
-/** @returns the local port @throws LabError 'input/taken' */
-async function listen(server: Server, port: number, local: number): Promise<number> {
-  try {
-    await once(server.listen(local, '127.0.0.1'), 'listening');
-    return (server.address() as AddressInfo).port;
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const why = code === 'EADDRINUSE' ? 'is in use' : code === 'EACCES' ? 'needs root' : `cannot be used (${message})`;
-    throw new LabError('input/taken', `Port ${local} of this computer ${why}.`, {
-      field: 'port',
-      fix: `Choose another one with ${port}:LOCAL, or any free one with ${port}:0.`,
-    });
+/** With `all`, also those that do not run. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
+async function nodesOf({ engine }: Cli, lab: string, target: string): Promise<readonly string[]> {
+  if (target === leaderWord) return [target];
+  const found = target === allWord ? await nodesOfLab(engine, lab) : [await runningNodeOf(engine, lab, target)];
+  return found.map(({ node }) => node);
+}
+
+function announce(cli: Cli, lab: string, target: string, all: readonly Forward[]): void {
+  const forwards = all.map(({ node, port, listener }) => ({ node, port, address: listener.address }));
+  const [only] = forwards;
+  if (only !== undefined && forwards.length === 1 && target !== allWord) {
+    const { address, port } = only;
+    cli.write(`${cli.json ? JSON.stringify({ lab, ...only }) : address}\n`);
+    note(cli, `${address} leads to port ${port} of ${target === leaderWord ? 'the leader' : target}, until Ctrl-C.`);
+    return;
   }
+  const lines = table(forwards.map(({ node, port, address }) => [address, node, String(port)]));
+  cli.write(`${cli.json ? JSON.stringify({ lab, forwards }) : lines.join('\n')}\n`);
+  note(cli, 'These addresses lead to the ports of the nodes, until Ctrl-C.');
+}
+
+function withoutRepeats(say: (message: string) => void): (message: string) => void {
+  const recent = new Set<string>();
+  return (message) => {
+    if (recent.has(message)) return;
+    recent.add(message);
+    setTimeout(() => recent.delete(message), quietTime).unref();
+    say(message);
+  };
 }
 
 /** Resolves at Ctrl-C. It follows the list of labs, which starts no observers. */
-async function untilEnd({ client, signal }: Cli, lab: string): Promise<void> {
+async function untilEnd({ client, signal }: Cli, lab: string, onLab: (summary: LabSummary) => void): Promise<void> {
   let undo = () => {};
   try {
     await new Promise<void>((resolve, reject) => {
       if (signal.aborted) return resolve();
       signal.addEventListener('abort', () => resolve(), { once: true });
-      const onLabs = (labs: readonly { readonly name: string }[]) => {
-        if (!labs.some(({ name }) => name === lab)) reject(new LabError('engine/not-found', `${lab} was destroyed.`));
+      const onLabs = (labs: readonly LabSummary[]) => {
+        const summary = labs.find(({ name }) => name === lab);
+        if (summary === undefined) reject(new LabError('engine/not-found', `${lab} was destroyed.`));
+        else onLab(summary);
       };
       undo = client.subscribe('labs', {}, onLabs, (error) =>
         error === null ? resolve() : reject(fromWireError(error)),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { labView } from '../../../test/e2e/lab/views.ts';
 import { readCopy } from './copy-places.ts';
-import { leaderIn, readPorts } from './forward-target.ts';
+import { leaderIn, mapPorts, readPorts } from './forward-target.ts';
 
 describe('the paths of cp', () => {
   it.each([
@@ -24,6 +24,24 @@ describe('forward', () => {
 
   it.each(['', '0', '65536', '80:65536', 'http', '80:', '1:2:3'])('refuses the port "%s"', (text) => {
     expect(() => readPorts(text)).toThrow('is not a port');
+  });
+
+  it('gives each node the local port of its number, and other nodes the next ones', () => {
+    const map = (text: string) => mapPorts(['node-10', 'balancer', 'node-2'], [readPorts(text)], true);
+    expect(map('80:8001').map(({ node, local }) => `${node} ${local}`)).toEqual([
+      'node-2 8002',
+      'node-10 8010',
+      'balancer 8011',
+    ]);
+    expect(map('80:0').map(({ local }) => local)).toEqual([0, 0, 0]);
+    expect(mapPorts(['node-2'], [readPorts('80:8001')], false)).toEqual([{ node: 'node-2', port: 80, local: 8001 }]);
+  });
+
+  it.each([
+    ['2379 2380', 'Ports 2379 of node-2 and 2380 of node-1 would both get the local port 2380.'],
+    ['80:65535', 'Port 80 of node-2 would get the local port 65536'],
+  ])('refuses %s for all nodes', (words, message) => {
+    expect(() => mapPorts(['node-1', 'node-2'], words.split(' ').map(readPorts), true)).toThrow(message);
   });
 
   it('goes to the leader of the right database, and to none without a majority', () => {

@@ -1,40 +1,81 @@
 import type { Socket } from 'node:net';
-import { LabError } from '../../../shared/errors.ts';
+import { FrameReader, frameOf } from '../../engines/commands/frames.ts';
+import { nodeProgram } from '../../engines/commands/program.ts';
+import type { FoundNode } from '../../engines/found.ts';
 import type { Attached } from '../../engines/node-access.ts';
-import { passInput } from '../../nodes/pass-input.ts';
-import { passOutput } from './pass-output.ts';
+import { PipedConnection, reset, type Carrier } from './piped-connection.ts';
 
-/** Milliseconds that a server has to close its end after the client has gone. Killing the program costs more. */
-const linger = 2000;
+/** Most connections to one node, of all its ports together. It bounds the memory that forwarding takes from the node's servers. */
+export const connectionLimit = 512;
 
-/**
- * Connects a client to a port of a node, through `pipe.pl` in that node. Resolves when either side has closed.
- * @param client paused, and with `allowHalfOpen`
- * @throws LabError 'source/silent' if the port refuses, 'node/not-running'
- */
-export async function pipeToPort(
-  attached: Attached,
-  { node, port }: { readonly node: string; readonly port: number },
-  client: Socket,
-): Promise<void> {
-  // It waits for this byte before it connects.
-  attached.write(Buffer.alloc(1));
-  let reason = '';
-  let timer: NodeJS.Timeout | undefined;
-  const leave = () => {
-    attached.endInput();
-    // Nobody reads its output any more.
-    attached.resume();
-    timer = setTimeout(() => void attached.kill(), linger).unref();
-  };
-  passInput(client, attached);
-  passOutput(attached, client, null);
-  attached.onError((bytes) => (reason += Buffer.from(bytes).toString()));
-  if (client.destroyed) leave();
-  else client.once('close', leave).resume();
-  const code = await new Promise((resolve) => attached.onEnd(resolve));
-  clearTimeout(timer);
-  client.off('close', leave).destroySoon();
-  if (code === null) throw new LabError('node/not-running', `${node} has stopped.`);
-  if (reason !== '') throw new LabError('source/silent', `Port ${port} of ${node}: ${reason.trim()}.`);
+/** The command that a {@link PortPipe} talks to. */
+export const pipeCommand = ({ attached }: Pick<FoundNode, 'attached'>, ports: readonly number[]): readonly string[] => [
+  ...nodeProgram('pipe'),
+  ports.join(','),
+  ...attached.map(({ address }) => address),
+];
+
+/** What happens in a {@link PortPipe}. */
+export interface PipeEvents {
+  /** The ports on which something listens in the node: first when the program runs, then at each change. */
+  listening(ports: ReadonlySet<number>): void;
+  /** A client was reset before it reached the server. @param why the end of a sentence */
+  refused(port: number, why: string): void;
+  /** Called before the clients are reset. @param why null if the node has stopped */
+  ended(why: string | null): void;
+}
+
+/** All connections to the ports of one node, through one run of `resources/node-programs/pipe.pl`. */
+export class PortPipe {
+  readonly #connections = new Map<number, PipedConnection>();
+  readonly #carrier: Carrier;
+  #nextId = 1;
+
+  constructor(
+    private readonly attached: Attached,
+    private readonly events: PipeEvents,
+  ) {
+    this.#carrier = {
+      underWay: 0,
+      send: (type, id, content) =>
+        attached.write(frameOf(type, id, typeof content === 'number' ? Buffer.from(String(content)) : content)),
+      forget: (id) => void this.#connections.delete(id),
+    };
+    const reader = new FrameReader((type, id, bytes) => this.#receive(type, id, bytes));
+    let errors = '';
+    attached.onError((bytes) => (errors = (errors + Buffer.from(bytes).toString()).slice(-500)));
+    attached.onData((bytes) => {
+      // An engine that cannot start the program prints the reason in place of its output.
+      const other = reader.feed(bytes);
+      if (other === null) return;
+      errors = other;
+      attached.endInput();
+    });
+    attached.onEnd((code) => {
+      events.ended(code === null ? null : errors.trim() || `exit code ${code}`);
+      for (const connection of this.#connections.values()) connection.break();
+    });
+  }
+
+  /** Connects a client to a port, or resets it. @param client paused, with `allowHalfOpen` and a listener for errors */
+  connect(port: number, client: Socket): void {
+    if (this.#connections.size >= connectionLimit) {
+      reset(client);
+      return this.events.refused(port, `the limit of ${connectionLimit} connections to one node is reached`);
+    }
+    const id = this.#nextId++;
+    this.#connections.set(id, new PipedConnection(this.#carrier, id, port, client));
+  }
+
+  /** Ends the program. In a paused node, it ends later. */
+  close(): void {
+    this.attached.endInput();
+  }
+
+  #receive(type: string, id: number, bytes: Buffer): void {
+    if (type === 'L') return this.events.listening(new Set(bytes.toString().match(/\d+/g)?.map(Number)));
+    const connection = this.#connections.get(id);
+    if (type === 'F' && connection !== undefined) this.events.refused(connection.port, bytes.toString());
+    connection?.receive(type, bytes);
+  }
 }

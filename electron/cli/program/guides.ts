@@ -107,10 +107,13 @@ export const guides: Readonly<Record<string, Guide>> = {
   forward: {
     notes: [
       'It prints the local address once it listens; with `--json`, one line with `lab`, `node`, `port` and `address`. The exit code is 0 after Ctrl-C, and 1 if the lab is destroyed.',
+      'With `all` or several ports, it prints a line for each address; with `--json`, one line with `lab` and `forwards`, a list of `node`, `port` and `address`. With `all`, node-1 gets LOCAL, node-2 the next port, and so on.',
+      "A node's address refuses connections while the node is down, or nothing listens on its port.",
     ],
     examples: {
       'forward demo node-1 6641': 'the same port on this computer',
       'forward demo leader 5432:15432': 'the primary, also after a failover',
+      'forward demo all 5432:15432': 'node-1 on 15432, node-2 on 15433, and so on',
     },
   },
   logs: {

@@ -41,12 +41,12 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     );
   program
     .command('forward')
-    .description('make a port of a node reachable on 127.0.0.1, until Ctrl-C')
+    .description('make ports of nodes reachable on 127.0.0.1, until Ctrl-C')
     .argument('<lab>')
-    .argument('<node>', 'a node, or `leader`, which follows a failover')
-    .argument('<port>', 'PORT or PORT:LOCAL; a local port 0 is any free one')
+    .argument('<node>', 'a node; `leader`, which follows a failover; or `all`')
+    .argument('<port...>', 'PORT or PORT:LOCAL; a local port 0 is any free one')
     .addOption(json())
-    .action((lab: string, node: string, ports: string, options: Options<object>) =>
+    .action((lab: string, node: string, ports: string[], options: Options<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.forward(cli, lab, node, ports)),
     );
   program
