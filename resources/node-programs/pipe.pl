@@ -10,7 +10,7 @@
 #
 # Frames to Quorate:
 #   D  data     E  end of the data
-#   A  the number of bytes that were passed on or dropped since the last such frame, once these are 2 KiB
+#   A  the number of bytes that were passed on or dropped since the last such frame, once these are 1 KiB
 #   Q  both sides have ended     C  reset by the server     F  could not connect (reason)
 #   L  the ports on which something listens, with commas between them. It is the first frame, and is repeated when they change
 #
@@ -18,13 +18,14 @@
 
 use Fcntl;
 use Socket qw(
-  AF_INET AF_INET6 SOCK_STREAM SOL_SOCKET SO_ERROR SO_LINGER SO_RCVBUF SO_SNDBUF IPPROTO_IP IPPROTO_TCP TCP_MAXSEG TCP_NODELAY
-  SHUT_WR inet_aton pack_sockaddr_in pack_sockaddr_in6
+  AF_INET AF_INET6 SOCK_STREAM SOL_SOCKET SO_ERROR SO_LINGER SO_RCVBUF IPPROTO_IP IPPROTO_TCP TCP_MAXSEG TCP_NODELAY
+  MSG_EOR SHUT_WR inet_aton pack_sockaddr_in pack_sockaddr_in6
 );
 
 sub EAGAIN () { 11 }
 sub EINPROGRESS () { 115 }
 sub IP_BIND_ADDRESS_NO_PORT () { 24 }
+sub TCP_NOTSENT_LOWAT () { 25 }
 
 $0 = 'quorate-pipe';
 
@@ -76,7 +77,8 @@ sub socket_to {
   setsockopt $socket, IPPROTO_TCP, TCP_NODELAY, 1;
   # Buffers of the kernel count towards the node's memory too, and grow to megabytes for each connection that is stalled. The server's
   # own buffer for sending follows the size of a segment, which is 64 KiB within a node.
-  setsockopt $socket, SOL_SOCKET, $_, 4096 for SO_RCVBUF, SO_SNDBUF;
+  setsockopt $socket, SOL_SOCKET, SO_RCVBUF, 4096;
+  setsockopt $socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, 1;
   setsockopt $socket, IPPROTO_TCP, TCP_MAXSEG, 1024;
   setsockopt $socket, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1;
   bind $socket, $pack->(0, $address) or return;
@@ -135,7 +137,8 @@ sub write_to_server {
   my $unsent = delete $connection->{unsent};
   my $at = 0;
   while ($at < length $unsent && !$connection->{is_broken}) {
-    my $written = syswrite $connection->{socket}, $unsent, length($unsent) - $at, $at;
+    # Without MSG_EOR, the kernel fills its last packet up to 64 KiB, whatever the limits of the socket are.
+    my $written = send $connection->{socket}, substr($unsent, $at, 3072), MSG_EOR;
     if (defined $written) { $at += $written }
     elsif (is_temporary()) { last }
     # What the server has sent before is still read.
@@ -143,7 +146,7 @@ sub write_to_server {
   }
   $at = length $unsent if $connection->{is_broken};
   $connection->{unsent} = substr $unsent, $at;
-  send_or_exit('A', $id, delete $connection->{unreported}) if ($connection->{unreported} += $at) >= 2048;
+  send_or_exit('A', $id, delete $connection->{unreported}) if ($connection->{unreported} += $at) >= 1024;
   if ($connection->{client_ended} && !length $connection->{unsent}) {
     shutdown $connection->{socket}, SHUT_WR;
     $connection->{is_shut} = 1;

@@ -5,6 +5,7 @@ import { benchCanvas } from './bench-canvas.ts';
 import { benchChecker } from './bench-checker.ts';
 import { benchCli } from './bench-cli.ts';
 import { benchFolders, folderParts } from './bench-folders.ts';
+import { benchForward } from './bench-forward.ts';
 import { benchHosts } from './bench-hosts.ts';
 import { benchLinks } from './bench-links.ts';
 import { benchLxd } from './bench-lxd.ts';
@@ -42,6 +43,7 @@ export const allParts: readonly Parts[] = [
   { names: ['deploy-ovn-pacemaker'], run: benchPacemaker },
   { names: ['snapshot', 'restore'], run: benchSnapshots },
   { names: ['links'], run: benchLinks },
+  { names: ['forward'], run: benchForward },
   { names: ['jump', 'walkthrough'], run: benchWalkthrough },
   { names: ['parsers'], run: benchParsers },
   { names: ['checker'], run: benchChecker },

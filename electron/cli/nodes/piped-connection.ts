@@ -4,9 +4,9 @@ const KiB = 1024;
 /** Bytes that can be on their way in each direction of one connection. */
 const largestWindow = 256 * KiB;
 /** Bytes that a connection can always have on their way to the server. It must exceed those after which `pipe.pl` reports. */
-const smallestWindow = 4 * KiB;
+const smallestWindow = 2 * KiB;
 /** Bytes for the larger windows of all connections to a node. The node has to hold them while its servers do not read. */
-const sharedWindow = 2048 * KiB;
+const sharedWindow = 1024 * KiB;
 
 /** What the connections of one `pipe.pl` share. */
 export interface Carrier {
