@@ -85,9 +85,9 @@ describe('forward', () => {
     const { port, child, ended } = await openForward(lab, 'node-1', '9:0');
     const taken = await quorate('forward', lab, 'node-1', `6641:${port}`);
     expect([taken.exitCode, taken.stderr]).toEqual([2, expect.stringContaining('is in use')]);
-    expect(await text(connect(port, '127.0.0.1'))).toBe('');
+    await expect(text(connect(port, '127.0.0.1'))).rejects.toThrow('ECONNREFUSED');
     child.kill('SIGINT');
-    expect((await ended).stderr).toContain('Port 9 of node-1: Connection refused');
+    expect((await ended).stderr).toContain('Nothing listens on port 9 of node-1');
   });
 });
 
@@ -137,6 +137,23 @@ it('apply adds a node and runs a new action once, and refuses what needs a new l
   ]);
   expect(await must('export', lab)).toBe(edited);
 }, 300_000);
+
+it('libpq with the addresses of all nodes finds the new primary after a kill', async () => {
+  const sql = `${lab}-b`;
+  onTestFinished(async () => void (await quorate('destroy', sql, '--yes')), 120_000);
+  await must('deploy', 'postgres', '--name', sql, '--nodes', '2');
+  const { child, ended } = startQuorate(['forward', sql, 'all', '5432:0', '--json']);
+  onTestFinished(async () => void (child.kill('SIGINT'), await ended));
+  const map: { forwards: { node: string; address: string }[] } = JSON.parse(String(await once(child.stdout, 'data')));
+  expect(map.forwards.map(({ node }) => node)).toEqual(['node-1', 'node-2']);
+  const password = `$(quorate exec -n ${sql} node-2 -- sed -n 's/^.*:app://p' /root/.pgpass)`;
+  const url = `postgresql://app@${map.forwards.map(({ address }) => address).join(',')}/app?target_session_attrs=read-write`;
+  const primary = () => bash(`PGPASSWORD=${password} psql '${url}' -Atc 'select inet_server_addr()'`);
+  const first = await primary();
+  await must('kill', sql, 'node-1');
+  await must('do', sql, 'promote', 'node-2', '--yes');
+  expect(await primary()).not.toBe(first);
+}, 400_000);
 
 it('the example for a CI passes, and leaves no lab', async () => {
   const page = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'daily-work.md'), 'utf8');

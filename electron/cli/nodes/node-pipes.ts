@@ -114,7 +114,8 @@ export class NodePipes extends EventEmitter<Events> {
           this.#active.delete(node);
           settle({
             is: 'down',
-            why: why === null ? `${node} is stopped.` : `Forwarding in ${node} has ended: ${why}.`,
+            why:
+              why === null ? `Quorate has lost its connection to ${node}.` : `Forwarding in ${node} has ended: ${why}.`,
           });
         },
       });

@@ -21,7 +21,7 @@ export interface PipeEvents {
   listening(ports: ReadonlySet<number>): void;
   /** A client was reset before it reached the server. @param why the end of a sentence */
   refused(port: number, why: string): void;
-  /** Called before the clients are reset. @param why null if the node has stopped */
+  /** Called before the clients are reset. @param why null if the node has died, or the connection to it broke */
   ended(why: string | null): void;
 }
 
