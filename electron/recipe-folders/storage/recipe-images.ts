@@ -3,6 +3,7 @@ import type { BuildSource } from '../../images/build-source.ts';
 import { packTar, type TarFile } from '../../lib/tar.ts';
 import { parentImage, withParent } from './dockerfile.ts';
 import { isBuildFile } from './version.ts';
+import { runnable } from './windows-scripts.ts';
 
 /** The name of a recipe's image for `Images`. @param build the digest of its files */
 export const imageName = (recipe: string, build: string): string => `own-${recipe}@${build}`;
@@ -29,7 +30,7 @@ export function recipeImage(
           .map((file) =>
             file.path === 'Dockerfile'
               ? { ...file, content: Buffer.from(withParent(Buffer.from(file.content).toString(), parent)) }
-              : file,
+              : runnable(file),
           ),
       ),
   };

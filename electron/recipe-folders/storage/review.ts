@@ -7,6 +7,7 @@ import { differenceOf } from './difference.ts';
 import { isRecipeFile, textOf } from './folder-files.ts';
 import { isBuildFile } from './version.ts';
 import type { Versions } from './versions.ts';
+import { runnable } from './windows-scripts.ts';
 
 /** Bytes of the longest text that is shown, and of all together. The Dockerfile and recipe.yaml are always shown. */
 const shownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
@@ -14,11 +15,12 @@ const shownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
 /** What the user sees of a version before approving it. */
 export function reviewOf(version: Version, versions: Versions, approvals: Approvals): RecipeReview {
   const { hash, file, carried } = version;
-  const files = versions.files(version);
+  const filesOf = (one: Version) => versions.files(one)?.map(runnable) ?? null;
+  const files = filesOf(version);
   const { may, allowed } = approvals.of(version);
   const others = versions.kept.records().approvals.filter((one) => one.name === file.name && one.hash !== hash);
   const earlier = versions.byHash(others.findLast(({ partial }) => !partial)?.hash ?? '');
-  const before = files === null || earlier === undefined ? null : versions.files(earlier);
+  const before = files === null || earlier === undefined ? null : filesOf(earlier);
   const replaces = others.find(({ added }) => added)?.hash;
   const removedFiles = before?.map(({ path }) => path).filter((path) => !files?.some((one) => one.path === path));
   const hadNeed = (need: string) => earlier?.file.needs.some((one) => one.need === need) !== false;
