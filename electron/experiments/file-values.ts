@@ -2,6 +2,7 @@ import { isCollection, isScalar } from 'yaml';
 import type { Setting } from '../../shared/model/request.ts';
 import { listed } from '../../shared/text/sentences.ts';
 import { mistake, type Mistake } from '../files/mistakes.ts';
+import { asTyped, wholeNumberOr } from '../files/typed-values.ts';
 import type { Entry, YamlText } from '../files/yaml-text.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
 import { shorten, truthOf } from '../requests/read-settings.ts';
@@ -14,11 +15,12 @@ export class FileValues {
 
   constructor(readonly yaml: YamlText) {}
 
+  /** With its spelling: see {@link asTyped}. */
   scalar(entry: Entry | undefined): Setting | undefined {
     if (entry === undefined) return undefined;
     const { key, keyNode, value } = entry;
     if (isCollection(value)) return this.refuse(value, `"${key}" must be one value, not a list or map.`);
-    const plain: unknown = isScalar(value) ? value.value : null;
+    const plain = asTyped(value);
     if (typeof plain === 'string' || typeof plain === 'number' || typeof plain === 'boolean') return plain;
     return this.refuse(keyNode, `"${key}" has no value.`);
   }
@@ -47,13 +49,14 @@ export class FileValues {
   integer(entry: Entry | undefined, [least, most]: Limits): number | undefined {
     const value = this.scalar(entry);
     if (value === undefined) return undefined;
-    const number = /^\d{1,15}$/.test(String(value)) ? Number(value) : NaN;
+    const digits = String(wholeNumberOr(value));
+    const number = /^\d{1,15}$/.test(digits) ? Number(digits) : NaN;
     if (number >= least && number <= most) return number;
     return this.refuse(entry?.value, `"${entry?.key}" must be a whole number from ${least} to ${most}.`);
   }
 
   percent(entry: Entry | undefined): number | undefined {
-    const value = this.scalar(entry);
+    const value = this.#measure(entry);
     if (value === undefined) return undefined;
     const number = Number(/^(\d+(?:\.\d+)?) ?%?$/.exec(String(value))?.[1]);
     return number <= 100 ? number : this.refuse(entry?.value, `"${entry?.key}" must be a percentage from 0 to 100.`);
@@ -68,7 +71,7 @@ export class FileValues {
     factors: Readonly<Record<string, number>>,
     [least, most]: Limits,
   ): number | undefined {
-    const value = this.scalar(entry);
+    const value = this.#measure(entry);
     if (entry === undefined || value === undefined) return undefined;
     const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?) ?([a-z]*)(?:\/s)?$/.exec(String(value).toLowerCase()) ?? [];
     const names = Object.keys(factors);
@@ -99,5 +102,11 @@ export class FileValues {
   refuse(part: unknown, message: string, fix?: string): undefined {
     this.mistakes.push(mistake(this.yaml.placeOf(part), '', message, fix));
     return undefined;
+  }
+
+  /** A value that can have a fraction, so that it is a number however YAML spells one, e.g. `.5`. */
+  #measure(entry: Entry | undefined): Setting | undefined {
+    const part = entry?.value;
+    return isScalar(part) && typeof part.value === 'number' ? part.value : this.scalar(entry);
   }
 }

@@ -1,8 +1,9 @@
-import { isCollection, isMap, isScalar, isSeq } from 'yaml';
+import { isCollection, isMap, isSeq } from 'yaml';
 import type { WireError } from '../../shared/errors.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { mistake, type Mistake } from '../files/mistakes.ts';
 import { otherFile } from '../files/other-files.ts';
+import { asTyped, wholeNumberOr } from '../files/typed-values.ts';
 import { YamlText } from '../files/yaml-text.ts';
 import { AllErrors } from '../lib/all-errors.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
@@ -116,7 +117,7 @@ class Reader {
     if (plain === undefined) return undefined;
     if (key === 'recipe' || key === 'name' || key === 'on') return this.#text(key, value, plain);
     if (key === 'vm') return this.#truth(key, value, truthOf(plain));
-    return typeof plain === 'boolean' ? this.#refuse(value, key, `"${key}" must be a number.`) : plain;
+    return typeof plain === 'boolean' ? this.#refuse(value, key, `"${key}" must be a number.`) : wholeNumberOr(plain);
   }
 
   #followUps(keyNode: unknown, value: unknown): unknown {
@@ -153,7 +154,7 @@ class Reader {
 
   #scalar(field: string, keyNode: unknown, value: unknown): string | number | boolean | undefined {
     if (isCollection(value)) return this.#refuse(value, field, `"${field}" must be one value, not a list or map.`);
-    const plain: unknown = isScalar(value) ? value.value : null;
+    const plain = asTyped(value);
     if (plain === null) return this.#refuse(keyNode, field, `"${field}" has no value.`);
     if (typeof plain === 'string' || typeof plain === 'number' || typeof plain === 'boolean') return plain;
     return this.#refuse(value, field, `"${field}" must be text, a number, true or false.`);

@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { plainLines } from '../files/decode-text.ts';
+import { hasThousands, wholeNumberOr } from '../files/typed-values.ts';
 import { AllErrors } from '../lib/all-errors.ts';
 
 export interface Bounds {
@@ -20,7 +21,7 @@ export function readInteger(value: Setting, { field, unit, min, max }: Bounds): 
     });
   const withUnit = (limit: number) => (unit === '' ? String(limit) : `${limit} ${unit}`);
   if (typeof number !== 'number' || !Number.isInteger(number))
-    throw unit === '' ? invalid('a whole number') : invalid(`a whole number of ${unit}`, inUnit(String(value), unit));
+    throw invalid(unit === '' ? 'a whole number' : `a whole number of ${unit}`, asDigits(String(value), unit));
   if (number < min) throw invalid(`at least ${withUnit(min)}`, `Use ${min}`);
   if (number > max) throw invalid(`at most ${withUnit(max)}`, `Use ${max}`);
   return number;
@@ -34,7 +35,8 @@ const factors: Readonly<Record<string, Readonly<Record<string, number>>>> = {
 };
 
 /** E.g. `Use 1000` for `1s`. */
-function inUnit(value: string, unit: string): string | undefined {
+function asDigits(value: string, unit: string): string | undefined {
+  if (hasThousands(value)) return `Use ${value.replace('.', '')} or ${Number(value)}`;
   const [, number, given = ''] = /^([\d.]{1,9}) ?([a-z]{1,3})$/.exec(value.toLowerCase()) ?? [];
   const converted = Number(number) * (factors[unit]?.[given] ?? NaN);
   return Number.isInteger(converted) ? `Use ${converted}` : undefined;
@@ -83,7 +85,7 @@ export function collectSettings(
 }
 
 function readSetting(value: Setting, parameter: Parameter, field: string): Setting {
-  if (parameter.type === 'integer') return readInteger(value, { ...parameter, field });
+  if (parameter.type === 'integer') return readInteger(wholeNumberOr(value), { ...parameter, field });
   if (parameter.type === 'text') return readText(String(value), parameter, field);
   const text = parameter.type === 'boolean' ? truthOf(value) : choiceOf(String(value), parameter.choices);
   const allowed = parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
@@ -97,7 +99,8 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
 
 /** Also finds a choice by what forms call it, e.g. `tls` for `ssl`. */
 function choiceOf(word: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
-  if (choices.some(({ value }) => value === word)) return word;
+  const same = [word, String(wholeNumberOr(word))].find((one) => choices.some(({ value }) => value === one));
+  if (same !== undefined) return same;
   const plain = (text: string) => text.normalize('NFKC').toLowerCase().replace(/^tls$/, 'ssl');
   return choices.find(({ value, title }) => [value, title].map(plain).includes(plain(word)))?.value ?? word;
 }

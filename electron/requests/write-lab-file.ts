@@ -1,7 +1,7 @@
-import { stringify } from 'yaml';
 import { actionsToFollow } from '../../shared/model/member-actions.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import { memoryLimits, type Parameter, type RequestInput, type Setting } from '../../shared/model/request.ts';
+import { writeYaml } from '../files/write-yaml.ts';
 import { growthBy, type PresentLab } from './lab-changes.ts';
 
 /** The lab file of a lab, without the values that are defaults. */
@@ -24,8 +24,8 @@ export function labFileOf({ request, members, actions }: PresentLab, info: Recip
   };
 }
 
-/** As YAML. Long lines are not folded, so that a preseed stays as it was written. */
-export const labFileText = (file: RequestInput): string => stringify(file, { lineWidth: 0 });
+/** As YAML that reads back the same. */
+export const labFileText = (file: RequestInput): string => writeYaml(file);
 
 function ownValues(all: Readonly<Record<string, Setting>>, parameters: readonly Parameter[]) {
   const own = Object.entries(all).filter(

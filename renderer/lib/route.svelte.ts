@@ -22,7 +22,7 @@ function readLink(asked: URLSearchParams): Route {
   const recipe = asked.get('recipe');
   if (recipe === null) return { page: 'home' };
   const name = asked.get('name');
-  const nodes = Number(asked.get('nodes'));
+  const nodes = Number(/^\d+$/.exec(asked.get('nodes') ?? '')?.[0]);
   return {
     page: 'link',
     asked: { recipe, ...(name === null ? {} : { name }), ...(Number.isInteger(nodes) && nodes > 0 ? { nodes } : {}) },

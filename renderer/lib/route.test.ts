@@ -22,4 +22,5 @@ test('a link only contains the request', () => {
     asked: { recipe: 'microovn', nodes: 5, name: 'a' },
   });
   expect(readRoute('#/link?recipe=microovn&nodes=x')).toEqual({ page: 'link', asked: { recipe: 'microovn' } });
+  expect(readRoute('#/link?recipe=microovn&nodes=1.000')).toEqual({ page: 'link', asked: { recipe: 'microovn' } });
 });

@@ -1,3 +1,4 @@
+import { hasThousands } from '../../files/typed-values.ts';
 import { viewFields } from './view-facts.ts';
 
 /** What a check asks: a part of the lab's view, or whether a command succeeds. */
@@ -55,6 +56,8 @@ export function readCondition(text: string): Condition | string {
   if (value === given && /^["'“”‘’]|[=<>]/.test(given) && !/^[\w.-]+=\S+$/.test(given))
     return `"${given}" is not one value. Put a value with quotes or operators in straight quotes.`;
   if (/^[<>]/.test(operator) && Number.isNaN(Number(value))) return `\`${operator}\` needs a number, not "${value}".`;
+  if (/^[<>]/.test(operator) && hasThousands(value))
+    return `"${value}" can be read in two ways. Write ${value.replace('.', '')} or ${Number(value)}.`;
   return { kind: 'view', path, compare: { operator, value }, not: false };
 }
 

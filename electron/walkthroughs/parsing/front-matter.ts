@@ -4,9 +4,11 @@ import type { TextPosition } from '../../../shared/errors.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { nodeLimitsOf, requestInput, type RequestInput } from '../../../shared/model/request.ts';
 import type { LabNeeds } from '../../../shared/walkthrough/walkthrough.ts';
+import { asTyped, wholeNumberOr } from '../../files/typed-values.ts';
 import { YamlText } from '../../files/yaml-text.ts';
 import { AllErrors } from '../../lib/all-errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
+import { truthOf } from '../../requests/read-settings.ts';
 import { findRecipe, isRecipePath, readRequest, type RequestContext } from '../../requests/request.ts';
 import { nodeNames, whyNoNode } from './node-names.ts';
 import type { Problems } from './problems.ts';
@@ -71,7 +73,7 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
     problems.add(placeOf('?'), 'The lines between `---` must be `key: value`.');
     return null;
   }
-  const values = source.map.toJSON() as Values;
+  const values = valuesOf(source);
   const add = (key: string, message: string, fix?: string) => problems.add(placeOf(...key.split('.')), message, fix);
   // With the recipe that was probably meant, the mistakes in the steps are found at the same time.
   const named = String(values['recipe']);
@@ -123,6 +125,12 @@ function readYaml(text: string, firstLine: number, problems: Problems): YamlText
   return rest.faults.length === 0 ? rest : null;
 }
 
+/** As they were typed. Only those that are always numbers become numbers. */
+function valuesOf({ map }: YamlText): Values {
+  const typed = Object.entries(asTyped(map) as Values);
+  return Object.fromEntries(typed.map(([key, value]) => [key, keys[key] === isCount ? wholeNumberOr(value) : value]));
+}
+
 /** The size of a lab that has a mistake. */
 const nodesOf = (value: unknown, recipe: RecipeInfo) =>
   isCount(value) && Number(value) > 0 && Number(value) <= nodeLimitsOf(recipe).max
@@ -154,7 +162,7 @@ function checkKeys(values: Values, recipe: RecipeInfo | undefined, add: AddAt, w
 /** @throws LabError 'input/*' with everything that is wrong */
 function readNeeds(values: Values, recipes: Recipes): LabNeeds {
   const given = labKeys.flatMap((key) => (values[key] === undefined ? [] : [[key, values[key]] as const]));
-  const place = values['on'] === 'vm' || values['vm'] === true ? { on: 'vm' } : {};
+  const place = values['on'] === 'vm' || truthOf(String(values['vm'])) === 'true' ? { on: 'vm' } : {};
   const asked = { ...Object.fromEntries(given), ...place };
   // What has the wrong type is refused there.
   const { recipe, recipeVersion, nodes, settings } = readRequest(asked as RequestInput, { recipes, taken: [] });

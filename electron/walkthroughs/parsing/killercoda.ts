@@ -1,8 +1,8 @@
 import { realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import * as v from 'valibot';
-import { stringify } from 'yaml';
 import { LabError } from '../../../shared/errors.ts';
+import { writeYaml } from '../../files/write-yaml.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
 import { convertText, fenced } from './killercoda-text.ts';
 
@@ -88,7 +88,7 @@ export async function importKillercoda(
     recipe,
     ...(description ? { summary: description } : {}),
   };
-  return { text: `---\n${stringify(front)}---\n\n${parts.join('\n\n')}\n`, notes };
+  return { text: `---\n${writeYaml(front)}---\n\n${parts.join('\n\n')}\n`, notes };
 }
 
 /** In a shell of its own, so that its `exit` does not close the learner's terminal. */

@@ -1,6 +1,6 @@
-import { stringify } from 'yaml';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import { writeYaml } from '../../files/write-yaml.ts';
 import { maskPasswords } from '../../secrets/mask-passwords.ts';
 import { maskSecrets, type DraftCommand } from './mask-secrets.ts';
 import type { Deed } from './history.ts';
@@ -40,7 +40,7 @@ export function draftOf(
     );
     blocks = [];
   }
-  const front = stringify({ title: 'Draft', minutes, ...needsOf(recording.request, recipe) });
+  const front = writeYaml({ title: 'Draft', minutes, ...needsOf(recording.request, recipe) });
   return `---\n${front}---\n\nSay here in one sentence what one learns.\n\n${steps.join('\n\n')}\n`;
 }
 
