@@ -20,18 +20,15 @@ interface Writers {
  * Starts the writes, and returns right after an acknowledged one, so that the last good write is as close to the
  * fault as possible. Removes the rows of earlier drills, but fails if another drill is running.
  * @param isObserved whether there is a view of the lab
- * @param heir a node whose copy has to get one of the writes
  * @throws LabError 'step/timeout' with the reason why the last write failed, 'lab/busy'
  */
 export async function startWrites(
   task: Task,
   { canary, clients, rows, changes }: Writers,
   isObserved: () => boolean,
-  heir: string | null,
 ): Promise<void> {
   const startedAt = changes.now();
-  const failure = () =>
-    `The canary's writes do not succeed: ${canary.attempts.findLast(({ ok }) => ok === false)?.why ?? 'no response'}`;
+  const failure = () => failureOf(canary);
   await repeat(task, changes, () => rows.begin());
   canary.write();
   clients.start({ reads: false });
@@ -40,20 +37,21 @@ export async function startWrites(
     return isObserved() && writesContinue(canary.attempts, startedAt);
   });
   await repeat(task, changes, () => rows.refuseOthers());
-  if (heir !== null) {
-    const lacks = `${heir} would be promoted, but has got no write within ${limit / 1000} s. What it lacks would be lost, so nothing was broken.`;
-    await changes.until(
-      task,
-      limit,
-      () => lacks,
-      () => canary.hasReached(heir),
-    );
-  }
-  const asked = changes.now();
-  await changes.until(task, limit, failure, () =>
-    canary.attempts.some(({ ok, sentAt }) => ok === true && sentAt >= asked),
-  );
+  await nextWrite(task, { canary, changes });
 }
+
+/** Returns right after the next acknowledged write. @throws LabError 'step/timeout' */
+export async function nextWrite(
+  task: Pick<Task, 'signal'>,
+  { canary, changes }: Pick<Writers, 'canary' | 'changes'>,
+): Promise<void> {
+  const asked = changes.now();
+  const isWritten = () => canary.attempts.some(({ ok, sentAt }) => ok === true && sentAt >= asked);
+  await changes.until(task, limit, () => failureOf(canary), isWritten);
+}
+
+const failureOf = ({ attempts }: Canary) =>
+  `The canary's writes do not succeed: ${attempts.findLast(({ ok }) => ok === false)?.why ?? 'no response'}`;
 
 /** Repeats a request, because a server on a busy machine can respond late. @throws LabError 'step/timeout' | 'lab/busy' */
 async function repeat(task: Task, changes: Changes, request: () => Promise<void>): Promise<void> {

@@ -111,19 +111,6 @@ export class Canary {
       await this.#send((connection) => connection.cleanUp(drills.flatMap((drill) => this.#seriesOf(drill))));
   }
 
-  /** Whether the copy on a node has the first acknowledged write. False if it does not say. */
-  async hasReached(node: string): Promise<boolean> {
-    const first = this.#attempts.find(({ ok }) => ok === true);
-    const link = this.#connections.all().find(({ remote, open }) => remote.node === node && open);
-    if (first === undefined || link === undefined) return false;
-    try {
-      return (await link.ask((connection) => connection.read(this.options.drill, first.n))).value;
-    } catch (error) {
-      if (error instanceof LabError) return false;
-      throw error;
-    }
-  }
-
   async mark(): Promise<void> {
     for (const series of [this.options.drill, ...(this.options.others ?? [])])
       await this.#send((connection) => connection.mark(series));

@@ -3,6 +3,7 @@ import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { deleteRows, insertMark } from '../products/ovn/client/rows.ts';
 import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../test/fakes/drills/drill.ts';
 import { TestServers } from '../../test/fakes/drills/servers.ts';
+import { newSeries } from '../recipes/series.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());
@@ -68,17 +69,19 @@ test('does not bring the node back if it is cancelled before the fault', async (
   expect(rowsOf(servers, 'node-1')).toEqual([]);
 });
 
-test('removes the rows of an earlier drill, unless that drill still writes', async () => {
+test('removes the rows of an earlier drill and no others, unless that drill still writes', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
   const other = servers.of('node-1').connect();
   const write = (drill: string) =>
     other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', insertMark(drill)] }));
-  write('dead');
+  const dead = newSeries();
+  for (const series of [dead, 'orders']) write(series);
   await pass(1);
   const first = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(first.drill.baseline(first.task));
-  expect(rowsOf(servers, 'node-1').some((row) => row['quorate-canary'] === 'dead')).toBe(false);
   await finish(first.drill.undo('rows'));
+  expect(rowsOf(servers, 'node-1').map((row) => row['quorate-canary'])).toEqual(['orders']);
+  const living = newSeries();
 
   let n = 0;
   const writer = setInterval(
@@ -95,7 +98,7 @@ test('removes the rows of an earlier drill, unless that drill still writes', asy
                 external_ids: [
                   'map',
                   [
-                    ['quorate-canary', 'live'],
+                    ['quorate-canary', living],
                     ['n', String(++n)],
                   ],
                 ],
@@ -110,9 +113,9 @@ test('removes the rows of an earlier drill, unless that drill still writes', asy
   const second = openDrill(servers, clusterView('up', 'up', 'up'));
   await expect(finish(second.drill.baseline(second.task))).rejects.toMatchObject({ code: 'lab/busy' });
   clearInterval(writer);
-  expect(rowsOf(servers, 'node-1').filter((row) => row['quorate-canary'] === 'live').length).toBeGreaterThan(1);
+  expect(rowsOf(servers, 'node-1').filter((row) => row['quorate-canary'] === living).length).toBeGreaterThan(1);
   expect(second.breakNode).not.toHaveBeenCalled();
-  other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', deleteRows('live')] }));
+  other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', deleteRows(living)] }));
 });
 
 test('checks the writes again after the node is back, and counts those lost by its return', async () => {
@@ -157,7 +160,7 @@ test('notices another drill that started at the same time before it breaks anyth
   const baseline = first.drill.baseline(first.task);
   await pass(400);
   const other = servers.of('node-1').connect();
-  other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', insertMark('other')] }));
+  other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', insertMark(newSeries())] }));
   await expect(finish(baseline)).rejects.toMatchObject({ code: 'lab/busy' });
   expect(first.breakNode).not.toHaveBeenCalled();
   first.drill.end();

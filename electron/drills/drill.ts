@@ -2,7 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { DrillView, Outcome } from '../../shared/model/drill.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import type { Task } from '../steps/step.ts';
-import { startWrites } from './baseline.ts';
+import { nextWrite, startWrites } from './baseline.ts';
 import { canaryPace } from './canary-connections.ts';
 import type { Canary } from './canary.ts';
 import { Changes } from './changes.ts';
@@ -93,7 +93,12 @@ export class Drill {
     this.#canary.open();
     this.#path = deps.path?.(() => this.#changes.notify()) ?? null;
     const parts = { canary: this.#canary, clients: deps.clients, rows: this.#rows, changes: this.#changes };
-    await startWrites(task, parts, () => this.#failover.isObserved, this.subject.heir ?? null);
+    await startWrites(task, parts, () => this.#failover.isObserved);
+  }
+
+  /** Returns right after the next acknowledged write, so that the last good one is close to the fault. @throws LabError 'step/timeout' */
+  nextWrite(): Promise<void> {
+    return nextWrite(new AbortController(), { canary: this.#canary, changes: this.#changes });
   }
 
   async breakNode(task: Task): Promise<void> {

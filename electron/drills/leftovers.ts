@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
+import { isOwnSeries, ownerOf } from '../recipes/series.ts';
 import type { Canary } from './canary.ts';
-import { ownerOf } from './clients/node-clients.ts';
 
 type Rows = Pick<Canary, 'rows' | 'remove'>;
 
@@ -13,10 +13,10 @@ const watchTime = 500;
  * @throws LabError 'lab/busy' in that case; the error of the last server that was tried
  */
 export async function removeLeftovers(canary: Rows, lab: string): Promise<void> {
-  const before = await canary.rows();
+  const before = await ownRows(canary);
   if (before.size === 0) return;
   await new Promise((resolve) => setTimeout(resolve, watchTime));
-  const after = await canary.rows();
+  const after = await ownRows(canary);
   const grows = [...after].some(([drill, rows]) => rows.size > (before.get(drill)?.size ?? 0));
   if (grows) throw otherDrill(lab);
   await canary.remove([...after.keys()]);
@@ -27,9 +27,12 @@ export async function removeLeftovers(canary: Rows, lab: string): Promise<void> 
  * @throws LabError 'lab/busy'; the error of the last server that was tried
  */
 export async function refuseOthers(canary: Rows, drill: string, lab: string): Promise<void> {
-  const others = [...(await canary.rows()).keys()].filter((series) => ownerOf(series) !== drill);
+  const others = [...(await ownRows(canary)).keys()].filter((series) => ownerOf(series) !== drill);
   if (others.length > 0) throw otherDrill(lab);
 }
+
+/** Users can have rows in the same table, or keys with the same prefix. */
+const ownRows = async (canary: Rows) => new Map([...(await canary.rows())].filter(([series]) => isOwnSeries(series)));
 
 const otherDrill = (lab: string) =>
   new LabError('lab/busy', `Another drill or experiment is running in ${lab}.`, { fix: 'Wait until it has ended.' });

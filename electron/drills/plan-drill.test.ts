@@ -106,6 +106,7 @@ test('promotes another server by hand after the fault if the product does not', 
   const planned = plan({}, viewOf([copies]), canary);
   expect(planned.steps.map(({ id }) => id)).toEqual([
     'baseline',
+    'guard',
     'strike',
     'promote',
     'measure',

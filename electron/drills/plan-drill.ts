@@ -1,24 +1,28 @@
-import { randomBytes } from 'node:crypto';
 import type { DrillAsked, DrillView } from '../../shared/model/drill.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { listed } from '../../shared/text/sentences.ts';
 import { tallyOf } from '../../shared/verdict/quorum.ts';
 import { actOnNode, type NodeActionDeps } from '../engines/node-actions.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
 import { commandLine } from '../steps/command-line.ts';
-import type { NodeCommand, Step, Task } from '../steps/step.ts';
+import { plainOperator } from '../steps/plain-operator.ts';
+import { procedureStep } from '../recipes/commands.ts';
+import type { NodeCommand, Operator, Step, Task } from '../steps/step.ts';
 import type { DrillRequest, Lab, Recipe } from '../recipes/recipe.ts';
 import { watchAddress } from './address-watch.ts';
-import { planFault, runIn } from './planned-fault.ts';
+import { planFault } from './planned-fault.ts';
 import { Canary } from './canary.ts';
 import { NodeClients } from './clients/node-clients.ts';
 import { DataPath } from './data-path.ts';
+import { DrillGuard } from './drill-guard.ts';
 import { Drill } from './drill.ts';
 import { passOnViews, foundNode, movingAddress, openSockets } from './reach.ts';
-import { leaderOf } from './roles.ts';
+import { leaderOf, missingAfterRepair } from './roles.ts';
 import { chooseTarget, chooseWriter, runningAmong } from './targets.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
+import { newSeries } from '../recipes/series.ts';
 
 export interface DrillPlanDeps {
   readonly engine: Engine;
@@ -41,6 +45,9 @@ const repairStep = 'restore';
 
 /** Time limit in ms for steps that have limits of their own. */
 const outerLimit = 900_000;
+
+/** Milliseconds until the server of a node that was brought back responds. */
+const backLimit = 60_000;
 
 /** Plans a drill as the steps of a run. @throws LabError 'input/*' before anything was done */
 export function planDrill(
@@ -80,7 +87,7 @@ export function planDrill(
     start: canary.startServer?.(target) ?? null,
   });
   const sockets = openSockets(deps.engine, lab);
-  const id = randomBytes(4).toString('hex');
+  const id = newSeries();
   const { remedy } = fault;
   const promotion = canary.promote?.(drillRequest) ?? [];
   // The commands that have run. The returning node becomes a backup only in the databases that were promoted,
@@ -99,8 +106,16 @@ export function planDrill(
   const client = clientOn(from);
   const endpoints = workloads?.ping(view, target, from) ?? null;
   const moving = movingAddress(view, client.remotes);
-  const captured = new Map<string, string>();
-  const type = (command: NodeCommand) => runIn(deps.engine, foundNode(lab, command.node), command, { captured });
+  const operator = plainOperator(deps.engine, lab.found);
+  const type = (command: NodeCommand) => operator.run(command);
+  const guard = new DrillGuard(recipe, canary, drillRequest, asked);
+  const whenBack = async () => {
+    let last = view;
+    const unmet = (now: LabView) => missingAfterRepair((last = now), database.id, target);
+    const timeout = backLimit * (broken.timeoutFactor ?? 1);
+    await deps.labs.waitFor(request.name, unmet, { timeout, signal: new AbortController().signal });
+    return last;
+  };
   const drill = new Drill(
     {
       lab: request.name,
@@ -110,7 +125,6 @@ export function planDrill(
       target,
       led: target === leaderOf(database),
       from,
-      heir: canary.heir?.(drillRequest) ?? null,
       fault,
       rejoining: () => linesOf(rejoining(promoting)),
       moves: remedy === null ? [] : (workloads?.movesFrom(view, target) ?? []),
@@ -137,6 +151,7 @@ export function planDrill(
         const by = remedy?.by ?? null;
         if (typeof by === 'string') await actOnNode(deps, request.name, target, by);
         else if (by !== null) await type(by);
+        if (rejoining(promoting).length > 0) await guard.beforeRejoin(operator, whenBack);
         for (const command of rejoining(promoting)) await type(command);
       },
       release: () => sockets.close(),
@@ -172,10 +187,22 @@ export function planDrill(
     run: (task) => endingOnFailure(drill, task, () => run(task)),
     ...more,
   });
+  const check = async (shown: Operator) => {
+    try {
+      const result = await guard.beforeFault(shown);
+      await drill.nextWrite();
+      return result;
+    } catch (error) {
+      await drill.undo('rows');
+      throw error;
+    }
+  };
   const steps = [
     work('baseline', `Write to ${database.title} every 200 ms from ${from}`, (task) => drill.baseline(task), {
       undo: () => drill.undo('rows'),
     }),
+    // The canary writes meanwhile, so a follower that only seems to be connected falls behind.
+    ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', check)] : []),
     work('strike', fault.title, (task) => drill.breakNode(task), {
       lines: fault.lines,
       undo: () => drill.undo('fault'),

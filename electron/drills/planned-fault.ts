@@ -1,19 +1,13 @@
 import type { Fault } from '../../shared/model/drill.ts';
-import { LabError } from '../../shared/errors.ts';
 import { nodeLines } from '../../shared/node-lines.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import { refuseLacking } from '../engines/lacks.ts';
-import { inputOf } from '../steps/command-input.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
 import { commandLine } from '../steps/command-line.ts';
-import { known, type NodeCommand } from '../steps/step.ts';
-
-/**
- * Time limits in ms. `kill`: for the command that kills a server. `typed`: for others; one waits for three
- * files of a starting node, 10 s each.
- */
-const limits = { kill: 10_000, typed: 60_000 } as const;
+import { plainOperator } from '../steps/plain-operator.ts';
+import type { NodeCommand } from '../steps/step.ts';
 
 /** A fault with the commands that a user would type for it. */
 export interface PlannedFault {
@@ -35,7 +29,7 @@ export interface PlannedFault {
 export function planFault(
   fault: Fault,
   node: FoundNode,
-  engine: Pick<Engine, 'nodes' | 'exec' | 'traits'>,
+  engine: Pick<Engine, 'nodes' | 'traits'> & NodeAccess,
   server: { readonly kill: NodeCommand; readonly start: NodeCommand | null },
 ): PlannedFault {
   const name = node.node;
@@ -77,33 +71,9 @@ export function planFault(
         title: `Kill the database server on ${name}`,
         done: `Database server on ${name} killed`,
         lines: [{ on: name, line: commandLine(server.kill) }],
-        run: () => runIn(engine, node, server.kill, { timeout: limits.kill }),
+        run: async () => void (await plainOperator(engine, { nodes: [node] }).run(server.kill)),
         remedy:
           server.start === null ? null : { by: server.start, lines: [{ on: name, line: commandLine(server.start) }] },
       };
   }
-}
-
-/**
- * Runs a command in a node.
- * @param timeout milliseconds
- * @param captured the output of earlier commands. It gets that of this one
- * @throws LabError 'command/failed' with its output
- */
-export async function runIn(
-  engine: Pick<Engine, 'exec'>,
-  node: FoundNode,
-  command: NodeCommand,
-  { timeout = limits.typed, captured = new Map() }: { timeout?: number; captured?: Map<string, string> } = {},
-): Promise<void> {
-  const words = known(command.words, captured);
-  const result = await engine.exec(node.id, words, { timeout, ...inputOf(command, captured) });
-  if (command.capture !== undefined) captured.set(command.capture.name, result.stdout.trim());
-  if (result.exitCode === 0) return;
-  const how = result.timedOut
-    ? `on ${node.node} timed out after ${timeout / 1000} s`
-    : `failed on ${node.node} with exit code ${result.exitCode}`;
-  throw new LabError('command/failed', `"${words.join(' ')}" ${how}.`, {
-    detail: `${result.stdout}${result.stderr}`,
-  });
 }

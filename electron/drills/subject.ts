@@ -20,8 +20,6 @@ export interface DrillSubject {
   readonly led: boolean;
   /** The node that the canary writes from. */
   readonly from: string;
-  /** See `Canary.heir` of recipes. */
-  readonly heir?: string | null;
   readonly fault: PlannedFault;
   /**
    * The commands that make the returning node a backup in the databases that were promoted by hand so far.

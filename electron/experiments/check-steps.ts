@@ -2,12 +2,11 @@ import { LabError } from '../../shared/errors.ts';
 import { planPartition } from '../../shared/links/partition.ts';
 import { targetWords } from '../../shared/model/drill.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { mistake, type Mistake } from '../files/mistakes.ts';
 import { AllErrors } from '../lib/all-errors.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
-import { forceParameter } from '../recipes/losses.ts';
+import { forceParameter, hasForce } from '../recipes/losses.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { readRequestedAction, type RecipeRules } from '../requests/read-next.ts';
 import { shorten } from '../requests/read-settings.ts';
@@ -30,10 +29,6 @@ type ActionStep = Extract<ScheduleStep, { kind: 'action' }>;
 /** The nodes that an experiment may use. One that is down or disconnected at its beginning stays so. */
 export const usableNodes = ({ nodes }: Pick<LabView, 'nodes'>): readonly string[] =>
   nodes.filter(({ state, cut }) => state === 'running' && cut !== true).map(({ name }) => name);
-
-/** Whether it has the setting `force`, without which it refuses to erase anything. */
-export const hasForce = ({ parameters }: ActionInfo): boolean =>
-  parameters.some(({ key }) => key === forceParameter.key);
 
 /** The mistakes of steps that no lab could run. */
 export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterable<RecipeRules>): readonly Mistake[] {

@@ -1,6 +1,8 @@
 import type { Subnets } from '../engines/subnets.ts';
+import { on } from '../recipes/commands.ts';
 import { placeOf } from '../recipes/lab-objects.ts';
 import type { NetworkRole } from '../recipes/recipe.ts';
+import type { NodeCommand } from '../steps/step.ts';
 import type { Script } from './format/recipe-file.ts';
 
 /** The only network of a lab. */
@@ -16,6 +18,12 @@ export function scriptWords(script: Script, user: string | null, timeout: number
   const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(timeout / 1000 + 0.5)];
   return [...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', script];
 }
+
+/** A script as a command of a plan. */
+export const scriptOn = (node: string, script: Script, user: string | null): NodeCommand => ({
+  ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])),
+  stdin: [script],
+});
 
 /** The variables that name all members. @param members with their addresses */
 export function memberValues(members: readonly (readonly [node: string, address: string])[]): Record<string, string> {

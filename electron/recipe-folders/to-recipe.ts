@@ -8,8 +8,9 @@ import { logsOf } from './logs.ts';
 import { observeStatus } from './observe/observe-status.ts';
 import { folderWarnings } from './observe/warnings.ts';
 import { actionsOf } from './plans/actions.ts';
+import { FolderCopies } from './plans/copies.ts';
 import { addSteps, deploySteps } from './plans/deploy.ts';
-import { checkSize } from './plans/guards.ts';
+import { checkSize } from './plans/refusals.ts';
 import { formParameter, forms } from './plans/nodes.ts';
 import { removeSteps } from './plans/remove.ts';
 import { privilegesOf } from './privileges.ts';
@@ -44,6 +45,7 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     ...(canResize ? { addMember: (lab) => addSteps(file, lab), removeMember: (lab) => removeSteps(file, lab) } : {}),
     actions: actionsOf(file),
     ...(canary === null ? {} : { canary }),
+    copies: (lab) => new FolderCopies(file, lab),
     observe: observeStatus(file),
     logs: logsOf(file),
     ports: () => portsOf(file),

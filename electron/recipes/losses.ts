@@ -1,5 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
+import type { ActionInfo } from '../../shared/model/recipe.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { Parameter } from '../../shared/model/request.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
@@ -15,6 +16,10 @@ export const forceParameter: Parameter = {
   type: 'boolean',
   default: false,
 };
+
+/** Whether an action has that setting, and so refuses to erase anything without it. */
+export const hasForce = ({ parameters }: ActionInfo): boolean =>
+  parameters.some(({ key }) => key === forceParameter.key);
 
 /** Whether the user accepts that writes are lost, and what else they can do. */
 export interface Consent {

@@ -6,7 +6,8 @@ import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest, Setting } from '../../shared/model/request.ts';
 import type { Found } from '../engines/found.ts';
 import type { Subnets } from '../engines/subnets.ts';
-import type { NodeCommand, Operator, Printed, Step } from '../steps/step.ts';
+import type { NodeCommand, Step } from '../steps/step.ts';
+import type { Copies, Digest } from './guard/copies.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
 import type { ClientNode, TestClient } from './test-client.ts';
@@ -48,6 +49,8 @@ export interface Recipe {
   readonly actions: readonly RecipeAction[];
   /** What a drill writes to. Without it the recipe has no drills. */
   readonly canary?: Canary;
+  /** How the guard compares the copies of a database without votes. Without it, every change of a primary needs `force`. */
+  copies?(lab: Lab): Copies;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */
@@ -190,7 +193,7 @@ export interface Canary {
   killServer(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
   startServer?(node: string): NodeCommand;
-  /** The node that `promote` chooses, if the recipe cannot tell that it has all earlier writes. The drill then checks that with one of its own. */
+  /** The node that `promote` chooses, which the guard then checks. Null if it promotes none. */
   heir?(drill: DrillRequest): string | null;
   /** The commands an operator types after the fault, one after the other, if the product promotes no other server by itself. */
   promote?(drill: DrillRequest): readonly NodeCommand[];
@@ -199,14 +202,6 @@ export interface Canary {
    * @param typed the commands of `promote` that were run: the broken node can still have the only active copy of a database that was not promoted
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
-  /** Data on a leader that no kill leaves, and that no snapshot brings back. A proof needs `force` if there is any. */
-  readonly lostByKill?: {
-    find(node: string): NodeCommand;
-    /** A sentence without its full stop, from what the command has printed. Null for nothing. */
-    loss(node: string, printed: Printed): string | null;
-    /** A sentence that says how to keep it. */
-    readonly instead: string;
-  };
   /** The recipe's settings that can change after the deploy, as they are observed now. Reports of experiments name them. */
   settingsNow?(database: DatabaseView): LabRequest['settings'];
   /** What experiments need if the product promotes no other server by itself. */
@@ -225,8 +220,8 @@ export interface ByHand {
   ): { readonly flow: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
   /** Ids of the actions without the setting `force` that lose nothing but what only some copies have. */
   readonly replaceCopies: readonly string[];
-  /** A digest of the data on a node, apart from the rows of test clients. Missing if copies cannot be compared. @throws LabError if it cannot be read */
-  readonly digest?: (operator: Operator, node: string) => Promise<string>;
+  /** Missing if copies cannot be compared without the rows of test clients. */
+  readonly digest?: Digest;
 }
 
 /** A drill that was started on a lab. */

@@ -29,6 +29,8 @@ export const drillInput = {
   target: v.optional(v.pipe(v.string(), v.maxLength(63)), 'leader'),
   /** Whether to bring the broken node back at the end, and to check the writes again. */
   restore: v.optional(v.boolean(), false),
+  /** Whether to go on although data of the user would be lost. */
+  force: v.optional(v.boolean()),
   limit: v.optional(
     v.pipe(v.number(), v.integer(), v.minValue(drillLimit.least), v.maxValue(drillLimit.most)),
     drillLimit.usual,
@@ -40,6 +42,7 @@ export interface DrillAsked {
   readonly target: string;
   readonly restore: boolean;
   readonly limit: number;
+  readonly force?: boolean | undefined;
 }
 
 /** An event during a drill. */

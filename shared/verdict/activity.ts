@@ -79,6 +79,27 @@ export function followers(database: DatabaseView): readonly string[] {
     .map(({ node }) => node);
 }
 
+/**
+ * The copies that a manager or an operator could promote, current or not. That includes one whose node runs but says nothing, since it may
+ * respond to them.
+ */
+export function promotable({ replicas }: Pick<DatabaseView, 'replicas'>): readonly Replica[] {
+  const isAlone = (own: Replica) =>
+    own.cut === true ||
+    (own.cutFrom !== undefined &&
+      replicas.every((other) => other === own || !other.answers || isCutFrom(own, other.node)));
+  // A manager does not consider a copy that it has blocked itself, or cannot reach. It does not notice one that is behind or cannot write.
+  const isRuledOut = ({ impaired, passedOver }: Replica) =>
+    passedOver !== undefined || (impaired !== undefined && !['behind', 'cannot-write'].includes(impaired.cause));
+  return replicas.filter(
+    (one) =>
+      ['standby', 'joining', 'candidate', 'unknown'].includes(one.kind) &&
+      one.leads !== true &&
+      !isRuledOut(one) &&
+      !(isAlone(one) && replicas.length > 2),
+  );
+}
+
 /** Whether a backup responds, but does not get or apply the writes. */
 export function hasStaleBackup(database: DatabaseView): boolean {
   return database.replicas.some((replica) => {

@@ -44,7 +44,11 @@ export function behindWords({ behind, lag }: Sync): string | null {
 
 /** An amount of log, e.g. `200 bytes`, `16 kB`. */
 export const logSize = (bytes: number): string =>
-  bytes < 1000 ? `${bytes} bytes` : bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : diskSize(bytes);
+  bytes < 1000
+    ? `${bytes} ${plural(bytes, 'byte', 'bytes')}`
+    : bytes < 1e6
+      ? `${Math.round(bytes / 1000)} kB`
+      : diskSize(bytes);
 
 function lagWords({ bytes, seconds }: Lag): string {
   const size = logSize(bytes);

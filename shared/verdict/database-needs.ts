@@ -1,4 +1,4 @@
-import { followers, inSync, whyUnfit } from './activity.ts';
+import { followers, inSync, promotable, whyUnfit } from './activity.ts';
 import { copyWords } from './copy-words.ts';
 import { linkedVoteNeeds, mayRegroup, reachNeeds } from './link-needs.ts';
 import { isCutFrom, type DatabaseView } from '../model/database.ts';
@@ -88,19 +88,15 @@ function promotionNeeds(database: DatabaseView, { leader }: Tally): readonly Nee
 function blindChoiceNeeds(database: DatabaseView, leader: string): readonly Need[] {
   const when = [leader];
   for (let next = successorOf(database, when); next !== undefined; next = successorOf(database, when)) when.push(next);
-  return database.replicas.flatMap((replica): readonly Need[] => {
-    const why = when.includes(replica.node) || replica.passedOver !== undefined ? null : whyUnfit(replica, database);
+  return promotable(database).flatMap((replica): readonly Need[] => {
+    const why = when.includes(replica.node) ? null : whyUnfit(replica, database);
     // A manager that checks the replication still does not try to log in as a client.
     const isNoticed = database.promotesInSync === true && !inSync(database).includes(replica);
-    if (why === null || isNoticed || isRuledOut(replica)) return [];
+    if (why === null || isNoticed) return [];
     const sentence = `${database.promotedBy} could promote ${replica.node}, but ${why}`;
     return [{ cause: 'bad-successor', why: sentence, maybe: true, ...impossible, when, unless: replica.node }];
   });
 }
-
-/** The manager does not consider a copy that it has blocked itself, or cannot reach. It does not notice one that is behind or cannot write. */
-const isRuledOut = ({ impaired }: DatabaseView['replicas'][number]): boolean =>
-  impaired !== undefined && impaired.cause !== 'behind' && impaired.cause !== 'cannot-write';
 
 /** The node that the manager says it would promote without exactly these. */
 function successorOf({ predictions = [] }: DatabaseView, lost: readonly string[]): string | undefined {

@@ -17,6 +17,14 @@ export function folderLab(recipe: string, purpose: string) {
     name,
     /** Runs a verb with the name of the lab, which must succeed. */
     do: (verb: string, ...words: readonly string[]) => run(...verb.split(' '), name, ...words),
+    /** The same for one that the guard must refuse with these words. */
+    refuses: async (why: string, verb: string, ...words: readonly string[]) => {
+      const { exitCode, stderr } = await quorate(...verb.split(' '), name, ...words);
+      expect([exitCode, stderr], `${verb} ${words.join(' ')}`).toEqual([
+        2,
+        expect.stringMatching(`Data would be lost.*${why}`),
+      ]);
+    },
     on: (node: string, line: string) => inNode(name, node, line),
     write: (node: string, row: string) => inNode(name, node, write(row)),
     rows: async (node: string) => (await inNode(name, node, read)).split(/\s+/).map((key) => key.replace('rows/', '')),

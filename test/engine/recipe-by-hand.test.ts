@@ -54,7 +54,7 @@ it('breaks nothing in a drill while the followers only claim to replicate', asyn
   const promotion = await quorate('do', lab.name, 'promote', followers[0] ?? '');
   for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT UNPAUSE');
   expect([promotion.exitCode, promotion.stderr]).toEqual([2, expect.stringContaining('Data would be lost')]);
-  expect([exitCode, stderr]).toEqual([1, expect.stringContaining('would be promoted, but has got no write')]);
+  expect([exitCode, stderr]).toEqual([2, expect.stringContaining('Data would be lost')]);
   expect(nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running']);
   expect(warnings).toMatchObject(followers.map((node) => ({ code: 'replica/behind', node })));
   await lab.healthy();
@@ -78,7 +78,8 @@ it('leaves the split if the old primary has got a write of the user', async () =
   expect(stdout + stderr).toContain(`${old} got other writes than those of the clients`);
   expect(stderr).toContain('Unknown whether writes were lost');
   expect(await lab.on(old, 'valkey-cli -e GET mine')).toBe('1');
-  await lab.do('do', 'follow', old, '--yes');
+  await lab.refuses(`${old} has taken writes`, 'do', 'follow', old, '--yes');
+  await lab.do('do', 'follow', old, '--yes', '--set', 'force=true');
 });
 
 it('advises a promotion, and shows the split when the old primary returns', async () => {

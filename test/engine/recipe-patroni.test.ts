@@ -62,7 +62,8 @@ it('takes writes without etcd in failsafe mode, and says so', async () => {
 it('fails over by hand while it is paused', async () => {
   await lab.do('do', 'pause');
   await lab.do('kill', 'node-2');
-  await lab.do('do', 'failover', 'node-3', '--yes');
+  await lab.refuses('Patroni erases them', 'do', 'failover', 'node-3', '--yes');
+  await lab.do('do', 'failover', 'node-3', '--yes', '--set', 'force=true');
   await lab.write('node-3', 'd');
   await lab.followAdvice('status/warning');
   await lab.do('start', 'node-2');
@@ -74,7 +75,8 @@ it('ends a split by giving up the commits of the old primary', async () => {
   await lab.on('node-3', 'systemctl kill --signal=STOP patroni');
   await seen(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
   await lab.write('node-3', 'lost');
-  await lab.do('do', 'rejoin', 'node-3', '--yes');
+  await lab.refuses('node-3 has taken writes', 'do', 'rejoin', 'node-3', '--yes');
+  await lab.do('do', 'rejoin', 'node-3', '--yes', '--set', 'force=true');
   await lab.healthy();
   expect(await lab.rows('node-3')).toEqual(['a', 'b', 'c', 'd']);
 });

@@ -9,6 +9,7 @@ export interface DrillOptions {
   readonly fault: Fault;
   readonly target: string;
   readonly restore?: true;
+  readonly force?: true;
   /** Seconds. */
   readonly limit: string;
 }
@@ -29,8 +30,8 @@ const remedies: Readonly<Record<Fault, string | null>> = {
 export async function drill(cli: Cli, lab: string, options: DrillOptions): Promise<void> {
   const limit = readLimit(options.limit, drillLimit);
   await needEngine(cli);
-  const { fault, target, restore } = options;
-  const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore: restore === true });
+  const { fault, target, restore = false, force = false } = options;
+  const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore, force });
   const printResult = (measured: DrillView) => print(cli, measured, () => drillLines(measured));
   // The result is valid even if the node could not be brought back.
   const failed = ({ drill: measured }: RunView) => {

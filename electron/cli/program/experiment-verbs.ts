@@ -14,7 +14,7 @@ export function addExperimentVerbs(program: Command, runner: Runner): void {
     .argument('[experiment]', 'a file, or one that is part of Quorate; without it and --seed, list these')
     .option('--seed <number>', 'draw the faults at random; the same seed gives the same schedule')
     .option('--dry-run', 'only print the schedule')
-    .option('--force', 'let its actions also erase data that the clients did not write')
+    .option('--force', 'also if its faults or actions would erase data that the clients did not write')
     .addOption(html())
     .addOption(yes())
     .addOption(json())

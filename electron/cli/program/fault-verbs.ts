@@ -44,6 +44,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
       'leader',
     )
     .option('--restore', 'bring the node back at the end, and check the writes again')
+    .option('--force', 'also if your own data would be lost, e.g. because a stale copy could be promoted')
     .option('--limit <seconds>', 'end the drill after this time, even if writes still fail', String(drillLimit.usual))
     .addOption(json())
     .action((lab: string, options: Options<DrillOptions>) =>
@@ -55,7 +56,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .argument('<lab>')
     .argument('[node...]', 'the nodes to kill; default: all')
     .option('--limit <seconds>', 'time in which writes must work again after a kill', String(proofLimit.usual))
-    .option('--force', "also if a kill erases data, such as PostgreSQL's unlogged tables")
+    .option('--force', 'also if your own data would be lost, e.g. unlogged tables, or what a stale copy lacks')
     .addOption(yes())
     .addOption(json())
     .action((lab: string, nodes: readonly string[], options: Options<ProveOptions>) =>

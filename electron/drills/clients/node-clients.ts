@@ -4,9 +4,6 @@ import type { TestClient } from '../../recipes/test-client.ts';
 import type { FinalRead } from './check-history.ts';
 import { NodeClient } from './node-client.ts';
 
-/** The id of the drill or experiment that a series belongs to. */
-export const ownerOf = (series: string): string => series.split('.')[0] ?? series;
-
 /** A client on every node, so that both sides of a cut have one. Drills and experiments use them. */
 export class NodeClients {
   readonly all: readonly NodeClient[];

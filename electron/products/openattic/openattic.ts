@@ -3,6 +3,7 @@ import { observeWith } from '../../observe/observed-lab.ts';
 import { watchOpenattic } from './observe/observe-openattic.ts';
 import { untilEnded } from '../../recipes/commands.ts';
 import { canaryOf } from '../postgres/canary.ts';
+import { postgresCopies } from '../postgres/copies/copies.ts';
 import { networks } from '../postgres/commands.ts';
 import { forms } from '../postgres/deploy.ts';
 import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
@@ -99,6 +100,7 @@ export const openattic = defineRecipe({
     replayAction,
     startServerAction,
   ],
+  copies: () => postgresCopies,
   canary: {
     ...canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
     // pg_hba.conf only lists the other hosts.

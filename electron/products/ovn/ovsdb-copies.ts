@@ -1,5 +1,11 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
+import { isCutFrom } from '../../../shared/model/database.ts';
+import { inSync } from '../../../shared/verdict/activity.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import type { Copies } from '../../recipes/guard/copies.ts';
+import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Operator } from '../../steps/step.ts';
 import { difference, rowWords } from './observe/sync/behind.ts';
 import type { KnownRow, Rows } from './observe/sync/rows.ts';
@@ -10,6 +16,20 @@ export interface Database {
   readonly id: string;
   readonly short: string;
 }
+
+/** Compares row by row, since OVSDB has no positions. */
+export const ovsdbCopies: Copies = {
+  lacks: (operator, { database, source, keeper }) => {
+    const keeps = replicaOn(database, keeper);
+    const active = tallyOf(database).leaders.filter((node) => node === source || !isCutFrom(keeps, node));
+    const isSource = keeps?.leads === false && active.join() === source;
+    if (!isSource) return onlyOn(operator, database, source, keeper);
+    return notCopied(operator, database, source, keeper, inSync(database).includes(keeps) ? catchUp.limit : 0);
+  },
+};
+
+/** Milliseconds for which rows can be on their way to a backup, and between two looks at it. */
+const catchUp = { limit: 3000, pace: 500 } as const;
 
 /** Prints all rows in the format of a database file. `ovsdb-server` can start from it, and `ovsdb-client restore` reads it. */
 export const backupWords = ({ id }: Database): readonly string[] => [
@@ -54,6 +74,7 @@ export async function rowsOn(operator: Operator, node: string, database: Databas
 /**
  * The writes of an active server that a backup lacks, as a sentence without its full stop. Null if there are none. Rows that clients change meanwhile
  * do not count, because they are on their way.
+ * @param patience milliseconds in which the backup can still get the others
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function notCopied(
@@ -61,17 +82,21 @@ export async function notCopied(
   database: Database,
   active: string,
   backup: string,
+  patience = 0,
 ): Promise<string | null> {
   const before = await rowsOn(operator, active, database);
   const copy = await rowsOn(operator, backup, database);
   if (Object.values(difference(before, copy)).flat().length === 0) return null;
   const after = await rowsOn(operator, active, database);
+  const differs = (rows: Rows, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
+  let open = [...new Map([...copy, ...after])].filter(([uuid]) => !differs(before, uuid) && differs(copy, uuid));
   // A row that has come and gone between the two readings is still on the backup, so that is read again, too.
-  const copyAfter = await rowsOn(operator, backup, database);
-  const differs = (uuid: string) =>
-    before.get(uuid)?.digest === after.get(uuid)?.digest &&
-    [copy, copyAfter].every((rows) => rows.get(uuid)?.digest !== after.get(uuid)?.digest);
-  const rows = [...new Map([...copy, ...after])].filter(([uuid]) => differs(uuid)).map(([, row]) => row);
+  for (let waited = 0; open.length > 0 && waited <= patience; waited += catchUp.pace) {
+    if (waited > 0) await sleep(catchUp.pace);
+    const now = await rowsOn(operator, backup, database);
+    open = open.filter(([uuid]) => differs(now, uuid));
+  }
+  const rows = open.map(([, row]) => row);
   return rows.length === 0 ? null : `${database.short} on ${backup} lacks writes of ${active} to ${rowWords(rows)}`;
 }
 

@@ -4,7 +4,6 @@ import type { NodeCommand } from '../../steps/step.ts';
 import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { digestOf } from './own-data.ts';
-import { unloggedTables } from './unlogged.ts';
 import { sqlClient } from './test-client.ts';
 import {
   anyStandby,
@@ -33,7 +32,7 @@ export const canaryOf = (
   client: (from) => sqlClient(from, client),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
-  lostByKill: unloggedTables,
+  heir: heirOf,
   settingsNow: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),

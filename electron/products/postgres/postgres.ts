@@ -7,6 +7,7 @@ import { passwordIn } from './password-file.ts';
 import { on } from '../../recipes/commands.ts';
 import { defineRecipe } from '../../recipes/recipe.ts';
 import { canaryOf } from './canary.ts';
+import { postgresCopies } from './copies/copies.ts';
 import { clientPasswordFile, networks } from './commands.ts';
 import { client, deploySteps, forms } from './deploy.ts';
 import { actions } from './actions/index.ts';
@@ -100,5 +101,6 @@ export const postgres = defineRecipe({
     ),
   actions,
   canary: canaryOf(client),
+  copies: () => postgresCopies,
   observe: observeWith((lab) => watchPostgres(lab, database, clientsOf(lab.request.name))),
 });

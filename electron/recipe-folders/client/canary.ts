@@ -1,18 +1,12 @@
-import { createHash } from 'node:crypto';
-import { LabError } from '../../../shared/errors.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { on } from '../../recipes/commands.ts';
 import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
-import type { NodeCommand, Operator } from '../../steps/step.ts';
-import {
-  mainDatabase,
-  type FileAction,
-  type FileDatabase,
-  type RecipeFile,
-  type Script,
-} from '../format/recipe-file.ts';
+import type { NodeCommand } from '../../steps/step.ts';
+import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { actionSteps } from '../plans/actions.ts';
+import { digestOf } from '../plans/copies.ts';
 import { heirsIn, mainIn } from '../plans/members.ts';
+import { scriptOn } from '../run-script.ts';
 import { scriptClient } from './script-client.ts';
 
 /** What drills, proofs and experiments need. Null if the recipe has no canary. */
@@ -34,16 +28,14 @@ function killCommand({ kill, user, service }: FileDatabase, node: string): NodeC
   return scriptOn(node, kill, user);
 }
 
-const scriptOn = (node: string, script: Script, user: string | null): NodeCommand => ({
-  ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])),
-  stdin: [script],
-});
-
 /** Where a person promotes, drills and experiments use the recipe's actions for it. */
 function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
   const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
   const commandsOf = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
-    const settings = Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value]));
+    const settings = {
+      force: false,
+      ...Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value])),
+    };
     return actionSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) => chains.flat());
   };
   const drills: Pick<Canary, 'heir' | 'promote' | 'rejoin'> = {
@@ -63,23 +55,16 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'heir' | 'p
     },
   };
   if (follow === undefined) return drills;
-  const { digest = null, user = null } = file.canary ?? {};
+  const digest = digestOf(file);
   return {
     ...drills,
     byHand: {
       promote: promote.id,
       follow: (node) => ({ flow: follow.id, node }),
-      replaceCopies: [follow.id],
-      ...(digest === null ? {} : { digest: (operator, node) => digestOn(operator, scriptOn(node, digest, user)) }),
+      replaceCopies: [],
+      ...(digest === undefined ? {} : { digest }),
     },
   };
-}
-
-async function digestOn(operator: Operator, command: NodeCommand): Promise<string> {
-  const printed = await operator.read(command);
-  // Otherwise a script that fails silently would make all copies look the same.
-  if (printed === '') throw new LabError('source/unreadable', 'canary.digest has printed nothing.');
-  return createHash('sha256').update(printed).digest('hex');
 }
 
 /** The follower with the newest copy. Null if the broken node is not the primary, or comes back by itself. */

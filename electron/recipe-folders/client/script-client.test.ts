@@ -5,6 +5,7 @@ import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import type { ClientNode } from '../../recipes/test-client.ts';
 import type { FileCanary } from '../format/recipe-file.ts';
 import { readList, scriptClient } from './script-client.ts';
+import { newSeries } from '../../recipes/series.ts';
 
 const scripts = {
   prepare: 'prepare',
@@ -85,13 +86,13 @@ it.each([
   expect(timeouts).toEqual([8000, limit]);
 });
 
-it('reads the list with each separator, and refuses other lines', () => {
-  expect(readList('d1/1000000007\n\nd1.2 17\r\nd1.2|18\nd2:3\n')).toEqual(
+it('reads the list with each separator, and skips the rows of the user', () => {
+  expect(readList('d1/1000000007\n\nd1.2 17\r\nd1.2|18\nd2:3\norders/Big one\n17\n')).toEqual(
     new Map([
       ['d1', new Set()],
       ['d1.2', new Set([17, 18])],
       ['d2', new Set([3])],
     ]),
   );
-  expect(() => readList('17\n')).toThrow('printed "17" instead of a drill and a number');
+  expect(() => readList(`canary/${newSeries()}/17\n`)).toThrow('/17" instead of a drill and a number');
 });

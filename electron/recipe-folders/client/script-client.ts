@@ -9,6 +9,7 @@ import {
   type Remote,
   type TestClient,
 } from '../../recipes/test-client.ts';
+import { isOwnSeries } from '../../recipes/series.ts';
 import type { FileCanary, Script } from '../format/recipe-file.ts';
 import { foreignText } from '../foreign-text.ts';
 import { addressOf, lastLine, scriptWords, valuesOfNodes } from '../run-script.ts';
@@ -117,21 +118,21 @@ function failureOf({ exitCode, stdout, stderr }: ExecResult, refusals: readonly 
 }
 
 /**
- * Parses what the canary's `list` has printed, e.g. `3fa2b1c0.1/17`.
- * @throws LabError 'source/unreadable' for another line: a write that is overlooked would count as lost
+ * Parses what the canary's `list` has printed, e.g. `3fa2b1c09d4e.1/17`. Other lines are the user's own rows with the same prefix.
+ * @throws LabError 'source/unreadable' if one of them has the name of a series: a write that is overlooked would count as lost
  */
 export function readList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
   const found = new Map<string, Set<number>>();
   for (const line of output.split('\n').map((one) => one.trim())) {
-    if (line === '') continue;
     const [, drill, n] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
-    if (drill === undefined)
+    if (drill !== undefined) {
+      const numbers = found.get(drill) ?? new Set();
+      found.set(drill, Number(n) >= firstMark ? numbers : numbers.add(Number(n)));
+    } else if (line.split(/[^0-9a-f]+/).some(isOwnSeries))
       throw new LabError(
         'source/unreadable',
         `The canary's list printed "${foreignText(line, 80)}" instead of a drill and a number.`,
       );
-    const numbers = found.get(drill) ?? new Set();
-    found.set(drill, Number(n) >= firstMark ? numbers : numbers.add(Number(n)));
   }
   return found;
 }

@@ -34,6 +34,11 @@ const ports = section('the `ports` of a database', {
 const promotedBy = section('`promotedBy`', {
   title: required(line(40), 'The program that promotes a follower.'),
   needs: optional(name, null, 'The `majority` database without whose quorum it promotes nothing.'),
+  choosesNewest: optional(
+    truth,
+    false,
+    'It compares the copies, and never promotes one while it could promote a newer one. Otherwise one follower that does not replicate is enough to put the writes at risk.',
+  ),
 });
 
 export const database = section(
@@ -53,7 +58,7 @@ export const database = section(
       'The service that runs its server. Drills kill it, and tests stop it. Default: the one with the same name.',
     ),
     kill: optional(script, null, 'Kills its server with SIGKILL, if that is not the process of `service`.'),
-    user: user('`status` and `kill`'),
+    user: user('`status`, `kill` and `unreplicated`'),
     words: optional(words, words.blank, 'What the product calls its roles.'),
     ports: optional(
       shortOrLong(
@@ -72,6 +77,12 @@ export const database = section(
     ),
     promotedBy: optional(promotedBy, null, 'For `primary`: the program that promotes. Without it, a person does.'),
     promote: optional(name, null, 'For `primary` without `promotedBy`: the action that promotes its node.'),
+    unreplicated: optional(
+      script,
+      null,
+      'For `primary`: prints a line for each part of the data on this primary that no follower gets, e.g. `the unlogged table app.cache`. A change of the primary then needs `force`.',
+    ),
+    indexCounts: optional(oneOf('bytes'), null, 'The unit of `index`, for saying how much a copy lacks.'),
   },
   { synonyms: { type: 'kind', name: 'title', port: 'ports', healthcheck: 'status', probe: 'status' } },
 );

@@ -2,7 +2,14 @@ import { memoryLimits, nodeLimits } from '../../../shared/model/request.ts';
 import type { Need } from '../../engines/specs.ts';
 import { name, nodeCount, port, sentence, texts, title, user } from './common-keys.ts';
 import { database, databaseOf } from './database-keys.ts';
-import type { FileAction, FilePort, FileStep, FileTest, RecipeFile } from './recipe-file.ts';
+import {
+  effects,
+  type FileAction,
+  type FilePort,
+  type FileStep,
+  type FileTest,
+  type RecipeFile,
+} from './recipe-file.ts';
 import { settings, variableName } from './settings.ts';
 import { listOf, mapOf, mapped, optional, required, section, shortOrLong, type Shape } from './shape.ts';
 import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from './values.ts';
@@ -112,6 +119,11 @@ const action = section(
       oneOf('server', 'old primary'),
       null,
       'Quorate offers it as the repair of a stopped `server`, or of an `old primary`, which must follow `$leader` afterwards.',
+    ),
+    effect: optional(
+      oneOf(...effects),
+      null,
+      'What it does to the copies: makes its node the primary, lets the product choose a new one, or erases the copy on its node. Quorate first checks that no write is lost. Without this key, it assumes that the action may promote any follower.',
     ),
     onlyReads: optional(truth, false, 'It changes nothing, so it can also run while links are cut.'),
   },

@@ -74,7 +74,7 @@ export interface FileDatabase {
   readonly kind: 'majority' | 'primary';
   /** Prints the status line. */
   readonly status: Script;
-  /** Of `status` and `kill`. */
+  /** Of `status`, `kill` and `unreplicated`. */
   readonly user: string | null;
   /** The service that is, or starts, its server. */
   readonly service: string | null;
@@ -89,8 +89,19 @@ export interface FileDatabase {
   readonly forwardsWrites: boolean;
   /** Only for `majority`. */
   readonly withoutQuorum: 'freezes' | null;
-  /** Only for `primary`. `needs`: id of a `majority` database. Null if a person promotes. */
-  readonly promotedBy: { readonly title: string; readonly needs: string | null } | null;
+  /**
+   * Only for `primary`. Null if a person promotes. `needs`: id of a `majority` database. `choosesNewest`: it never promotes a copy while it could
+   * promote a newer one.
+   */
+  readonly promotedBy: {
+    readonly title: string;
+    readonly needs: string | null;
+    readonly choosesNewest: boolean;
+  } | null;
+  /** Only for `primary`: prints a line for each part of the data on a primary that its followers do not get. */
+  readonly unreplicated: Script | null;
+  /** What the `index` of its status counts. */
+  readonly indexCounts: 'bytes' | null;
   /** Only for `primary` without `promotedBy`: id of the action that promotes its node. It has `on: node`. */
   readonly promote: string | null;
 }
@@ -129,6 +140,10 @@ export interface FileStep {
   readonly timeout: number;
 }
 
+/** What an action does to the copies of the data. */
+export const effects = ['none', 'promotes node', 'promotes any', 'replaces node'] as const;
+export type Effect = (typeof effects)[number];
+
 export interface FileAction {
   readonly id: string;
   readonly title: string;
@@ -145,6 +160,8 @@ export interface FileAction {
   /** At most one action has each value, and it has `on: node`. `old primary`: its node follows `$leader` afterwards. */
   readonly repairs: 'server' | 'old primary' | null;
   readonly onlyReads: boolean;
+  /** As it is written. {@link effectOf} adds what follows from other keys. */
+  readonly effect: Effect | null;
   /** At least one. */
   readonly steps: readonly FileStep[];
 }
@@ -198,4 +215,13 @@ export function mainDatabase({ databases, canary }: Pick<RecipeFile, 'databases'
   const main = databases.find(({ id }) => id === canary?.database) ?? databases[0];
   if (main === undefined) throw new Error('A checked recipe has a database.');
   return main;
+}
+
+/** What an action does to the copies. `unknown`: the recipe does not say, and it may change a primary. */
+export function effectOf({ databases }: Pick<RecipeFile, 'databases'>, action: FileAction): Effect | 'unknown' {
+  if (databases.some(({ promote }) => promote === action.id)) return 'promotes node';
+  if (action.repairs === 'old primary') return 'replaces node';
+  if (action.effect !== null) return action.effect;
+  if (action.repairs === 'server') return action.loses === null ? 'none' : 'replaces node';
+  return action.onlyReads || databases.every(({ kind }) => kind === 'majority') ? 'none' : 'unknown';
 }

@@ -69,7 +69,7 @@ function checkNames(all: readonly Parameter[], path: Path, taken: readonly Param
 
 const onlyFor = {
   majority: ['leaderless', 'forwardsWrites', 'withoutQuorum'],
-  primary: ['promotedBy', 'promote'],
+  primary: ['promotedBy', 'promote', 'unreplicated'],
 } as const;
 
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, found: Findings): void {
@@ -148,12 +148,16 @@ function checkAction(action: FileAction, recipe: RecipeFile, found: Findings): v
   for (const key of ['whichNode', 'repairs'] as const)
     if (action[key] !== null && on === 'lab' && found.wasRead(at('on')))
       found.refuse(at(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
+  if (action.effect?.endsWith(' node') === true && on === 'lab' && found.wasRead(at('on')))
+    found.refuse(at('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
   const first = recipe.actions.find((one) => one.repairs === repairs);
   if (repairs !== null && first !== action)
     found.refuse(at('repairs'), [
       `The action "${shown(first?.id ?? '')}" is this repair already.`,
       'Remove one of them.',
     ]);
+  if (action.onlyReads && (action.effect ?? 'none') !== 'none')
+    found.refuse(at('onlyReads'), ['An action with this `effect` does not only read.', 'Remove one of the two keys.']);
   if (action.onlyReads && action.loses !== null)
     found.refuse(at('onlyReads'), ['An action that `loses` data does not only read.', 'Remove one of the two keys.']);
 }

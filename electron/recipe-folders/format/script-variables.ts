@@ -1,7 +1,7 @@
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import type { Outline, Use } from './bash-outline.ts';
 import type { Finding, Findings } from './findings.ts';
-import type { FileStep, RecipeFile } from './recipe-file.ts';
+import { effectOf, type FileStep, type RecipeFile } from './recipe-file.ts';
 import { phases, type RecipeScript } from './scripts-of.ts';
 import { shown } from './shape.ts';
 import { variablesOf } from './variables.ts';
@@ -26,8 +26,9 @@ export function variablesIn(
   const steps = action?.steps ?? (phase === undefined ? [] : recipe[phase]);
   const saved = savedBy([...(earlier === undefined ? [] : recipe[earlier]), ...steps.slice(0, Number(path.at(-2)))]);
   const settings = [...recipe.settings, ...(action?.settings ?? [])];
+  const isGuarded = phase === 'leave' || (action !== undefined && effectOf(recipe, action) !== 'none');
   return {
-    all: [...variablesOf[kind], ...settings.map(({ key }) => key), ...saved],
+    all: [...variablesOf[kind], ...settings.map(({ key }) => key), ...saved, ...(isGuarded ? ['force'] : [])],
     texts: [...settings.flatMap(({ key, type }) => (type === 'text' ? key : [])), ...saved],
   };
 }

@@ -42,6 +42,16 @@ describe('a majority with a leader', () => {
     expect(await verdict(new StatusLab(raft), (_, n) => raftLine(n, 1))).toEqual(['Can lose any 1 node', '123']);
   });
 
+  it.each([
+    ['its cluster id', { ...raftLine(3, 3), cluster: 'other' }, { cluster: 'ours' }],
+    ['the lists of members', { ...raftLine(3, 3, [3]), id: 'new', leader: 'new', members: [{ id: 'new' }] }, {}],
+  ])('knows a leader of another cluster by %s, also with a higher term', async (_, foreign, ours) => {
+    const lab = new StatusLab(raft);
+    const says = (_id: string, n: number) => (n === 3 ? { ...foreign, term: 9 } : { ...raftLine(n, 1), ...ours });
+    expect(await verdict(lab, says)).toEqual(['Cannot lose another node', '3']);
+    expect((await lab.now(3000)).view.warnings).toMatchObject([{ code: 'replica/foreign', node: 'node-3' }]);
+  });
+
   it('counts a dead member', async () => {
     expect(await verdict(new StatusLab(raft), (_, n) => raftLine(n, 1), 2)).toEqual(['Cannot lose another node', '']);
   });
@@ -193,9 +203,17 @@ describe('a primary whose manager only needs a quorum to replace it', () => {
     expect(await verdict(new StatusLab(watched), says, 2)).toEqual(['Cannot lose another node', '']);
   });
 
-  it('can lose the primary if one of two replicas replicates', async () => {
+  it('only trusts the manager to avoid a stale replica if the recipe says so', async () => {
     const says = withWatchers((n) => ({ ...copyLine(n), ...(n === 2 ? { connected: false } : {}) }));
-    expect(await verdict(new StatusLab(watched), says)).toEqual(['Can lose any 1 node', '123']);
+    expect(await verdict(new StatusLab(watched), says)).toEqual(['Can lose only node-2 or node-3', '23']);
+    const trusted = watched.databases.map((one) => ({
+      ...one,
+      promotedBy: one.promotedBy && { ...one.promotedBy, choosesNewest: true },
+    }));
+    expect(await verdict(new StatusLab({ ...watched, databases: trusted }), says)).toEqual([
+      'Can lose any 1 node',
+      '123',
+    ]);
   });
 
   it('can lose the primary if the vote of its node is lost already', async () => {

@@ -3,16 +3,17 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
 import { beyondCut, leaveSteps } from '../../recipes/across-cuts.ts';
-import { commandsStep, on, procedureStep } from '../../recipes/commands.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
-import { consentTo, forceParameter } from '../../recipes/losses.ts';
+import { forceParameter } from '../../recipes/losses.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../recipes/recipe.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
-import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { effectOf, mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { withComeback } from './come-back.ts';
+import { digestOf } from './copies.ts';
 import { FileSteps } from './file-steps.ts';
-import { checkPromotion } from './guards.ts';
+import { actionGuard } from './guarded.ts';
 import { mainIn, membersIn, withMember, type Members } from './members.ts';
 import { roleStep } from './waits.ts';
 
@@ -26,8 +27,7 @@ export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
 
 function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
-  const canForce =
-    file.databases.some(({ promote }) => promote === id) && settings.every(({ key }) => key !== forceParameter.key);
+  const canForce = effectOf(file, action) !== 'none' && settings.every(({ key }) => key !== forceParameter.key);
   return {
     info: {
       id,
@@ -50,11 +50,17 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
 function planOf(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly Step[] {
   const node = asked.node ?? '';
   const promoted = file.databases.find(({ promote }) => promote === action.id);
+  const guard = actionGuard(file, action, asked);
   if (promoted !== undefined)
-    return [...promotionSteps(file, action, asked, promoted), roleStep(promoted, node, 'leader')];
-  if (action.repairs !== 'old primary') return actionSteps(file, action, asked);
-  const steps = withComeback(file, asked, (awake) => actionSteps(file, action, awake));
-  return [...steps, roleStep(mainDatabase(file), node, 'follower')];
+    return [...guard, ...promotionSteps(file, action, asked, promoted), roleStep(promoted, node, 'leader')];
+  if (action.repairs !== 'old primary') return [...guard, ...actionSteps(file, action, asked)];
+  // An old primary that is away can be compared once it is awake. Without a digest, it is not woken only to be refused.
+  const isComparable = digestOf(file) !== undefined;
+  const steps = withComeback(file, asked, (awake) => [
+    ...(isComparable ? actionGuard(file, action, awake) : []),
+    ...actionSteps(file, action, awake),
+  ]);
+  return [...(isComparable ? [] : guard), ...steps, roleStep(mainDatabase(file), node, 'follower')];
 }
 
 /** As in the built-in recipes, a promotion leaves the servers beyond a partition as they are. */
@@ -67,15 +73,9 @@ function promotionSteps(
   const view = viewOf(asked);
   const node = asked.node ?? '';
   const far = beyondCut(view, node);
-  const near = view.nodes.map(({ name }) => name).filter((name) => !far.includes(name));
   const database = view.databases.find((one) => one.id === id);
-  const lost = database === undefined ? null : checkPromotion(database, node, near, consentTo(action.id, asked));
   const active = database === undefined ? [] : tallyOf(database).leaders.filter((one) => far.includes(one));
-  return [
-    ...(lost === null ? [] : [procedureStep('lost', `Check what ${node} lacks`, () => Promise.resolve(lost))]),
-    ...leaveSteps(node, far, active),
-    ...actionSteps(file, action, asked, { without: far }),
-  ];
+  return [...leaveSteps(node, far, active), ...actionSteps(file, action, asked, { without: far })];
 }
 
 /** @param leader instead of the one that is observed @param without nodes that `others`, `all` and `peer` leave out @throws LabError 'input/invalid' if a node that it needs does not run */

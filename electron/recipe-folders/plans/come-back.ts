@@ -25,6 +25,12 @@ export function withComeback(
   const away = promote === null ? null : apart({ ...asked, node }, [mainIn(file, view)], { isDown: isStopped });
   if (away === null) return stepsFor(asked);
   const nodes = view.nodes.map((one) => (one.name === node ? { ...one, state: 'running' as const } : one));
+  const awake = { kind: 'active', answers: true, leads: true, cut: true } as const;
+  const databases = view.databases.map((one) =>
+    one === mainIn(file, view)
+      ? { ...one, replicas: one.replicas.map((own) => (own.node === node ? { ...own, ...awake } : own)) }
+      : one,
+  );
   const until = (id: string, title: string, isMet: (seen: LabView) => boolean): Step => ({
     kind: 'wait',
     id,
@@ -40,7 +46,7 @@ export function withComeback(
     ...away.wake,
     ...(isStopped ? [commandsStep('service', `Start ${service}`, [[on(node, 'systemctl', 'start', service)]])] : []),
     until('awake', `Wait until the server of ${node} responds`, (seen) => responds(mainIn(file, seen), node)),
-    ...stepsFor({ ...asked, view: { ...view, nodes } }),
+    ...stepsFor({ ...asked, view: { ...view, nodes, databases } }),
     until(
       'demoted',
       `Wait until ${node} takes no writes`,

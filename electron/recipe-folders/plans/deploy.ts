@@ -10,8 +10,8 @@ import type { RecipeFile } from '../format/recipe-file.ts';
 import { FileSteps } from './file-steps.ts';
 import { membersIn, withMember, type Members } from './members.ts';
 import { forms, installStep, mark, nodeKind, unmark } from './nodes.ts';
-import { refuseJoin } from './guards.ts';
-import { discardSteps } from './remove.ts';
+import { refuseJoin } from './refusals.ts';
+import { discardSteps, leaveSettings } from './remove.ts';
 import { joinedStep } from './waits.ts';
 
 /**
@@ -163,6 +163,7 @@ class Growth {
       steps: this.file[id],
       nodes: [node],
       members,
+      settings: leaveSettings(this.file, false),
       isAway: id === 'forget',
     });
     return steps.flatMap(({ chains }) => chains.flat());

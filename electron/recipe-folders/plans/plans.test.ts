@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { copyLine, fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
-import type { Lab } from '../../recipes/recipe.ts';
 import { commandLine } from '../../steps/command-line.ts';
 import type { NodeCommand, Step } from '../../steps/step.ts';
 
@@ -118,7 +117,7 @@ describe('finish', () => {
   it('replaces only the half-joined node', async () => {
     const { finish } = await labOf(raft, led, { unmarked: [3] });
     expect(ids(finish())).toBe(
-      'image networks leave:node-3:1 leave:node-3:2 nodes forget:node-3:1 left install prepare:1 ' +
+      'image networks guard:node-3 leave:node-3:1 leave:node-3:2 nodes forget:node-3:1 left install prepare:1 ' +
         'join:node-3:1 join:node-3:2 mark:node-3 joined:node-3 healthy',
     );
   });
@@ -137,11 +136,6 @@ describe('finish', () => {
   it('does not erase a node that says nothing about its mark', async () => {
     const { finish } = await labOf(raft, (_, n) => (n === 3 ? 'hangs' : raftLine(n, 1)), { unmarked: [3] });
     expect(ids(finish())).toBe('image networks nodes healthy');
-  });
-
-  it('does not erase an unmarked node that takes writes of its own', async () => {
-    const { finish } = await labOf(managed, (_, n) => copyLine(n, n === 3 ? 3 : 1), { unmarked: [3] });
-    expect(finish).toThrow('Data would be lost. node-3 takes writes of copies');
   });
 
   it('does not erase a marked node that the cluster has removed', async () => {
@@ -170,7 +164,7 @@ describe('adding a node', () => {
   it('replaces the node of a failed attempt', async () => {
     const { lab, now } = await labOf(raft, led, { unmarked: [3] });
     const plan = lab.recipe.addMember({ ...now, node: 'node-3' });
-    expect(ids(plan)).toMatch(/^leave:node-3:1 leave:node-3:2 nodes:node-3 forget:node-3:1 left install/);
+    expect(ids(plan)).toMatch(/^guard:node-3 leave:node-3:1 leave:node-3:2 nodes:node-3 forget:node-3:1 left install/);
   });
 
   it('is refused without a quorum, and while another node is half joined', async () => {
@@ -211,7 +205,9 @@ describe('removing a node', () => {
   it('keeps the container of a primary until another node has taken over', async () => {
     const { now, remove } = await labOf(managed, (_, n) => copyLine(n));
     const plan = remove('node-1');
-    expect(ids(plan)).toMatch(/^unmark:node-1 leave:node-1:1 leave:node-1:2 successor:copies remove:node-1/);
+    expect(ids(plan)).toMatch(
+      /^guard:node-1 unmark:node-1 leave:node-1:1 leave:node-1:2 successor:copies remove:node-1/,
+    );
     expect(step(plan, 'wait', 'successor:copies').unmet(now.view)).toBe('node-1 has not handed over');
   });
 
@@ -219,29 +215,6 @@ describe('removing a node', () => {
     const { remove } = await labOf(byHand, (_, n) => ({ ...copyLine(n), needsFollowers: 2 }));
     expect(() => remove('node-1')).toThrow('node-1 is the primary of copies.');
     expect(() => remove('node-2')).toThrow('would have too few replicas');
-  });
-
-  it.each([
-    ['one of two primaries', managed, [], (n: number) => copyLine(n, n === 1 ? 1 : 2), 'node-1 takes writes of copies'],
-    ['a dead node while there is no primary', managed, [1], copyLine, 'node-1 may have the newest copy'],
-    [
-      'a follower that does not replicate',
-      byHand,
-      [],
-      (n: number) => ({ ...copyLine(n, 2), connected: n !== 1 }),
-      'node-1 does not replicate from node-2',
-    ],
-    [
-      'a dead node that a person may have replaced',
-      byHand,
-      [1],
-      (n: number) => copyLine(n, 2),
-      'it is unknown whether it has writes',
-    ],
-  ])('needs force for %s', async (_, file, killed, line, loss) => {
-    const { remove } = await labOf(file, (_id, n) => line(n), { killed });
-    expect(() => remove('node-1')).toThrow(loss);
-    expect(ids(remove('node-1', true))).toMatch(/^lost leave:node-1:2 remove:node-1/);
   });
 });
 
@@ -270,35 +243,13 @@ it('promotes on one side of a partition, and says what that causes', async () =>
   lab.links = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to, delayMs: 0, loss: 100 }));
   const promote = lab.recipe.actions.find(({ info }) => info.id === 'promote');
   const plan = promote?.plan({ ...(await lab.now()), node: 'node-2', settings: {} }) ?? [];
-  expect(plan[0]?.title).toBe('Leave node-1 beyond the cut');
+  expect(plan[1]?.title).toBe('Leave node-1 beyond the cut');
   expect(lines(plan, 'promote:2')).toEqual(['node-3$ env node=node-2 address=10.0.1.12 run-script']);
 });
 
-describe('copies with different indexes', () => {
-  const says = (_: string, n: number) => ({ ...copyLine(n), index: n === 2 ? 71 : 72 });
-  const promote = ({ recipe }: StatusLab, now: Lab, node: string, force = false) =>
-    recipe.actions.find(({ info }) => info.id === 'promote')?.plan({ ...now, node, settings: { force } }) ?? [];
-
-  it('advise promoting the newest one', async () => {
-    const { remove } = await labOf(byHand, says);
-    expect(() => remove('node-1')).toThrow(expect.objectContaining({ fix: expect.stringContaining('promote node-3') }));
-  });
-
-  it('need force to promote an older one without a primary', async () => {
-    const { lab, now } = await labOf(byHand, says, { killed: [1] });
-    expect(() => promote(lab, now, 'node-2')).toThrow('node-2 is at index 71 of copies, and node-3 at 72');
-    expect([promote(lab, now, 'node-2', true)[0]?.id, promote(lab, now, 'node-3')[0]?.id]).toEqual([
-      'lost',
-      'promote:1',
-    ]);
-  });
-
-  it('need force beside a primary only when the follower has stayed behind', async () => {
-    const { lab, now } = await labOf(byHand, says);
-    expect(promote(lab, now, 'node-2')[0]?.id).toBe('promote:1');
-    const later = await lab.now(6000);
-    expect(() => promote(lab, later, 'node-2')).toThrow('node-2 is at index 71');
-  });
+it('advises promoting the newest copy before the primary is removed', async () => {
+  const { remove } = await labOf(byHand, (_, n) => ({ ...copyLine(n), index: n === 2 ? 71 : 72 }));
+  expect(() => remove('node-1')).toThrow(expect.objectContaining({ fix: expect.stringContaining('promote node-3') }));
 });
 
 it('gives up a deploy whose status line stays invalid', async () => {

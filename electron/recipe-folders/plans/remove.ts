@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DatabaseView } from '../../../shared/model/database.ts';
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
-import { commandsStep, procedureStep } from '../../recipes/commands.ts';
+import { commandsStep } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Lab } from '../../recipes/recipe.ts';
@@ -11,12 +11,13 @@ import type { Step, StepOf } from '../../steps/step.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { addressOf, mentions } from '../run-script.ts';
 import { FileSteps, laterLeader } from './file-steps.ts';
-import { checkRemoval, isOnlyPrimary, type Removal } from './guards.ts';
+import { refuseRemoval, isOnlyPrimary, type Removal } from './refusals.ts';
+import { removalGuard } from './guarded.ts';
 import { leaderIn, membersIn, withMember, withoutMember } from './members.ts';
 import { forms, mark, unmark } from './nodes.ts';
 import { formTimeout, missingIn, workingIn } from './waits.ts';
 
-/** @throws LabError 'input/invalid' if the cluster would lose its quorum, or writes without `force` */
+/** @throws LabError 'input/invalid' if the cluster could not go on without the node */
 export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
   const { node, request, found } = lab;
   if (found.nodes.every((one) => one.node === node))
@@ -25,7 +26,7 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
       fix: `Destroy ${request.name} instead.`,
     });
   if (isUntouched(lab, node)) return [removal(node)];
-  const lost = checkRemoval(file, lab);
+  refuseRemoval(file, lab);
   const plan = new Departure(file, lab, [node]);
   // Without the mark, `finish` replaces a node whose removal was interrupted.
   const unmarking = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmark(node)]], {
@@ -34,7 +35,12 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
   });
   const isMarked = forms(request) && viewOf(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
   return [
-    ...(lost === null ? [] : [procedureStep('lost', `Check what only ${node} has`, () => Promise.resolve(lost))]),
+    // Those with votes are guarded alike in every recipe (`runs/plans.ts`).
+    ...removalGuard(
+      file,
+      lab,
+      viewOf(lab).databases.filter((one) => !hasVotes(one)),
+    ),
     ...(isMarked && !plan.isAway(node) ? [unmarking] : []),
     ...plan.before(),
     removal(node),
@@ -52,14 +58,20 @@ export function discardSteps(
   nodes: readonly string[],
 ): Readonly<Record<'before' | 'after', readonly Step[]>> {
   if (nodes.length === 0) return { before: [], after: [] };
-  for (const node of nodes) checkRemoval(file, { ...lab, node, force: false });
+  const removals = nodes.map((node) => ({ ...lab, node, force: false }));
+  for (const one of removals) refuseRemoval(file, one);
+  const guards = removals.flatMap((one) => removalGuard(file, one, viewOf(lab).databases));
   const plan = new Departure(file, { ...lab, force: false }, nodes);
-  return { before: plan.before(), after: plan.after() };
+  return { before: [...guards, ...plan.before()], after: plan.after() };
 }
 
 /** Only the recipe's `leave` for a node. */
 export const leaveSteps = (file: RecipeFile, lab: Removal): readonly Step[] =>
   new Departure(file, lab, [lab.node]).leave(lab.node);
+
+/** `$force` for the steps of `leave`, unless the recipe has a setting of that name. */
+export const leaveSettings = ({ settings }: RecipeFile, force: boolean): { readonly force?: boolean } =>
+  settings.some(({ key }) => key === 'force') ? {} : { force };
 
 /** Whether a node was never started, or no cluster was formed at all. */
 function isUntouched({ found, view }: Lab, node: string): boolean {
@@ -129,6 +141,7 @@ class Departure {
       nodes: [node],
       members,
       label: node,
+      settings: leaveSettings(this.file, this.lab.force),
       isAway: this.isAway(node),
     });
   }

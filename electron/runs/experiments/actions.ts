@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
-import { hasForce, usableNodes } from '../../experiments/check-steps.ts';
-import { forceParameter } from '../../recipes/losses.ts';
+import { usableNodes } from '../../experiments/check-steps.ts';
+import { forceParameter, hasForce } from '../../recipes/losses.ts';
 import type { ActionInput } from '../../requests/read-next.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { OwnData } from './own-data.ts';

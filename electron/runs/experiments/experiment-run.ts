@@ -4,7 +4,7 @@ import type { ExperimentView } from '../../../shared/model/experiment.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { stepWords, type ScheduleStep } from '../../experiments/schedule.ts';
 import { netImage } from '../../images/images.ts';
-import type { Task } from '../../steps/step.ts';
+import type { Step, Task } from '../../steps/step.ts';
 import { imageStep } from '../node-images.ts';
 import type { Conducted, Conductor } from '../run-plan.ts';
 import type { Actions } from './actions.ts';
@@ -34,6 +34,8 @@ export class ExperimentRun implements Conducted {
     private readonly stage: Stage,
     private readonly actions: Actions,
     private readonly fitted: FittedExperiment,
+    /** They can refuse the experiment, before anything is changed. */
+    private readonly guard: readonly Step[],
   ) {
     this.#faults = new Faults(stage);
     this.#roles = new Roles(stage);
@@ -52,6 +54,7 @@ export class ExperimentRun implements Conducted {
   async conduct(conductor: Conductor): Promise<void> {
     const { stage } = this;
     stage.open(conductor);
+    if (this.guard.length > 0) await stage.run(this.guard);
     await stage.deps.experiments?.open.begin(stage.name, stage.lab.found, stage.record);
     this.isBack = false;
     try {

@@ -1,7 +1,7 @@
-import { LabError } from '../../../shared/errors.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import { procedureStep } from '../../recipes/commands.ts';
+import { digestIfReadable } from '../../recipes/guard/own-data.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { Stage } from './stage.ts';
 
@@ -51,11 +51,8 @@ export class OwnData {
     const digest = this.stage.lab.canary.byHand?.digest;
     const digests = new Map<string, string>();
     const read = async (node: string) => {
-      try {
-        if (digest !== undefined) digests.set(node, await digest(operator, node));
-      } catch (error) {
-        if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
-      }
+      const own = digest === undefined ? null : await digestIfReadable(digest, operator, node);
+      if (own !== null) digests.set(node, own);
     };
     await allEnded(nodes.map(read));
     return digests;

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import type { ExperimentAsked } from '../../../shared/model/experiment.ts';
 import { listed } from '../../../shared/text/sentences.ts';
@@ -10,11 +9,13 @@ import { errorOf } from '../../files/mistakes.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { Conductor, RunPlan } from '../run-plan.ts';
 import { Actions, type PlanAction } from './actions.ts';
+import { experimentGuard } from './experiment-guard.ts';
 import { ExperimentRun } from './experiment-run.ts';
 import { fit, readExperimentLab, type ExperimentLab } from './preview.ts';
 import { putBack } from './put-back.ts';
 import { Stage } from './stage.ts';
 import { Takeover } from './takeover.ts';
+import { newSeries } from '../../recipes/series.ts';
 
 // Terminals stay open, because the nodes come back.
 const conducted = { steps: [], replan: () => Promise.resolve(null), closeTerminals: () => 0 };
@@ -34,7 +35,7 @@ export async function planExperiment(
   if (fitted.mistakes.length > 0) throw errorOf(fitted.mistakes, fitted.file);
   const { clients, leader } = startOf(lab);
   const stage = new Stage(deps, lab, {
-    id: randomBytes(4).toString('hex'),
+    id: newSeries(),
     process: thisProcess(),
     containers: lab.found.nodes.map(({ id }) => id),
     clients,
@@ -44,7 +45,12 @@ export async function planExperiment(
     leaders: [leader],
     digest: null,
   });
-  const run = new ExperimentRun(stage, new Actions(stage, planAction, force), fitted);
+  const run = new ExperimentRun(
+    stage,
+    new Actions(stage, planAction, force),
+    fitted,
+    experimentGuard(lab, fitted.steps, force),
+  );
   const title = `Experiment: ${fitted.experiment.title}`;
   return { ...conducted, kind: 'experiment', lab: name, title, conducted: run, experiment: () => run.view };
 }

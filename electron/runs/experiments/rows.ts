@@ -2,9 +2,9 @@ import { LabError } from '../../../shared/errors.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import type { FinalRead } from '../../drills/clients/check-history.ts';
 import type { NodeClient } from '../../drills/clients/node-client.ts';
-import { ownerOf } from '../../drills/clients/node-clients.ts';
 import { refuseOthers, removeLeftovers } from '../../drills/leftovers.ts';
 import type { Connection } from '../../recipes/test-client.ts';
+import { ownerOf } from '../../recipes/series.ts';
 import type { Task } from '../../steps/step.ts';
 import type { Stage } from './stage.ts';
 

@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
-import { ownerOf } from '../../drills/clients/node-clients.ts';
 import { instability, missingAfterRepair } from '../../drills/roles.ts';
 import { commandsStep } from '../../recipes/commands.ts';
+import { ownerOf } from '../../recipes/series.ts';
 import type { Task } from '../../steps/step.ts';
 import type { Actions } from './actions.ts';
 import { sidesIn } from './roles.ts';

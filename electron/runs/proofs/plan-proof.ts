@@ -6,9 +6,9 @@ import { previewProof } from './preview.ts';
 import { Proof } from './proof.ts';
 
 /** Tests the headline of a lab with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
-export async function planProof(deps: RunsDeps, lab: string, { limit, ...asked }: ProofAsked): Promise<RunPlan> {
+export async function planProof(deps: RunsDeps, lab: string, asked: ProofAsked): Promise<RunPlan> {
   const preview = await previewProof(deps, lab, asked);
-  const proof = new Proof(deps, { lab, name: `proof-${randomBytes(3).toString('hex')}` }, preview, limit);
+  const proof = new Proof(deps, { lab, name: `proof-${randomBytes(3).toString('hex')}` }, preview, asked);
   return {
     kind: 'prove',
     lab,

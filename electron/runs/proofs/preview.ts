@@ -1,9 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ProofAsked, ProofPreview } from '../../../shared/model/proof.ts';
-import { foundNode } from '../../drills/reach.ts';
 import { unknownNode } from '../../lib/unknown.ts';
-import { acceptLosses } from '../../recipes/losses.ts';
-import { known } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { inspectTimeout, readLab, type LabWithRecipe } from '../read-lab.ts';
 import { refuseDuringProof } from '../snapshots/of-proofs.ts';
@@ -30,7 +27,7 @@ export async function readWritable(deps: RunsDeps, name: string): Promise<Writab
 export async function previewProof(
   deps: RunsDeps,
   name: string,
-  { nodes: asked, force = false }: Omit<ProofAsked, 'limit'>,
+  { nodes: asked }: Pick<ProofAsked, 'nodes'>,
 ): Promise<ProofPreview> {
   const { nodes: all } = await deps.labs.find(name);
   const unknown = asked.find((one) => !all.some(({ node }) => node === one));
@@ -39,7 +36,6 @@ export async function previewProof(
   refuseUnsaveable(deps.engine, name, all);
   const lab = await readWritable(deps, name);
   const { view, canary, found, recipe } = lab;
-  if (!force) await refuseLosses(deps, lab);
   const held = await heldDaemons(deps.engine, found);
   const { nodes, skipped } = chooseNodes(view, canary.database, { asked, troubled: held.map(({ node }) => node) });
   if (nodes.length === 0)
@@ -49,19 +45,4 @@ export async function previewProof(
     });
   const database = recipe.info.databases.find(({ id }) => id === canary.database)?.title ?? canary.database;
   return { lab: name, headline: headlineOf(view).text, database, nodes, skipped, held: held.map(heldWords) };
-}
-
-/** Any proof can end with a restore, so it does not matter which nodes it kills. @throws LabError 'input/invalid' */
-async function refuseLosses({ engine }: RunsDeps, lab: WritableLab): Promise<void> {
-  const { database, lostByKill } = lab.canary;
-  if (lostByKill === undefined) return;
-  const replicas = lab.view.databases.find(({ id }) => id === database)?.replicas ?? [];
-  const losses = replicas
-    .filter(({ answers, leads }) => answers && leads === true)
-    .map(async ({ node }) => {
-      const words = known(lostByKill.find(node).words, new Map());
-      return lostByKill.loss(node, await engine.exec(foundNode(lab, node).id, words, { timeout: 30_000 }));
-    });
-  const howToForce = `\`quorate prove ${lab.request.name} --force\` in a shell`;
-  acceptLosses(await Promise.all(losses), { force: false, howToForce }, lostByKill.instead);
 }

@@ -1,6 +1,12 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { worstOf, type ProofPreview, type ProofView, type SkippedNode } from '../../../shared/model/proof.ts';
+import {
+  worstOf,
+  type ProofAsked,
+  type ProofPreview,
+  type ProofView,
+  type SkippedNode,
+} from '../../../shared/model/proof.ts';
 import { nodeLines } from '../../../shared/node-lines.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { trialCells } from '../../../shared/text/proof-words.ts';
@@ -16,6 +22,7 @@ import { differences, notBackYet, notWorkingYet, type Seen } from './differences
 import { heldDaemons } from './held-daemons.ts';
 import { headlineOf, steadyView } from './prediction.ts';
 import { readWritable } from './preview.ts';
+import { proofGuard } from './proof-guard.ts';
 import { Trial } from './trial.ts';
 
 /** In ms: for a steady headline, for the lab to work as before after a start and after a restore, and for steps with limits of their own. */
@@ -42,12 +49,12 @@ export class Proof {
   /** The lab is as it began, or will be when the snapshot is removed. */
   #isBack = true;
 
-  /** @param seconds in which writes must work again */
+  /** @param asked `limit`: seconds in which writes must work again */
   constructor(
     private readonly deps: RunsDeps,
     private readonly snapshot: SnapshotId,
     { lab, headline, database, nodes, skipped }: ProofPreview,
-    private readonly seconds: number,
+    private readonly asked: Pick<ProofAsked, 'limit' | 'force'>,
   ) {
     const sofar = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
     this.#view = { lab, headline, database, nodes, skipped, ...sofar };
@@ -72,8 +79,11 @@ export class Proof {
       await refuseDuringProof(deps.engine, snapshot.lab);
     };
     await conductor.run([work('headline', 'Read the headline', look)]);
+    const lab = await readWritable(deps, snapshot.lab);
+    const guard = proofGuard(lab, this.#view.nodes, this.asked.force === true);
+    if (guard.length > 0) await conductor.run(guard);
     try {
-      await conductor.run([saveStep(deps, await readWritable(deps, snapshot.lab), snapshot.name, thisProcess())]);
+      await conductor.run([saveStep(deps, lab, snapshot.name, thisProcess())]);
       for (const node of this.#view.nodes) {
         const failsAlready = this.#view.trials.some(({ happened }) => happened === 'no-first-write');
         if (failsAlready) this.#skip({ node, why: 'clients cannot write' });
@@ -102,7 +112,7 @@ export class Proof {
       await conductor.run([work(`write:${node}`, `Write to ${this.#view.database}`, prepare)]);
       const { trial } = open;
       if (trial === undefined) return;
-      const watch = async (task: Task) => task.note(trialCells(await trial.watch(task, this.seconds)).happened);
+      const watch = async (task: Task) => task.note(trialCells(await trial.watch(task, this.asked.limit)).happened);
       if (open.canKill === true)
         await conductor.run([
           work(`kill:${node}`, `Kill ${node}`, () => trial.kill(), this.#lines('kill', node)),

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import { canaryPace } from '../../drills/canary-connections.ts';
@@ -12,6 +11,7 @@ import type { Canary as RecipeCanary, Lab } from '../../recipes/recipe.ts';
 import type { Connection, Remote, TestClient } from '../../recipes/test-client.ts';
 import { hasVotes } from '../../../shared/model/database.ts';
 import { worksSteadily } from './writes.ts';
+import { newSeries } from '../../recipes/series.ts';
 
 /** A lab with a test client. */
 export interface WritableLab extends Lab {
@@ -27,7 +27,7 @@ interface Wait {
 
 /** The recipe's test client on one node. It writes numbered rows, reads them back, and removes them. */
 export class Writer {
-  readonly #series = randomBytes(4).toString('hex');
+  readonly #series = newSeries();
   readonly #canary: Canary;
   readonly #changes = new Changes(Date.now, canaryPace);
   readonly #sockets: ReturnType<typeof openSockets>;

@@ -133,7 +133,7 @@ actions:
     steps: [*promote]
   fill:
     title: Fill the database
-    help: Overwrites one key until etcd raises the alarm NOSPACE.
+    help: Overwrites the key ballast until etcd raises the alarm NOSPACE.
     group: Space
     on: lab
     needs: etcd

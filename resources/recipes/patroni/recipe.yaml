@@ -53,7 +53,14 @@ databases:
     kill: pkill -KILL -F /var/lib/postgresql/data/postmaster.pid
     ports: 5432
     words: { leader: primary, follower: standby, term: timeline }
-    promotedBy: { title: Patroni, needs: etcd }
+    # Before it promotes, a standby asks the others for their positions.
+    promotedBy: { title: Patroni, needs: etcd, choosesNewest: true }
+    indexCounts: bytes
+    # The size of a file needs no lock on its table. The limit -2 marks what an interrupted DROP DATABASE has left.
+    unreplicated: |
+      psql -XAt0c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1' |
+        xargs -0 -I{} env PGDATABASE={} psql -XAtc "SELECT 'the unlogged table ' || current_database() || '.' || oid::regclass FROM pg_class
+          WHERE relpersistence = 'u' AND relkind = 'r' AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0"
     status: |
       data=/var/lib/postgresql/data
       # On a busy machine, one late response does not mean that Patroni hangs.
@@ -79,7 +86,7 @@ databases:
         | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
         | (now - ($patroni.dcs_last_seen // 0) > ($config.loop_wait // 10) + ($config.retry_timeout // 10)) as $withoutEtcd
         | {term: $server.timeline, cluster: $patroni.database_system_identifier,
-           index: ($server.xlog | .location // .received_location // .replayed_location),
+           index: ($server.xlog | .location // ([.received_location, .replayed_location] | max)),
            facts: {"Synchronous mode": $synchronous, "Failsafe mode": ($config.failsafe_mode | on), "Restart pending": $patroni.pending_restart}}
         + if $server.role == "primary" then {
             role: "leader", failsafe: ($patroni.failsafe_mode_is_active and ($config.failsafe_mode | on)),
@@ -269,10 +276,11 @@ forget:
 actions:
   switchover:
     title: Make this node the primary
-    help: Patroni stops the primary cleanly, and promotes this standby. No commit is lost.
+    help: Patroni stops the primary cleanly, and promotes this standby. Refused if the standby lacks commits.
     whichNode: The standby to promote.
     on: node
     needs: postgres
+    effect: promotes node
     steps:
       - title: Switch over
         timeout: 120
@@ -290,6 +298,7 @@ actions:
     loses: The commits that this standby has not received.
     on: node
     needs: etcd
+    effect: promotes node
     steps:
       - title: Fail over
         timeout: 120
@@ -304,6 +313,7 @@ actions:
     group: Patroni
     on: lab
     needs: etcd
+    effect: none
     steps:
       - title: Pause
         timeout: 120
@@ -317,6 +327,7 @@ actions:
     group: Patroni
     on: lab
     needs: etcd
+    effect: none
     steps:
       - title: Resume
         timeout: 120
@@ -330,6 +341,7 @@ actions:
     group: Patroni
     on: lab
     needs: etcd
+    effect: none
     settings:
       enabled:
         { title: Synchronous mode, help: Otherwise a failover can lose the last commits., type: boolean, default: true }
@@ -343,6 +355,7 @@ actions:
     group: Patroni
     on: lab
     needs: etcd
+    effect: none
     settings:
       enabled:
         { title: Failsafe mode, help: Otherwise the primary demotes itself without etcd., type: boolean, default: true }
@@ -353,6 +366,7 @@ actions:
     help: Patroni never promotes a node with this tag.
     group: Patroni
     on: node
+    effect: none
     settings:
       enabled: { title: Never promote it, help: Otherwise it can become the primary., type: boolean, default: true }
     steps:
@@ -391,6 +405,7 @@ actions:
     group: Repair
     on: node
     needs: postgres
+    effect: replaces node
     steps:
       - title: Reinitialize
         timeout: 180

@@ -49,8 +49,9 @@ databases:
     service: valkey
     ports: 6379
     promotedBy: { title: Sentinel, needs: sentinel }
+    indexCounts: bytes
     status: |
-      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write'); then
+      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag'); then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
         systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
         exit 1
@@ -60,7 +61,8 @@ databases:
       if [[ $server == *role:slave* ]] && replicas=$(ask-valkey 26379 'SENTINEL REPLICAS lab' 2>/dev/null) && [[ $replicas != *"$address:6379"* ]]; then known=false; fi
       exec jq -Rsc --argjson known $known 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
         if $info.role == null then error(.[0]) end |
-        {needsFollowers: (.[index("min-replicas-to-write") + 2] | tonumber), index: ($info.master_repl_offset | tonumber)} +
+        def setting($name): .[index($name) + 2] | tonumber;
+        {needsFollowers: (if setting("min-replicas-max-lag") == 0 then 0 else setting("min-replicas-to-write") end), index: ($info.master_repl_offset | tonumber)} +
         if $info.role == "master" then {role: "leader"}
         else {role: "follower", leader: $info.master_host, connected: ($info.master_link_status == "up"), facts: {Priority: $info.slave_priority},
           passedOver: (if $info.slave_priority == "0" then "its replica-priority is 0" elif $known then null else "Sentinel has not found it yet" end)} end' <<<"$server"
@@ -145,14 +147,23 @@ leave:
       own=$(valkey-cli -e CONFIG GET replica-announce-ip | sed -n 2p) || exit 0
       [ "$(primary-address $addresses)" = "$own" ] || exit 0
       within() { local end=$((SECONDS + $1)); until "${@:3}"; do [ $SECONDS -lt $end ] || { echo "$2" >&2; exit 1; }; sleep 0.2; done; }
-      copied() { valkey-cli --json ROLE | jq -e --argjson end "$offset" '.[2] | all(.[2] | tonumber >= $end)' >/dev/null; }
+      # Sentinel chooses by priority first, and also takes a replica that has never been connected.
+      copied() {
+        current=$(valkey-cli --json ROLE | jq -c --argjson end "$offset" '[.[2][] | select(.[2] | tonumber >= $end) | .[0]]')
+        for other in $addresses; do
+          known=$(valkey-cli -e -t 1 -h "$other" -p 26379 --json SENTINEL REPLICAS lab 2>/dev/null) || continue
+          jq -e --argjson current "$current" 'all(.["slave-priority"] == "0" or (.flags | contains("s_down")) or (.ip | IN($current[])))' <<<"$known" >/dev/null ||
+            [[ $force == true && $SECONDS -gt 3 ]] || return 1
+        done
+      }
       asked() { for other in $addresses; do [ "$other" = "$own" ] || ! valkey-cli -e -t 1 -h "$other" -p 26379 SENTINEL FAILOVER lab || return 0; done; return 1; }
       replaced() { now=$(primary-address $addresses) && [ "$now" != "$own" ]; }
-      needed=$(valkey-cli -e CONFIG GET min-replicas-to-write | sed -n 2p)
-      trap 'valkey-cli CONFIG SET min-replicas-to-write "$needed"; valkey-cli CONFIG REWRITE' EXIT
-      valkey-cli -e CONFIG SET min-replicas-to-write 99
+      # With min-replicas-max-lag 0, the primary ignores min-replicas-to-write.
+      before=$(valkey-cli -e CONFIG GET min-replicas-to-write min-replicas-max-lag)
+      trap 'valkey-cli CONFIG SET $before; valkey-cli CONFIG REWRITE' EXIT
+      valkey-cli -e CONFIG SET min-replicas-to-write 99 min-replicas-max-lag 10
       offset=$(valkey-cli -e ROLE | sed -n 2p)
-      within 10 'A replica does not catch up.' copied
+      within 15 'A replica that Sentinel could promote does not catch up.' copied
       within 30 'No Sentinel begins a failover.' asked
       within 30 'The failover does not end.' replaced
       valkey-cli -e REPLICAOF "$now" 6379
@@ -195,11 +206,13 @@ actions:
     help: The primary refuses writes until its replicas have everything. Then one Sentinel promotes a replica, without asking the others.
     on: lab
     needs: valkey
+    effect: promotes any
     steps: [{ title: Refuse writes and hand over, on: leader, run: *handOver, timeout: 90 }]
   priority:
     title: Set the replica priority
     help: Sentinel promotes the replica with the lowest priority, but never one with 0.
     on: node
+    effect: none
     settings:
       priority: { title: Priority, help: Valkey's default is 100., type: integer, default: 100, min: 0, max: 1000 }
     steps:
@@ -211,6 +224,7 @@ actions:
     title: Set the replicas needed to write
     help: A primary that is cut off then stops taking writes that it would lose, after min-replicas-max-lag (10 s).
     on: lab
+    effect: none
     settings:
       count:
         {
@@ -245,8 +259,8 @@ canary:
   remove: |
     primary=$(primary-address $addresses)
     valkey-cli -e -t 1 -h "$primary" KEYS "quorate:$drill:*" | xargs -r valkey-cli -e -h "$primary" DEL
-  # Replacing a key that does not exist is refused like any write, also for lack of memory, and changes nothing.
-  probe: valkey-cli -e -h "$server" SET quorate-probe '' XX
+  # Writing no bytes is refused like any write, also for lack of memory, and changes nothing.
+  probe: valkey-cli -e -h "$server" SETRANGE quorate-probe 0 ''
 
 console:
   - valkey-cli INFO replication

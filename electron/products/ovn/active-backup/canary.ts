@@ -34,6 +34,7 @@ export const canary: Canary = {
     replaceCopies: ['mend', 'demote'],
     digest: digestOf,
   },
+  heir: (drill) => promotionOf(drill)?.successor ?? null,
   promote: (drill) => {
     const found = promotionOf(drill);
     return found === null ? [] : takeOver(drill, found);

@@ -15,6 +15,7 @@ import { ovsdbSync, syncPorts } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
+import { ovsdbCopies } from '../ovsdb-copies.ts';
 
 const northbound = {
   id: 'nb',
@@ -105,5 +106,6 @@ export const ovnActiveBackup = defineRecipe({
   removeMember: removeSteps,
   actions,
   canary,
+  copies: () => ovsdbCopies,
   observe: observeWith((lab) => watchOvn(lab, sources)),
 });

@@ -4,14 +4,17 @@ import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { positionText } from '../observe/wal-position.ts';
-import { on, procedureStep } from '../../../recipes/commands.ts';
+import { procedureStep } from '../../../recipes/commands.ts';
+import type { Copies } from '../../../recipes/guard/copies.ts';
+import { guard } from '../../../recipes/guard/guard.ts';
 import { acceptLosses, consentTo } from '../../../recipes/losses.ts';
 import type { ActionRequest } from '../../../recipes/recipe.ts';
 import { unloggedLoss, unloggedTables } from '../unlogged.ts';
 import { asPostgres, rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
-import { askServer, type ServedCopy } from '../copies/read-copy.ts';
+import { caughtUp } from '../copies/copies.ts';
+import { askServer } from '../copies/read-copy.ts';
 import { hostOf } from '../server-state.ts';
 import { responds } from '../../../recipes/promote-by-hand.ts';
 import { checkLogin, provideSlot } from './standby-steps.ts';
@@ -86,15 +89,6 @@ async function refuseReadOnly(operator: Operator, asked: ActionRequest, node: st
 /** What cannot be read, or was left behind by an earlier promotion, stays where it is. */
 const isLeftBehind = (copy: Copy | null, own: Copy): boolean => copy === null || timelineOf(copy) < timelineOf(own);
 
-/** Gives a standby some seconds to receive what its primary has just written. */
-async function caughtUp(operator: Operator, node: string, primary: Copy | null): Promise<ServedCopy> {
-  const own = await askServer(operator, node);
-  if (primary?.end == null || own.end >= primary.end) return own;
-  const received = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${positionText(primary.end)}'"`;
-  await operator.attempt(on(node, 'timeout', '10', 'sh', '-c', `until [ "$(${received})" = t ]; do sleep 0.1; done`));
-  return askServer(operator, node);
-}
-
 /** How to keep the writes of the copies that are ahead. */
 function instead({ asked, database, node, hung }: Promotion, ahead: readonly Copy[]): string {
   const command = (action: string, on: string) => `${quoted(asked.request.name, actionRemedy(action, on))}.`;
@@ -111,20 +105,20 @@ function instead({ asked, database, node, hung }: Promotion, ahead: readonly Cop
 }
 
 /** The primary has accepted writes until it stopped. Only now are the positions final. */
-export function compareAgainStep({ asked, node, old, hung }: Promotion): Step {
+export function compareAgainStep({ asked, database, node, old, hung }: Promotion): Step {
   const ended = [...old, ...hung];
+  const lacks: Copies['lacks'] = async (operator, { source }) => {
+    const copy = await readStopped(operator, source);
+    const own = await caughtUp(operator, node, copy);
+    return hung.includes(source) && isLeftBehind(copy, own) ? null : lossOf(operator, source, copy, own);
+  };
   return procedureStep('compare-again', `Check that ${node} has the last writes`, async (operator) => {
-    const losses: (string | null)[] = [];
-    for (const other of ended) {
-      const copy = await readStopped(operator, other);
-      const own = await caughtUp(operator, node, copy);
-      if (!hung.includes(other) || !isLeftBehind(copy, own)) losses.push(await lossOf(operator, other, copy, own));
-    }
-    const lost = acceptLosses(
-      losses,
-      consentTo('promote', asked),
-      `Let ${node} replicate from ${listed(ended)} first.`,
-    );
+    const lost = await guard(operator, {
+      changes: ended.map((source) => ({ does: 'replace', database, source, keeper: node })),
+      copies: { lacks },
+      consent: consentTo('promote', asked),
+      instead: `Let ${node} replicate from ${listed(ended)} first.`,
+    });
     return lost ?? `${node} has everything until the ${hung.length === 0 ? 'shutdown' : 'end'} of ${listed(ended)}.`;
   });
 }

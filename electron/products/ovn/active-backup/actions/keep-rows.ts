@@ -4,8 +4,10 @@ import type { NodeCommand, Step, StepOf } from '../../../../steps/step.ts';
 import { difference, rowWords } from '../../observe/sync/behind.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
 import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
-import { acceptLosses, type Consent } from '../../../../recipes/losses.ts';
-import { backupWords, notCopied, onlyOn, rowsOn } from '../../ovsdb-copies.ts';
+import type { Change } from '../../../../recipes/guard/changes.ts';
+import { guard } from '../../../../recipes/guard/guard.ts';
+import type { Consent } from '../../../../recipes/losses.ts';
+import { backupWords, ovsdbCopies, rowsOn } from '../../ovsdb-copies.ts';
 import { appctl, ovnCtl, type OvnDatabase } from '../commands.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
@@ -28,20 +30,20 @@ export function compareStep(
   keeper: string,
   consent: Consent,
 ): Step {
+  const far = beyondCut(view, keeper);
+  const changes = replaced.flatMap(({ node, database }): readonly Change[] => {
+    const active = activeNodes(view, database).filter((one) => !far.includes(one) || one === node);
+    const seen = databaseIn(view, database);
+    // A backup has nothing that the active server has not given it.
+    const isBackup = active.length > 0 && !active.includes(node) && !isHeld(replicaOn(seen, node));
+    if (seen === undefined || isBackup) return [];
+    return [{ does: 'replace', database: seen, source: node, keeper }];
+  });
+  const others = listed([...new Set(replaced.map(({ node }) => node))]);
+  const instead = `Let ${keeper} replicate everything first, or promote the node that has the rows.`;
   return procedureStep(id, `Check that ${keeper} has every write`, async (operator) => {
-    const losses: (string | null)[] = [];
-    const far = beyondCut(view, keeper);
-    for (const { node, database } of replaced) {
-      const active = activeNodes(view, database).filter((one) => !far.includes(one) || one === node);
-      // A backup has nothing that the active server has not given it.
-      const held = isHeld(replicaOn(databaseIn(view, database), node));
-      if (active.length > 0 && !active.includes(node) && !held) continue;
-      const isSource = !held && active.length === 1 && replicaOn(databaseIn(view, database), keeper)?.leads === false;
-      losses.push(await (isSource ? notCopied : onlyOn)(operator, database, node, keeper));
-    }
-    const others = listed([...new Set(replaced.map(({ node }) => node))]);
-    const instead = `Let ${keeper} replicate everything first, or promote the node that has the rows.`;
-    return acceptLosses(losses, consent, instead) ?? `${keeper} lacks no write of ${others}.`;
+    const lost = await guard(operator, { changes, copies: ovsdbCopies, consent, instead });
+    return lost ?? `${keeper} lacks no write of ${others}.`;
   });
 }
 

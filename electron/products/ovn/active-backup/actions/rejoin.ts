@@ -5,12 +5,13 @@ import { returnsLeading } from '../../../../../shared/verdict/second-primary.ts'
 import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
 import { apart } from '../../../../recipes/bring-back.ts';
 import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
-import { acceptLosses, consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import { guard } from '../../../../recipes/guard/guard.ts';
+import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { replicaOn, responds } from '../../../../recipes/promote-by-hand.ts';
 import { nodeAction, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import type { Step } from '../../../../steps/step.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
-import { onlyOn } from '../../ovsdb-copies.ts';
+import { ovsdbCopies } from '../../ovsdb-copies.ts';
 import { appctl, databases, optionsFile, remoteOf, startWithSavedOptions, stopNorthd } from '../commands.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { missingBackup, statusOf } from '../health-step.ts';
@@ -71,10 +72,17 @@ function plan(asked: NodeActionRequest): readonly Step[] {
     commandsStep('hold', `Refuse writes on ${node}`, [...holdWritesStep(servers).chains, [stopNorthd(node)]]),
     ...(away === null ? [] : [away.reconnect]),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-      const losses = [];
-      for (const { database, source } of sources) losses.push(await onlyOn(operator, database, node, source));
-      const instead = `${node} keeps its rows, and can only be read. Add them on ${from} first.`;
-      return acceptLosses(losses, consentTo('rejoin', asked), instead) ?? `${from} lacks no write of ${node}.`;
+      const lost = await guard(operator, {
+        changes: sources.flatMap(({ database, source: keeper }) =>
+          view.databases
+            .filter(({ id }) => id === database.id)
+            .map((one) => ({ does: 'replace', database: one, source: node, keeper }) as const),
+        ),
+        copies: ovsdbCopies,
+        consent: consentTo('rejoin', asked),
+        instead: `${node} keeps its rows, and can only be read. Add them on ${from} first.`,
+      });
+      return lost ?? `${from} lacks no write of ${node}.`;
     }),
     ...(asked.settings['force'] === true ? saveSteps : []),
     commandsStep(

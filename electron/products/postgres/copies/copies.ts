@@ -1,0 +1,32 @@
+import { on } from '../../../recipes/commands.ts';
+import type { Copies } from '../../../recipes/guard/copies.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
+import type { Operator } from '../../../steps/step.ts';
+import { positionText } from '../observe/wal-position.ts';
+import { unloggedLoss, unloggedTables } from '../unlogged.ts';
+import { lossOf, readCopy } from './compare.ts';
+import type { Copy } from './history.ts';
+import { askServer, type ServedCopy } from './read-copy.ts';
+
+/** Compares by the positions and timelines of the WAL. */
+export const postgresCopies: Copies = {
+  lacks: async (operator, { database, source, keeper }) => {
+    const copy = await readCopy(operator, database, source);
+    const receives =
+      replicaOn(database, source)?.leads === true && replicaOn(database, keeper)?.sync?.connected === true;
+    return lossOf(operator, source, copy, await caughtUp(operator, keeper, receives ? copy : null));
+  },
+  unreplicated: async (operator, _database, node) => {
+    const what = await unloggedLoss(operator, node);
+    return what === null ? null : { what, instead: unloggedTables.instead };
+  },
+};
+
+/** Gives a standby some seconds to receive what its primary has just written. */
+export async function caughtUp(operator: Operator, node: string, primary: Copy | null): Promise<ServedCopy> {
+  const own = await askServer(operator, node);
+  if (primary?.end == null || own.end >= primary.end) return own;
+  const received = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${positionText(primary.end)}'"`;
+  await operator.attempt(on(node, 'timeout', '10', 'sh', '-c', `until [ "$(${received})" = t ]; do sleep 0.1; done`));
+  return askServer(operator, node);
+}

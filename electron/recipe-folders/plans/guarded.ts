@@ -1,0 +1,63 @@
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { beyondCut } from '../../recipes/across-cuts.ts';
+import type { Change } from '../../recipes/guard/changes.ts';
+import { guardSteps } from '../../recipes/guard/guard.ts';
+import { viewOf } from '../../recipes/lab-objects.ts';
+import { consentTo, consentToRemove } from '../../recipes/losses.ts';
+import type { ActionRequest } from '../../recipes/recipe.ts';
+import type { Step } from '../../steps/step.ts';
+import { effectOf, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
+import { FolderCopies } from './copies.ts';
+import { isOnlyPrimary, type Removal } from './refusals.ts';
+
+/** The guard in front of an action of the recipe. */
+export function actionGuard(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly Step[] {
+  const isUnknown = effectOf(file, action) === 'unknown';
+  const changes = viewOf(asked).databases.flatMap((database) => changesOf(file, action, asked, database));
+  const chosen = action.settings.filter(({ key, default: usual }) => (asked.settings[key] ?? usual) !== usual);
+  const settings = Object.fromEntries(chosen.map(({ key, default: usual }) => [key, asked.settings[key] ?? usual]));
+  const unsaid = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
+  return guardSteps('guard', {
+    changes,
+    copies: new FolderCopies(file, asked, isUnknown),
+    consent: consentTo(action.id, asked, settings),
+    ...(isUnknown ? { instead: unsaid } : {}),
+  });
+}
+
+function changesOf(
+  file: RecipeFile,
+  action: FileAction,
+  asked: ActionRequest,
+  database: DatabaseView,
+): readonly Change[] {
+  const { node, view } = asked;
+  const effect = effectOf(file, action);
+  const erasing = node === null ? [] : [{ does: 'erase', database, node } as const];
+  if (effect === 'replaces node') return erasing;
+  if (effect === 'none' || hasVotes(database)) return [];
+  if (effect === 'promotes any') return [{ does: 'promote', database }];
+  const named =
+    node === null ? [] : [{ does: 'promote', database, heir: node, except: beyondCut(view, node) } as const];
+  if (effect === 'promotes node') {
+    const promoted = file.databases.filter(({ promote }) => promote === action.id);
+    return promoted.length === 0 || promoted.some(({ id }) => id === database.id) ? named : [];
+  }
+  const { leaders } = tallyOf(database);
+  // Without a primary, it is more likely the repair than a promotion, unless it admits a loss.
+  if (leaders.length === 0 && action.loses === null) return [];
+  const mayErase = action.loses !== null && leaders.length > 1 && leaders.includes(node ?? '');
+  return [{ does: 'promote', database, afterFaults: true }, ...(mayErase ? erasing : [])];
+}
+
+/** The guard in front of removing or replacing a node, for these of its databases. */
+export function removalGuard(file: RecipeFile, lab: Removal, databases: readonly DatabaseView[]): readonly Step[] {
+  const { node, force, request } = lab;
+  const isNew = !viewOf(lab).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
+  const changes = databases.map((database): Change =>
+    isOnlyPrimary(database, node) ? { does: 'promote', database } : { does: 'erase', database, node, isNew },
+  );
+  const consent = consentToRemove(request.name, node, force);
+  return guardSteps(`guard:${node}`, { changes, copies: new FolderCopies(file, lab), consent });
+}

@@ -1,0 +1,33 @@
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Operator } from '../../steps/step.ts';
+
+/** Two copies of a database, by their nodes. The writes of `source` only survive a change if `keeper` has them. */
+export interface Pair {
+  readonly database: DatabaseView;
+  readonly source: string;
+  readonly keeper: string;
+}
+
+/** Something that a change would lose. */
+export interface Loss {
+  /** What and how much, in a sentence without its full stop. */
+  readonly what: string;
+  /** A sentence that says how to keep it. */
+  readonly instead: string;
+}
+
+/** How a product reads its copies for the guard. Each method throws LabError if a command fails. */
+export interface Copies {
+  /**
+   * What `keeper` lacks of the writes that `source` has now, in a sentence without its full stop. A follower gets some seconds for those that
+   * are on their way. Null only if it is certain that it lacks nothing.
+   */
+  lacks(operator: Operator, pair: Pair): Promise<string | null>;
+  /** Data on a primary that no follower gets, and that is gone after a crash or a change of roles, e.g. unlogged tables. */
+  unreplicated?(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null>;
+  /** Data that a server only has in memory, so that it comes back without it. */
+  unsaved?(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null>;
+}
+
+/** A digest of the data on a node, apart from the rows of test clients. @throws LabError if it cannot be read */
+export type Digest = (operator: Operator, node: string) => Promise<string>;

@@ -1,0 +1,51 @@
+import { LabError } from '../../shared/errors.ts';
+import type { Found } from '../engines/found.ts';
+import type { NodeAccess } from '../engines/node-access.ts';
+import { inputOf } from './command-input.ts';
+import { known, type NodeCommand, type Operator } from './step.ts';
+
+/** Milliseconds for each command. */
+const limit = 60_000;
+
+/** An operator whose commands are in no step. It also works in an undo, so nothing cancels it. */
+export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'>): Operator {
+  const captured = new Map<string, string>();
+  const named = (node: string) => {
+    const found = nodes.find((one) => one.node === node);
+    if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
+    return found;
+  };
+  const attempt = async (command: NodeCommand) => {
+    const { id, timeoutFactor = 1 } = named(command.node);
+    const [words, timeout] = [known(command.words, captured), limit * timeoutFactor];
+    const result = await engine.exec(id, words, { timeout, ...inputOf(command, captured) });
+    if (result.timedOut)
+      throw new LabError(
+        'command/timeout',
+        `"${words.join(' ')}" on ${command.node} timed out after ${timeout / 1000} s.`,
+        {
+          detail: `${result.stdout}${result.stderr}`,
+        },
+      );
+    if (command.capture !== undefined) captured.set(command.capture.name, result.stdout.trim());
+    return result;
+  };
+  const read = async (command: NodeCommand) => {
+    const { exitCode, stdout, stderr } = await attempt(command);
+    if (exitCode === 0) return stdout;
+    const line = known(command.words, captured).join(' ');
+    throw new LabError('command/failed', `"${line}" failed on ${command.node} with exit code ${exitCode}.`, {
+      detail: `${stdout}${stderr}`,
+    });
+  };
+  return {
+    attempt,
+    read,
+    run: async (command) => (await read(command)).trim(),
+    file: async (node, path) => {
+      const content = await engine.copyFrom(named(node).id, path);
+      return content === null ? null : new TextDecoder().decode(content);
+    },
+    folder: (node, path) => engine.copyFolderFrom(named(node).id, path),
+  };
+}

@@ -1,0 +1,26 @@
+import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
+
+/**
+ * The voters that respond, but belong to another cluster than the rest of the lab, e.g. after a start with empty data. They acknowledge writes
+ * that the others never see. The lab's cluster is the one that lists most of its nodes.
+ */
+export function foreignIn(database: DatabaseView): readonly Replica[] {
+  if (!hasVotes(database)) return [];
+  const running = database.replicas.filter(({ answers, kind }) => answers && kind !== 'none');
+  const apartFrom = (one: Replica) => running.filter((other) => other !== one && areApart(database, one, other));
+  const listed = ({ servers }: Replica) => servers.filter(({ node }) => node !== null).length;
+  const [anchor] = running.toSorted((a, b) => listed(b) - listed(a) || apartFrom(a).length - apartFrom(b).length);
+  return anchor === undefined ? [] : apartFrom(anchor);
+}
+
+/** Without ids of clusters, two servers are apart if each has a leader, and neither lists the other. */
+function areApart({ traits }: DatabaseView, a: Replica, b: Replica): boolean {
+  if (a.clusterId !== null && b.clusterId !== null) return a.clusterId !== b.clusterId;
+  // A group without a leader may only list those that it has met so far.
+  if (traits.leaderless === true) return false;
+  const omits = ({ servers, connected }: Replica, { serverId, node }: Replica) =>
+    connected === true &&
+    servers.length > 0 &&
+    servers.every((server) => (serverId === null ? server.node !== node : server.id !== serverId));
+  return omits(a, b) && omits(b, a);
+}

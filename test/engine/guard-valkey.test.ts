@@ -1,0 +1,55 @@
+import { expect, it, vi } from 'vitest';
+import { run, seen } from '../endurance/place-suite.ts';
+import { folderLab, leaderIn } from './folder-lab.ts';
+
+/** Sentinel promotes by priority, so it would choose a replica without any data. The tests share one lab. */
+const lab = folderLab('valkey', 'guard');
+vi.setConfig({ testTimeout: 480_000 });
+
+const onPrimary = (words: string) => lab.on('node-3', `valkey-cli -e -h "$(primary-address)" ${words}`);
+
+it('refuses everything that could promote a stale replica', async () => {
+  await run('deploy', 'valkey', '--name', lab.name);
+  await lab.do('do', 'priority', 'node-2', '--set', 'priority=10');
+  await lab.on('node-2', 'echo "primaryauth outdated" >>/etc/valkey/valkey.conf; systemctl restart valkey');
+  await lab.write('node-1', 'a');
+  await lab.says('Can lose only node-2 or node-3');
+  const why = 'node-2 could be promoted, but does not replicate.*node-2 is \\d+ (bytes|kB) behind node-1';
+  await lab.refuses(why, 'do', 'failover');
+  await lab.refuses(why, 'member remove', 'node-1', '--yes');
+  for (const fault of ['kill', 'process']) await lab.refuses(why, 'drill', '--fault', fault);
+  await lab.refuses(why, 'prove', '--yes');
+  await lab.refuses(why, 'experiment', 'kill-leader');
+  expect([await lab.rows('node-1'), await onPrimary('DBSIZE')]).toEqual([['a'], '1']);
+});
+
+it('hands over once that replica cannot be promoted, with every write, also with min-replicas-max-lag 0', async () => {
+  await lab.do('do', 'priority', 'node-2', '--set', 'priority=0');
+  await lab.on('node-1', 'valkey-cli -e CONFIG SET min-replicas-max-lag 0');
+  const writing = lab.on(
+    'node-3',
+    "timeout 90 valkey-cli -h node-1 -e -r -1 -i 0.01 INCR n 2>&1 | grep -E '^[0-9]+$' | tail -n 1; :",
+  );
+  await lab.do('do', 'failover');
+  expect(await onPrimary('GET n')).toBe(await writing);
+  expect(await lab.on('node-1', 'valkey-cli CONFIG GET min-replicas-max-lag | tail -n 1')).toBe('0');
+});
+
+it('keeps keys of the user that look like those of a drill', async () => {
+  await lab.on('node-2', "valkey-cli -e CONFIG SET primaryauth ''");
+  await seen(lab.name, (view) => view.warnings.length === 0 && leaderIn(view) === 'node-3');
+  const keys = ['quorate-probe', 'quorate:20261231:1767139200', 'quorate:config', 'quorate:orders:1'];
+  for (const key of keys) await onPrimary(`SET ${key} mine`);
+  await lab.do('drill', '--target', 'follower', '--restore');
+  expect(await onPrimary("KEYS 'quorate*' | sort")).toBe(keys.join('\n'));
+  expect(await onPrimary('GET quorate-probe')).toBe('mine');
+});
+
+it('refuses to restart a primary whose data is only in memory', async () => {
+  await lab.healthy();
+  await onPrimary('CONFIG SET appendonly no');
+  await lab.refuses('only in memory', 'prove', '--yes');
+  await lab.refuses('only in memory', 'drill', '--fault', 'process');
+  await lab.refuses('only in memory', 'experiment', 'kill-leader');
+  expect(await lab.rows('node-3')).toEqual(['a']);
+});
