@@ -3,6 +3,7 @@ import { listed } from '../../shared/text/sentences.ts';
 import type { RecipeFile } from '../recipe-folders/format/recipe-file.ts';
 import type { Case } from './case.ts';
 import { canaryCases } from './cases/canary.ts';
+import { dataCases } from './cases/data.ts';
 import { fileCases, type LineOf } from './cases/file.ts';
 import { memberCases } from './cases/members.ts';
 import { ownCases } from './cases/own-tests.ts';
@@ -42,7 +43,9 @@ export const casesOf = ({ basics, series }: Omit<TestPlan, 'scope'>): readonly C
 export function planTest(file: RecipeFile, lineOf: LineOf, { only, quick }: Choice): TestPlan {
   const basics = [...fileCases(lineOf), unformedCase, ...statusCases(file), ...canaryCases];
   const series: readonly Series[] = [
-    ...[...stateCases(file), ...ownCases(file), ...variantCases(file)].map((one) => ({ cases: [one] })),
+    ...[...stateCases(file), ...ownCases(file), ...variantCases(file), ...dataCases(file)].map((one) => ({
+      cases: [one],
+    })),
     { cases: memberCases(file), usesUpLab: true },
     { cases: labCases, usesUpLab: true },
   ];

@@ -245,3 +245,48 @@ describe('labs', () => {
     expect([...backend.labs.keys()]).toEqual(others);
   });
 });
+
+describe('an action while a follower is stalled', () => {
+  const yaml = 'actions: { switch: { title: Switch, on: node, steps: [{ title: Run, run: run }] } }';
+  const only = ['data/do-switch'];
+
+  test('passes if it keeps the writes, and fails if it does not', async () => {
+    const { report, backend } = await tested({ kind: 'primary', yaml, only });
+    expect(checks(report, 'passed')).toEqual([
+      expect.stringMatching(/on node-2 while node-2 is stalled .* done; all writes are kept$/),
+    ]);
+    expect(backend.log.slice(1, 4)).toEqual(['links.set', 'lab.flow', 'links.heal']);
+    const erased = await tested({ kind: 'primary', yaml, only, flaws: { actionsErase: true } });
+    expect(checks(erased.report)).toEqual([expect.stringMatching(/it has lost \d+ of \d+ acknowledged writes$/)]);
+  });
+
+  test('runs again in a healthy lab if it is refused', async () => {
+    const prepare = (backend: SimulatedBackend) => {
+      backend.onChange = (line) => {
+        if (line === 'lab.flow' && backend.log.at(-1) === 'links.set')
+          throw new LabError('input/invalid', 'Data would be lost.');
+      };
+    };
+    const { report } = await tested({ kind: 'primary', yaml, only, prepare });
+    expect(checks(report, 'passed').map((line) => line.split(' | ')[3])).toEqual([
+      'refused; all writes are kept',
+      'done; all writes are kept',
+    ]);
+  });
+
+  test.each([
+    ['data/do-switch', 'links.set'],
+    ['members/remove-leader', 'member.add'],
+  ])('%s does not pass without an acknowledged write', async (id, after) => {
+    const prepare = (backend: SimulatedBackend) => {
+      // Enough for the check after a node was added.
+      let left = after === 'member.add' ? 1 : 0;
+      backend.overrides.set('write', () => (backend.log.includes(after) && left-- <= 0 ? { exitCode: 1 } : null));
+    };
+    const { report } = await tested({ kind: 'primary', yaml, only: [id], prepare });
+    expect(report.cases[0]?.checks.at(-1)).toMatchObject({
+      result: 'failed',
+      details: expect.arrayContaining([expect.stringContaining('No write is acknowledged')]) as unknown,
+    });
+  });
+});

@@ -17,7 +17,7 @@ async function changed(...change: Parameters<typeof changedRecipe>): Promise<str
 
 beforeAll(buildCli, 300_000);
 afterAll(async () => {
-  for (const name of ['changed-etcd', 'changed-valkey']) await quorate('recipe', 'remove', name);
+  for (const name of ['changed-etcd', 'changed-patroni', 'changed-valkey']) await quorate('recipe', 'remove', name);
   for (const folder of folders) await rm(folder, { recursive: true });
 });
 
@@ -57,9 +57,15 @@ test.for([
   },
   {
     lie: 'a primary that takes writes while it hands over',
-    change: ['valkey', 'valkey-cli -e CONFIG SET min-replicas-to-write 99', ':'],
+    change: ['valkey', 'valkey-cli -e CONFIG SET min-replicas-to-write 99 min-replicas-max-lag 10', ':'],
     only: 'members/remove-leader',
-    failed: /^members\/remove-leader \| remove node-\d \(primary\) \| .* \| it has lost \d+ of the \d+ writes/,
+    failed: /^members\/remove-leader \| remove node-\d \(primary\) \| .* \| it has lost \d+ of \d+ acknowledged/,
+  },
+  {
+    lie: 'a promotion that claims to have no effect',
+    change: ['patroni', 'needs: postgres\n    effect: promotes node', 'needs: postgres\n    effect: none'],
+    only: 'data/do-switchover',
+    failed: /^data\/do-switchover \| .* \| it has lost \d+ of \d+ acknowledged/,
   },
 ] as const)('$lie fails the test', long, async ({ change: [recipe, from, to], only, failed }) => {
   const folder = await changed(recipe, from, to);

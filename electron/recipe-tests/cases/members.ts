@@ -46,7 +46,7 @@ async function checkChange(
   what: string,
   meanwhile: readonly number[] = [],
 ): Promise<void> {
-  const wrong = (await bench.whyNotBack()) ?? (await whyNotWritten(client)) ?? (await whyNotKept(client, meanwhile));
+  const wrong = (await bench.whyNotBack()) ?? (await whyNotWritten(client)) ?? (await client.whyNotListed(meanwhile));
   report(checkOf(what, 'the lab is healthy, and has all writes', wrong, client.lastFailure));
 }
 
@@ -61,17 +61,6 @@ async function whyNotWritten(client: CanaryClient): Promise<string | null> {
     if (lacking.length > 0) return lackWords(lacking);
   }
   return null;
-}
-
-/** Asked after a later write has reached all copies, so that no copy is still catching up. */
-async function whyNotKept(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
-  if (acknowledged.length === 0) return null;
-  const found = await client.list();
-  if (found === null) return 'no node can list the writes';
-  const lost = acknowledged.filter((n) => !found.has(n)).length;
-  return lost === 0
-    ? null
-    : `it has lost ${lost} of the ${acknowledged.length} writes that were acknowledged meanwhile`;
 }
 
 /** A lab to which a node was added, now or by the case before. */

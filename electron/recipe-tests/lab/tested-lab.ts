@@ -1,5 +1,6 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
+import type { LinkInput } from '../../../shared/model/link.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { Verdict } from '../../../shared/verdict/judged.ts';
 import { Changes } from '../../drills/changes.ts';
@@ -99,6 +100,13 @@ export class TestedLab {
     };
     const opposite = opposites[action];
     await this.change(() => onAll(action), opposite && (() => onAll(opposite)));
+  }
+
+  /** Sets faults of links, which {@link repair} heals. */
+  setLinks(links: readonly LinkInput[]): Promise<void> {
+    const { client } = this.backend;
+    const heal = async () => void (await client.call('links.heal', { lab: this.name }));
+    return this.change(() => client.call('links.set', { lab: this.name, links: [...links] }), heal);
   }
 
   /** Does something after which the verdict has to become steady again. @param repair ends what it did */

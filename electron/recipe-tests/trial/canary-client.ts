@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import type { ExecResult } from '../../engines/node-access.ts';
 import { readList } from '../../recipe-folders/client/script-client.ts';
@@ -6,6 +5,7 @@ import type { FileCanary, RecipeFile } from '../../recipe-folders/format/recipe-
 import { Roles, workingIn } from '../lab/roles.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';
 import { lastLines } from '../report.ts';
+import { newSeries } from '../../recipes/series.ts';
 
 /** Milliseconds for one script of the canary. A drill allows less, but a slow write must not look like a refused one here. */
 const scriptTimeout = 10_000;
@@ -25,7 +25,7 @@ export function printedBy(name: string, node: string, { stdout, stderr, exitCode
 
 /** The scripts of a recipe's canary in one lab, with a series of their own. */
 export class CanaryClient {
-  readonly drill = randomBytes(4).toString('hex');
+  readonly drill = newSeries();
   /** Acknowledged writes that have reached all copies. They must outlive every loss that the verdict allows. */
   readonly rows = new Set<number>();
   readonly canary: FileCanary;
@@ -121,16 +121,27 @@ export class CanaryClient {
 
   /** How many of {@link rows} are gone, which are then forgotten. Null if no node can list them. */
   async lostRows(): Promise<number | null> {
+    const gone = await this.#missing([...this.rows]);
+    for (const n of gone ?? []) this.rows.delete(n);
+    return gone?.length ?? null;
+  }
+
+  /** What is wrong with these acknowledged writes, in words. Null if a client finds them all. */
+  async whyNotListed(acknowledged: readonly number[]): Promise<string | null> {
+    const gone = await this.#missing(acknowledged);
+    if (gone === null) return 'no node can list the writes';
+    return gone.length === 0 ? null : `it has lost ${gone.length} of ${acknowledged.length} acknowledged writes`;
+  }
+
+  async #missing(numbers: readonly number[]): Promise<readonly number[] | null> {
     let lost: readonly number[] | null = null;
     // A client may read from a copy that is still catching up.
     await this.#retry(async () => {
       const found = await this.list();
-      lost = found === null ? null : [...this.rows].filter((n) => !found.has(n));
+      lost = found === null ? null : numbers.filter((n) => !found.has(n));
       return lost === null || lost.length === 0;
     });
-    const gone = lost as readonly number[] | null;
-    for (const n of gone ?? []) this.rows.delete(n);
-    return gone?.length ?? null;
+    return lost;
   }
 
   #retry(attempt: () => Promise<boolean>): Promise<boolean> {

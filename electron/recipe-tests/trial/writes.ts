@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { LabError } from '../../../shared/errors.ts';
 import type { Attempt } from '../../drills/measure.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import type { CanaryClient } from './canary-client.ts';
@@ -7,9 +8,9 @@ import type { CanaryClient } from './canary-client.ts';
 const changePace = 200;
 
 /**
- * Writes from the other nodes while a node is changed.
+ * Writes from the other nodes while a node is changed. The change begins after the first acknowledged write.
  * @returns the numbers that were acknowledged
- * @throws the error of the change, or LabError 'cancelled' | 'engine/*'
+ * @throws the error of the change, or LabError 'cancelled' | 'engine/*'; 'command/failed' if no write is acknowledged, since that would prove nothing
  */
 export async function writeDuring(
   client: CanaryClient,
@@ -22,7 +23,15 @@ export async function writeDuring(
     writes.keepUp(changePace);
     return hasEnded;
   });
-  await allEnded([change().finally(() => (hasEnded = true)), writing.then(() => {})]).finally(() => writes.stop());
+  const whileWriting = async () => {
+    if (await client.lab.until(client.patience, () => writes.attempts.some(({ ok }) => ok === true))) return change();
+    throw new LabError('command/failed', 'No write is acknowledged, so none could be lost.', {
+      detail: client.lastFailure.join('\n'),
+    });
+  };
+  await allEnded([whileWriting().finally(() => (hasEnded = true)), writing.then(() => {})]).finally(() =>
+    writes.stop(),
+  );
   return writes.attempts.flatMap(({ n, ok }) => (ok === true ? [n] : []));
 }
 

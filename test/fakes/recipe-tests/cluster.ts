@@ -17,6 +17,8 @@ export interface Flaws {
   readonly writesOn?: number;
   /** A new leader has none of the earlier writes. */
   readonly losesWrites?: true;
+  /** Each action erases all writes. */
+  readonly actionsErase?: true;
   /** Removed members still count for the majority, which the status does not show. */
   readonly neverForgets?: true;
   /** After all nodes were stopped, none starts its server. */
