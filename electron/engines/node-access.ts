@@ -49,6 +49,18 @@ export interface AttachOptions {
   readonly signal?: AbortSignal;
 }
 
+/** A file for {@link NodeAccess.copyLargeInto}. */
+export interface LargeFile {
+  /** In a folder that exists, and not in a tmpfs. */
+  readonly path: string;
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly size: number;
+  /** A chunk is only valid until the next one is taken. */
+  readonly content: Iterable<Uint8Array>;
+}
+
 /** The way into a node, by its id. Observers, terminals and logs need nothing else. */
 export interface NodeAccess {
   /** Returns non-zero exit codes instead of throwing. @throws LabError 'node/not-running' */
@@ -59,6 +71,11 @@ export interface NodeAccess {
     id: string,
     files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
   ): Promise<void>;
+  /**
+   * Writes a file faster than a command in the node could. Other calls about that node can wait meanwhile.
+   * @returns false, with nothing written, if the engine has no faster way @throws LabError, after which a part can be there
+   */
+  copyLargeInto(id: string, file: LargeFile, signal: AbortSignal): Promise<boolean>;
   /** Contents of one file; null if there is no such file. @throws LabError 'source/unreadable' above 64 MiB */
   copyFrom(id: string, path: string): Promise<Uint8Array | null>;
   /** The last `most` bytes of a file of any size; null if there is no such file. */

@@ -12,6 +12,17 @@ export interface CopyTarget {
   readonly fresh?: readonly string[];
 }
 
+/**
+ * Docker answers nothing about a node while it writes a file into it, so a large file goes in parts of `least` to `most` bytes, each meant
+ * to take `time` milliseconds. Only the first one need not be copied again in the node, so it is larger where the engine is on this kernel.
+ */
+const parts = {
+  time: 1000,
+  least: 32 * 2 ** 20,
+  most: 256 * 2 ** 20,
+  first: (process.platform === 'linux' ? 1024 : 128) * 2 ** 20,
+};
+
 /** Files on their way to `resources/node-programs/receive-files.pl`. Nothing changes in the node before {@link end}. */
 export class CopyIn {
   #state: 'starting' | 'reading' | 'over' = 'starting';
@@ -19,15 +30,20 @@ export class CopyIn {
   #wake = () => {};
   #program!: CopyProgram;
 
-  private constructor() {}
+  readonly #cancelling = new AbortController();
+  /** The answer to the last `W`. */
+  #where: string | null = null;
+
+  private constructor(private readonly place: CopyPlace) {}
 
   /** @throws LabError 'node/not-running' | 'engine/*' */
   static async start(place: CopyPlace, { path, name, fresh = [] }: CopyTarget): Promise<CopyIn> {
-    const copy = new CopyIn();
+    const copy = new CopyIn(place);
     copy.#program = await startCopyProgram(place, 'receive-files', [path, name, ...fresh], (attached) => {
-      const reader = new FrameReader((type) => {
-        if (type !== 'H') attached.endInput();
-        copy.#change(type === 'H' ? 'reading' : 'over');
+      const reader = new FrameReader((type, _id, content) => {
+        if (type === 'X') attached.endInput();
+        if (type === 'W') copy.#where = content.toString();
+        copy.#change(type === 'X' ? 'over' : 'reading');
       });
       attached.onData((bytes) => reader.feed(bytes));
       attached.onEnd(() => copy.#change('over'));
@@ -37,16 +53,46 @@ export class CopyIn {
 
   /** Sends frames (`copy-frames.ts`), and resolves when the node has room for more. One call at a time. @throws LabError */
   async send(frames: Uint8Array): Promise<void> {
-    if (this.#state === 'starting') await new Promise<void>((go) => (this.#wake = go));
-    if (this.#state === 'reading') await this.#write(frames);
-    if (this.#state !== 'over') return;
-    await this.#program.ended;
-    throw new LabError('command/failed', 'The copy has ended early.');
+    await this.#needReader();
+    await this.#write(frames);
+    await this.#needReader();
+  }
+
+  /**
+   * Has the engine write as much of the file that was just begun as it can, which is faster than frames.
+   * @param read the bytes of a range @returns how many bytes have arrived. The rest must be sent @throws LabError
+   */
+  async sendLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
+    const [, uid, gid, mode, folder] =
+      (size >= parts.least && /^(\d+) (\d+) (\d+) (.+)$/s.exec(await this.#ask())) || [];
+    if (folder === undefined) return 0;
+    const { engine, node } = this.place;
+    let at = 0;
+    for (let most = parts.first; at < size;) {
+      const [length, began, path] = [Math.min(most, size - at), Date.now(), `${folder}/part-${at}`];
+      const file = {
+        path,
+        mode: Number(mode),
+        uid: Number(uid),
+        gid: Number(gid),
+        size: length,
+        content: read(at, at + length),
+      };
+      // If the disk is full or the node is gone, the frames will fail too, and say why.
+      const isThere = await engine.copyLargeInto(node.id, file, this.#cancelling.signal).catch(() => false);
+      most = Math.min(parts.most, Math.max(parts.least, Math.floor((length * parts.time) / (Date.now() - began + 1))));
+      // The node appends one part while the next one arrives. This waits for the one before.
+      await this.#ask();
+      await this.send(copyFrame('A', isThere ? length : 0, Buffer.from(path)));
+      if (!isThere) break;
+      at += length;
+    }
+    return at;
   }
 
   /** Resolves when the files are in their place. @throws LabError */
   async end(): Promise<void> {
-    await this.send(new Uint8Array());
+    await this.#needReader();
     await this.#write(copyFrame('E'));
     await this.#program.ended;
   }
@@ -55,6 +101,24 @@ export class CopyIn {
   cancel(): Promise<void> {
     this.#change('over');
     return this.#program.stop();
+  }
+
+  /** Waits for the start of the program. @throws LabError if it has ended */
+  async #needReader(): Promise<void> {
+    if (this.#state === 'starting') await new Promise<void>((go) => (this.#wake = go));
+    if (this.#state !== 'over') return;
+    await this.#program.ended;
+    throw new LabError('command/failed', 'The copy has ended early.');
+  }
+
+  async #ask(): Promise<string> {
+    this.#where = null;
+    await this.send(copyFrame('W'));
+    while (this.#where === null) {
+      if (this.#state !== 'over') await new Promise<void>((answered) => (this.#wake = answered));
+      await this.#needReader();
+    }
+    return this.#where;
   }
 
   #write(bytes: Uint8Array): Promise<void> {
@@ -67,6 +131,7 @@ export class CopyIn {
 
   #change(state: 'reading' | 'over'): void {
     if (this.#state !== 'over') this.#state = state;
+    if (state === 'over') this.#cancelling.abort();
     this.#wake();
   }
 }

@@ -7,7 +7,7 @@ import { lostCommand } from './running-node.ts';
 
 /** The node of a copy. */
 export interface CopyPlace {
-  readonly engine: LabListing & Pick<NodeAccess, 'attach'>;
+  readonly engine: LabListing & Pick<NodeAccess, 'attach' | 'copyLargeInto'>;
   readonly node: FoundNode;
   /** Who reads or writes there, instead of root. */
   readonly user?: string | undefined;

@@ -1,6 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -79,6 +88,21 @@ describe.runIf(process.platform === 'linux')('an upload', () => {
     execFileSync(perl, words, { input: '' });
     await vi.waitUntil(() => readdirSync(node.folder).length === 1, { timeout: 9000 });
     expect(readFileSync(at('a'), 'utf8')).toBe('old');
+  });
+
+  it('completes a file that was being written in place when its node was killed', async () => {
+    mkdirSync(at('drafts'));
+    writeFileSync(at('drafts', '0'), 'new');
+    writeFileSync(at('a'), 'nld and longer');
+    const records = ['W', at('drafts'), '', 'P', at('drafts', '0'), at('a'), ''];
+    const journal = `/var/tmp/.quorate-journal-${randomBytes(4).toString('hex')}`;
+    // The agent of another test must not find it empty.
+    writeFileSync(journal.replace('journal', 'next'), records.join('\0'));
+    renameSync(journal.replace('journal', 'next'), journal);
+    const [perl = '', ...words] = nodeProgram('agent');
+    execFileSync(perl, words, { input: '' });
+    await vi.waitUntil(() => !existsSync(journal), { timeout: 9000 });
+    expect([readFileSync(at('a'), 'utf8'), readdirSync(node.folder)]).toEqual(['new', ['a']]);
   });
 
   it('ends if a file has another size than announced', async () => {

@@ -23,7 +23,7 @@ done`;
 export class Uploads {
   readonly #open = new Map<string, { readonly upload: Upload; readonly node: string; timer?: NodeJS.Timeout }>();
 
-  constructor(private readonly engine: LabListing & Pick<NodeAccess, 'exec' | 'attach'>) {}
+  constructor(private readonly engine: LabListing & Pick<NodeAccess, 'exec' | 'attach' | 'copyLargeInto'>) {}
 
   /** Those of the names that the folder has. @throws LabError 'input/*' | 'node/not-running' | 'command/failed' */
   async existing({ lab, node, folder, names }: UploadTarget, signal: AbortSignal): Promise<readonly string[]> {

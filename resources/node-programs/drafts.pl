@@ -1,5 +1,5 @@
-# What the agent and receive-files.pl share. A copy writes drafts, and lists their folders in a journal that it keeps locked. If it is
-# killed, e.g. with its node, the next agent finds that journal and clears up, before it runs any command.
+# What the agent and the programs of a copy share. A copy writes drafts, and lists their folders in a journal that it keeps locked. If it is
+# killed, e.g. with its node, the next of these programs finds that journal and clears up, before it does anything else.
 #
 # A journal has fields that each end with a null byte, three for each record:
 #   W FOLDER ""        a folder of drafts, to be removed
@@ -14,8 +14,8 @@ my $journal_name = '.quorate-journal-';
 
 # The numbers of system calls that Perl has no function for (syscalls(2)).
 my %system_calls = (
-  x86_64  => { fadvise => 221, fallocate => 285, listxattr => 194, statfs => 137, sync_file_range => 277 },
-  aarch64 => { fadvise => 223, fallocate => 47,  listxattr => 11,  statfs => 43,  sync_file_range => 84 },
+  x86_64  => { fadvise => 221, fallocate => 285, listxattr => 194, ppoll => 271, statfs => 137, sync_file_range => 277 },
+  aarch64 => { fadvise => 223, fallocate => 47,  listxattr => 11,  ppoll => 73,  statfs => 43,  sync_file_range => 84 },
 );
 my $system_calls = $system_calls{ (POSIX::uname())[4] };
 

@@ -6,6 +6,7 @@
 # Frames from Quorate: see electron/nodes/copy-frames.ts.
 # Frames to Quorate:
 #   H  the first frame
+#   W  the answer to W: "USER GROUP MODE FOLDER" for parts of the present file; empty if it must come as frames
 #   X  it has failed, and only waits for the end of its input. An engine can lose the output of a program that leaves input unread.
 
 use Cwd ();
@@ -23,7 +24,7 @@ my %folders;        # by their path in the copy: { path, draft }. Those that exi
 my %work_folders;   # by the folder that they are in
 my @drafts;         # { draft, path, is_link, is_in_place }
 my @closed_folders; # new ones that their owner may not write to in the end: [path, mode]
-my $file;           # that is being written: { handle, path, at, sent, is_stream, is_in_memory }
+my $file;           # that is being written: { handle, path, draft, at, sent, is_stream, is_in_memory }
 my ($journal, $journal_path);
 
 sub fail { die "$_[0]: " . ($_[1] // $!) . "\n" }
@@ -140,6 +141,24 @@ sub add_folder {
   $folders{$relative} = { path => $path, draft => $draft };
 }
 
+# A blocking call would not notice that Quorate is gone.
+sub open_stream {
+  my ($path) = @_;
+  $awaited = "a reader of $path";
+  alarm 60;
+  my $handle;
+  until (sysopen $handle, $path, O_WRONLY | O_NOCTTY | O_NONBLOCK) {
+    $! == POSIX::ENXIO() && -p $path or fail($path);
+    # Without events it only reports that the input is closed.
+    my ($question, $time) = (pack('i s s', 0, 0, 0), pack('l! l!', 0, 50_000_000));
+    my $closed = system_call('ppoll', $question, 1, $time, 0, 0);
+    die "The copy was interrupted.\n" if $closed > 0;
+    sleep 1 if $closed < 0;
+  }
+  fcntl $handle, F_SETFL, fcntl($handle, F_GETFL, 0) & ~O_NONBLOCK;
+  return $handle;
+}
+
 sub add_file {
   my ($mode, $path, $draft) = @_;
   my $handle;
@@ -147,16 +166,14 @@ sub add_file {
     stat $path or fail($path, $! == POSIX::ENOENT() ? 'Not writing through a dangling link' : undef);
     fail($path, 'Cannot overwrite a folder with a file') if -d _;
     if (!-f _) {
-      $awaited = "a reader of $path";
-      alarm 60;
-      sysopen($handle, $path, O_WRONLY | O_NOCTTY) or fail($path);
+      $handle = open_stream($path);
       return $file = { handle => $handle, path => $path, is_stream => 1 };
     }
     ($draft, $mode) = (draft_of_existing($path), 0600);
   }
   $draft //= new_draft($path);
   sysopen($handle, $draft, O_WRONLY | O_CREAT | O_EXCL, $mode & 0777) or fail($path);
-  $file = { handle => $handle, path => $path, at => 0, sent => 0, is_in_memory => is_in_memory($draft) };
+  $file = { handle => $handle, path => $path, draft => $draft, at => 0, sent => 0, is_in_memory => is_in_memory($draft) };
 }
 
 sub add_link {
@@ -201,6 +218,36 @@ sub add_hole {
   truncate($file->{handle}, $file->{at}) && sysseek($file->{handle}, $file->{at}, 0) or fail($file->{path});
 }
 
+# Parts that the engine writes
+
+my $has_asked;
+
+sub place_for_parts {
+  return '' if $file->{is_stream} || $file->{is_in_memory};
+  $has_asked = 1;
+  my ($mode, $user, $group) = (stat $file->{handle})[2, 4, 5];
+  my ($folder) = $file->{draft} =~ m{^(.*/\.quorate-cp-$$-[^/]+)}s;
+  return $mode & 0400 ? "$user $group " . ($mode & 0777) . " $folder" : '';
+}
+
+sub add_part {
+  my ($part, $length) = @_;
+  return unlink $part if !$length;
+  -s $part == $length or fail($file->{path}, 'The engine has not written all of it');
+  my $is_alike = "@{[ (stat _)[2, 4, 5] ]}" eq "@{[ (stat $file->{handle})[2, 4, 5] ]}";
+  if (!$file->{at} && $is_alike && sysopen(my $handle, $part, O_WRONLY)) {
+    # ext4 writes a file to the disk before it renames it over another.
+    unlink $file->{draft};
+    rename($part, $file->{draft}) && sysseek($handle, $length, 0) or fail($file->{path});
+    # Its pages count for the engine.
+    return @$file{qw(handle at sent)} = ($handle, $length, $length);
+  }
+  open(my $handle, '<', $part) or fail($file->{path});
+  unlink $part;
+  my $bytes;
+  add_bytes($bytes) while sysread($handle, $bytes, 262144) // fail($file->{path});
+}
+
 # Input
 
 my $input = '';
@@ -226,7 +273,9 @@ sub receive {
       else { $content .= $bytes }
     }
     add_hole($number) if $type eq 'Z';
-    next if $type eq 'B' || $type eq 'Z';
+    add_part($content, $number) if $type eq 'A';
+    send_frame('W', 0, place_for_parts()) if $type eq 'W';
+    next if $type =~ /[BZAW]/;
     send_written() if $file && !$file->{is_stream};
     ($file, $awaited) = (undef, 'Quorate');
     return await_disk() if $type eq 'E';
@@ -289,6 +338,11 @@ sub finish {
   $failure = $@ if !$failure && !eval { place_all(); 1 };
   ($file, @parts) = ();
   remove_folders(values %work_folders);
+  if ($failure && $has_asked) {
+    # The engine may have been about to create a part.
+    select undef, undef, undef, 0.5;
+    remove_folders(values %work_folders);
+  }
   unlink $journal_path if $journal;
   syswrite STDERR, $failure if $failure;
   POSIX::_exit($failure ? 1 : 0) if defined $child;

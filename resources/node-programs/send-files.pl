@@ -102,6 +102,7 @@ sub send_entry {
   put('S', 0, "$path is a device.");
 }
 
+finish_killed_copies();
 # F_SETPIPE_SZ: fewer switches between this program and the engine.
 fcntl STDOUT, 1031, 1 << 20;
 fcntl STDOUT, F_SETFL, fcntl(STDOUT, F_GETFL, 0) | O_NONBLOCK;

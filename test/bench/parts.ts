@@ -4,6 +4,7 @@ import { benchIdle } from './bench-backend.ts';
 import { benchCanvas } from './bench-canvas.ts';
 import { benchChecker } from './bench-checker.ts';
 import { benchCli } from './bench-cli.ts';
+import { benchCopy } from './bench-copy.ts';
 import { benchFolders, folderParts } from './bench-folders.ts';
 import { benchForward } from './bench-forward.ts';
 import { benchHosts } from './bench-hosts.ts';
@@ -34,6 +35,7 @@ export const allParts: readonly Parts[] = [
   { names: ['idle'], run: benchIdle },
   { names: ['deploy-ovn-raft', 'deploy-microovn', 'destroy'], run: benchDeploy },
   { names: ['throughput', 'terminal'], run: benchTerminal },
+  { names: ['cp', 'logs'], run: benchCopy },
   { names: ['canvas'], run: benchCanvas },
   { names: ['network'], run: benchNetwork },
   { names: ['leader'], run: benchLeader },

@@ -98,6 +98,13 @@ export function testCommands(at: ContractLab): void {
       await expect(at.engine.copyFolderFrom(id, '/etc/quorate/text')).rejects.toThrow('is not a folder');
     });
 
+    it('writes a large file whole, or says that it has no faster way', async () => {
+      const content = [Buffer.alloc(700, 'a'), Buffer.from('end')];
+      const file = { path: '/var/tmp/large', mode: 0o640, uid: 0, gid: 0, size: 703, content };
+      const isThere = await at.engine.copyLargeInto(id, file, new AbortController().signal);
+      expect(await at.engine.copyFrom(id, file.path)).toEqual(isThere ? Buffer.concat(content) : null);
+    });
+
     it('measures the usage of a running node', async () => {
       const { cpuPercent, memoryMiB } = await at.engine.stats(id);
       expect(cpuPercent).toBeGreaterThanOrEqual(0);

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -35,21 +35,43 @@ describe('cp', () => {
   copyCases(lab, user);
 
   it('leaves nothing behind if it is killed, and the target as it was', async () => {
-    mkdirSync(at('killed'));
-    await sh('truncate -s 20G /root/endless');
-    const out = startQuorate(['cp', lab, 'node-1:/root/endless', at('killed')]);
-    await expect.poll(() => readdirSync(at('killed'), { recursive: true }).length, { timeout: 60_000 }).toBe(2);
+    // The copy waits at the pipe, which has no reader. By then there is a draft of the file before it.
+    await bash(
+      'mkdir -p killed/from killed/to; echo new | tee killed/from/a >killed/from/z; echo old >killed/to/a; mkfifo killed/to/z',
+    );
+    await must('cp', lab, at('killed'), 'node-1:/root');
+    const out = startQuorate(['cp', lab, 'node-1:/root/killed/from/.', at('killed', 'to')]);
+    await expect.poll(() => readdirSync(at('killed', 'to')).length, { timeout: 60_000 }).toBe(3);
     out.child.kill('SIGKILL');
-    await expect.poll(() => readdirSync(at('killed')), { timeout: 30_000 }).toEqual([]);
+    await expect.poll(() => bash('ls -A killed/to; cat killed/to/a'), { timeout: 30_000 }).toBe('a\nz\nold\n');
 
-    for (let file = 0; file < 20_000; file++) writeFileSync(at('killed', String(file)), '');
-    const arrived = () => sh('ls /tmp/tmp.*/killed 2>/dev/null | head -n 1 | wc -l');
-    const into = startQuorate(['cp', lab, at('killed'), 'node-1:/root']);
-    await sh('until ls /tmp/tmp.*/killed/* >/dev/null 2>&1 || [ -e /root/killed ]; do sleep 0.02; done');
-    into.child.kill('SIGKILL');
-    await expect.poll(arrived, { timeout: 60_000 }).toBe('0\n');
-    // It may have ended before the signal.
-    expect(await sh('rm /root/endless; ls /root/killed 2>/dev/null | wc -l')).toMatch(/^(0|20000)\n$/);
+    const intoPipe = async () => {
+      const into = startQuorate(['cp', lab, `${at('killed', 'from')}/.`, 'node-1:/root/killed/to']);
+      await sh('until ls /root/killed/to/.quorate-cp-*/0; do sleep 0.05; done 2>&1');
+      return into;
+    };
+    const left = () => sh('ls -A /root/killed/to; cat /root/killed/to/a; ls -A /var/tmp | grep quorate; true');
+    (await intoPipe()).child.kill('SIGKILL');
+    await expect.poll(left, { timeout: 30_000 }).toBe('a\nz\nold\n');
+
+    const { ended } = await intoPipe();
+    await must('kill', lab, 'node-1');
+    expect((await ended).stderr).toContain('node-1 stopped during the copy');
+    await must('start', lab, 'node-1');
+    expect(await left()).toBe('a\nz\nold\n');
+    await must('wait', lab);
+  }, 240_000);
+
+  it('copies more than the memory of the node, in several parts, and its servers go on', async () => {
+    const servers = () => sh('pgrep ovsdb-server');
+    const before = await servers();
+    const sum = await bash('seq 130000000 >large; cksum <large');
+    await must('cp', lab, at('large'), 'node-1:/root');
+    expect(await sh('cksum </root/large')).toBe(sum);
+    await must('cp', lab, 'node-1:/root/large', at('large'));
+    expect(await bash('cksum <large; rm large')).toBe(sum);
+    await sh('rm /root/large');
+    expect(await servers()).toBe(before);
   }, 240_000);
 });
 

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import {
+  appendFileSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -87,6 +88,24 @@ export function copyCases(lab: string, { at }: UserFolder): void {
     await sh('echo old >/root/a.conf; chmod 640 /root/a.conf');
     await must('cp', lab, at('new.conf'), 'node-1:/root/a.conf');
     expect(await sh('stat -c %a /root/a.conf; cat /root/a.conf')).toBe('640\nnew');
+  });
+
+  it('writes a mounted file in place, and leaves a file as it was if the disk is full', async () => {
+    await must('cp', lab, 'node-1:/etc/hosts', at('hosts'));
+    appendFileSync(at('hosts'), '# mine\n');
+    await must('cp', lab, at('hosts'), 'node-1:/etc/hosts');
+    expect(await sh('tail -n 1 /etc/hosts')).toBe('# mine\n');
+    // There is room for the draft, but not for the file beside it.
+    writeFileSync(at('four'), randomBytes(4 * 2 ** 20));
+    await sh(
+      'mkdir /run/full; cd /run/full; echo old >a; ln a b; fallocate -l $(($(df --output=avail . | tail -n 1) - 6000))K filler',
+    );
+    const { exitCode, stderr } = await quorate('cp', lab, at('four'), 'node-1:/run/full/a');
+    expect(await sh('ls -A /run/full; cat /run/full/b; rm -r /run/full')).toBe('a\nb\nfiller\nold\n');
+    expect([exitCode, stderr]).toEqual([
+      1,
+      expect.stringMatching(/full\/a: (No space left|This folder is kept in memory)/),
+    ]);
   });
 
   it('changes nothing if the source is missing', async () => {

@@ -1,7 +1,9 @@
 import * as fs from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import { inFolder } from '../../files/byte-paths.ts';
 import { hasCode, refusal } from '../../files/drafts.ts';
 import { copyFrame } from '../../nodes/copy-frames.ts';
+import type { CopyIn } from '../../nodes/copy-in.ts';
 
 /** What a copy tells besides its files. */
 export interface CopyRemarks {
@@ -11,34 +13,67 @@ export interface CopyRemarks {
   skip(text: string): void;
 }
 
-const partBytes = 256 * 1024;
-const zeros = Buffer.alloc(partBytes);
+const chunkBytes = 2 ** 20;
+const zeros = Buffer.alloc(65_536);
 const slash = Buffer.from('/');
 
-/**
- * The frames (`nodes/copy-frames.ts`) of a file or a folder of this computer, without the last one. A link is followed there, but not inside a
- * folder. `resources/node-programs/send-files.pl` has the same rules for a node.
- * @throws the errors of `node:fs`
- */
-export function* framesOf(path: Buffer, remarks: CopyRemarks, relative: Buffer = Buffer.alloc(0)): Generator<Buffer> {
-  const isRoot = relative.length === 0;
-  try {
-    const found = isRoot ? fs.statSync(path) : fs.lstatSync(path);
-    if (found.isFile()) yield* framesOfFile(path, remarks, relative);
-    else if (found.isDirectory()) {
-      const names = fs.readdirSync(path, 'buffer').sort((a, b) => a.compare(b));
-      yield copyFrame('D', modeOf(found), relative);
-      for (const name of names)
-        yield* framesOf(inFolder(path, name), remarks, isRoot ? name : Buffer.concat([relative, slash, name]));
-    } else if (isRoot) throw refusal(path, 'Neither a file nor a folder');
-    else if (found.isSymbolicLink())
-      yield copyFrame('L', 0, Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')]));
-    else if (found.isFIFO()) yield copyFrame('P', modeOf(found), relative);
-    else if (found.isSocket()) remarks.note(`${path.toString()} is a socket, and was left out.`);
-    else remarks.skip(`${path.toString()} is a device.`);
-  } catch (error) {
-    if (isRoot || !hasCode(error, 'ENOENT')) throw error;
-    remarks.note(`${path.toString()} was removed before it was read.`);
+/** Reads what is copied from this computer. `resources/node-programs/send-files.pl` has the same rules for a node. */
+export class LocalSource {
+  constructor(
+    private readonly into: CopyIn,
+    private readonly remarks: CopyRemarks,
+  ) {}
+
+  /** Sends a file or a folder. A link is followed there, but not inside a folder. @throws LabError, and the errors of `node:fs` */
+  async send(path: Buffer, relative: Buffer = Buffer.alloc(0)): Promise<void> {
+    const isRoot = relative.length === 0;
+    try {
+      const found = isRoot ? fs.statSync(path) : fs.lstatSync(path);
+      if (found.isFile()) await this.#sendFile(path, relative);
+      else if (found.isDirectory()) {
+        const names = fs.readdirSync(path, 'buffer').sort((a, b) => a.compare(b));
+        await this.#put(copyFrame('D', modeOf(found), relative));
+        for (const name of names)
+          await this.send(inFolder(path, name), isRoot ? name : Buffer.concat([relative, slash, name]));
+      } else if (isRoot) throw refusal(path, 'Neither a file nor a folder');
+      else if (found.isSymbolicLink())
+        await this.#put(copyFrame('L', 0, Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')])));
+      else if (found.isFIFO()) await this.#put(copyFrame('P', modeOf(found), relative));
+      else if (found.isSocket()) this.remarks.note(`${path.toString()} is a socket, and was left out.`);
+      else this.remarks.skip(`${path.toString()} is a device.`);
+    } catch (error) {
+      if (isRoot || !hasCode(error, 'ENOENT')) throw error;
+      this.remarks.note(`${path.toString()} was removed before it was read.`);
+    }
+  }
+
+  /** A file that grows, like a log, is sent as long as it was. Files in `/proc` have the size 0. */
+  async #sendFile(path: Buffer, relative: Buffer): Promise<void> {
+    const fd = fs.openSync(path, 'r');
+    try {
+      const before = fs.fstatSync(fd);
+      const { size } = before;
+      await this.#put(copyFrame('F', modeOf(before), relative));
+      // A file system that compresses has fewer blocks too, so this only says where to look for holes.
+      const isSparse = before.blocks * 512 < size;
+      const sent = isSparse ? 0 : await this.into.sendLarge(size, (start, end) => chunksOf(fd, start, end, chunkBytes));
+      for (const bytes of chunksOf(fd, sent, size || Infinity, isSparse || size === 0 ? zeros.length : chunkBytes)) {
+        const isHole = isSparse && bytes.equals(zeros.subarray(0, bytes.length));
+        await this.#put(isHole ? copyFrame('Z', bytes.length) : copyFrame('B', 0, bytes));
+      }
+      const after = fs.fstatSync(fd);
+      if (after.size < size) throw refusal(path, 'It became shorter while it was read', 'EIO');
+      if (after.size !== size || after.mtimeMs !== before.mtimeMs)
+        this.remarks.note(`${path.toString()} changed while it was read.`);
+    } finally {
+      fs.closeSync(fd);
+    }
+  }
+
+  async #put(frame: Buffer): Promise<void> {
+    await this.into.send(frame);
+    // A write that is taken at once does not give Ctrl+C a turn.
+    await setImmediate();
   }
 }
 
@@ -46,27 +81,13 @@ export function* framesOf(path: Buffer, remarks: CopyRemarks, relative: Buffer =
 const modeOf = (found: fs.Stats) =>
   found.isDirectory() ? (found.mode & 0o1777) | (process.platform === 'win32' ? 0o111 : 0) : found.mode & 0o777;
 
-/** A file that grows, like a log, is sent as long as it was. Files in `/proc` have the size 0. */
-function* framesOfFile(path: Buffer, remarks: CopyRemarks, relative: Buffer): Generator<Buffer> {
-  const fd = fs.openSync(path, 'r');
-  try {
-    const before = fs.fstatSync(fd);
-    yield copyFrame('F', modeOf(before), relative);
-    const isSparse = before.blocks * 512 < before.size;
-    const end = before.size === 0 ? Infinity : before.size;
-    const buffer = Buffer.allocUnsafe(Math.min(partBytes, before.size === 0 ? 4096 : end));
-    for (let at = 0; at < end;) {
-      const length = fs.readSync(fd, buffer, 0, Math.min(buffer.length, end - at), null);
-      if (length === 0) break;
-      const bytes = buffer.subarray(0, length);
-      yield isSparse && bytes.equals(zeros.subarray(0, length)) ? copyFrame('Z', length) : copyFrame('B', 0, bytes);
-      at += length;
-    }
-    const after = fs.fstatSync(fd);
-    if (after.size < before.size) throw refusal(path, 'It became shorter while it was read', 'EIO');
-    if (after.size !== before.size || after.mtimeMs !== before.mtimeMs)
-      remarks.note(`${path.toString()} changed while it was read.`);
-  } finally {
-    fs.closeSync(fd);
+/** Ends early if the file does. All chunks are in the same buffer. */
+function* chunksOf(fd: number, start: number, end: number, most: number): Generator<Buffer> {
+  const buffer = Buffer.allocUnsafe(Math.min(most, end - start));
+  for (let at = start; at < end;) {
+    const length = fs.readSync(fd, buffer, 0, Math.min(most, end - at), at);
+    if (length === 0) return;
+    yield buffer.subarray(0, length);
+    at += length;
   }
 }

@@ -137,6 +137,26 @@ describe.each(['in', 'out'] as const)('cp %s', (direction) => {
   });
 });
 
+describe('a large file for a node', () => {
+  beforeEach(() => void sh('mkdir s; seq 5000000 >s/large; chmod 750 s/large; echo after >s/more'));
+
+  it.each(['writes it', 'has no faster way', 'fails in the middle', 'gives it another mode'])(
+    'arrives if the engine %s',
+    async (how) => {
+      const write = node.engine.copyLargeInto;
+      const spy = vi.spyOn(node.engine, 'copyLargeInto').mockImplementation(async (id, file, signal) => {
+        if (how === 'has no faster way') return false;
+        await write(id, how === 'gives it another mode' ? { ...file, mode: 0o600 } : file, signal);
+        if (how !== 'fails in the middle') return true;
+        truncateSync(file.path, 1000);
+        throw new Error('broken');
+      });
+      await run('in', 's', 't');
+      expect([stateOf('t'), readdirSync(at()), spy.mock.calls.length]).toEqual([stateOf('s'), ['s', 't'], 1]);
+    },
+  );
+});
+
 describe('a source that changes', () => {
   /** Starts a copy of a long file, and calls `change` when its first bytes are on their way. */
   function changing(direction: 'in' | 'out', change: () => void) {

@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
 import { basename, posix, resolve } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { printable } from '../../../shared/text/printable.ts';
 import { hasCode } from '../../files/drafts.ts';
@@ -11,7 +10,7 @@ import { needReady, type EngineCli } from '../cli.ts';
 import { openSpecial, reasonOf } from '../special-files.ts';
 import { copyOut } from './copy-out.ts';
 import { readCopy, type Copy } from './copy-places.ts';
-import { framesOf, type CopyRemarks } from './copy-source.ts';
+import { LocalSource, type CopyRemarks } from './copy-source.ts';
 import { LocalTarget } from './copy-target.ts';
 
 export interface CopyOptions {
@@ -67,11 +66,8 @@ async function copyIn(
   const cancel = () => void into.cancel();
   signal.addEventListener('abort', cancel);
   try {
-    for (const frame of framesOf(Buffer.from(local), remarks)) {
-      await into.send(frame);
-      // A write that is taken at once does not give Ctrl+C a turn.
-      await setImmediate(undefined, { signal });
-    }
+    signal.throwIfAborted();
+    await new LocalSource(into, remarks).send(Buffer.from(local));
     await into.end();
   } catch (error) {
     await into.cancel();

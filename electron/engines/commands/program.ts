@@ -16,7 +16,7 @@ export function nodeProgram(name: NodeProgram): readonly string[] {
     // Error messages then contain this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
-  const files = ['frames', ...(name === 'agent' || name === 'receive-files' ? ['drafts'] : []), name];
+  const files = ['frames', ...(name === 'agent' || name.endsWith('-files') ? ['drafts'] : []), name];
   const command = ['perl', '-e', files.map((file) => source(`${file}.pl`)).join('')];
   commands.set(name, command);
   return command;

@@ -8,6 +8,7 @@ import { DockerEvents } from './events.ts';
 import { imageFiles } from './export.ts';
 import { wholeFile, wholeFileLimit } from '../../lib/file-end.ts';
 import { copyEndFrom, copyFolderFrom, copyInto } from './files.ts';
+import { copyLargeInto } from './large-file.ts';
 import { readEngine, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
 import { dockerLines } from './lines.ts';
@@ -120,6 +121,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     exec: (id, command, execOptions) => exec({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attach({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
+    // To another machine, the network decides the speed.
+    copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
     copyFrom: async (id, path) => wholeFile(await copyEndFrom(api, id, path, wholeFileLimit), path),
     copyEndFrom: (id, path, most) => copyEndFrom(api, id, path, most),
     copyFolderFrom: (id, path) => copyFolderFrom(api, id, path),

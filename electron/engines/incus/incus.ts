@@ -118,6 +118,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     exec: (id, command, options) => exec({ sessions, agents }, id, command, options),
     attach: (id, command, options) => attach({ sessions, agents }, id, command, options),
     copyInto: (id, written) => files.write(id, written),
+    copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),
     copyEndFrom: (id, path, most) => files.readEnd(id, path, most),
     copyFolderFrom: (id, path) => files.readFolder(id, path),

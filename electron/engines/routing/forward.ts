@@ -24,6 +24,7 @@ export const accessThrough = (engineOf: (id: string) => NodeAccess | Promise<Nod
   exec: async (id, command, options) => (await engineOf(id)).exec(id, command, options),
   attach: async (id, command, options) => (await engineOf(id)).attach(id, command, options),
   copyInto: async (id, files) => (await engineOf(id)).copyInto(id, files),
+  copyLargeInto: async (id, file, signal) => (await engineOf(id)).copyLargeInto(id, file, signal),
   copyFrom: async (id, path) => (await engineOf(id)).copyFrom(id, path),
   copyEndFrom: async (id, path, most) => (await engineOf(id)).copyEndFrom(id, path, most),
   copyFolderFrom: async (id, path) => (await engineOf(id)).copyFolderFrom(id, path),

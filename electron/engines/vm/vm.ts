@@ -54,6 +54,8 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
   };
   return {
     ...machines,
+    // Archives take the same way as the input of a command.
+    copyLargeInto: () => Promise.resolve(false),
     get traits() {
       const { kind, timeoutFactor } = accelerator;
       return {

@@ -276,6 +276,8 @@ export class FakeEngine implements Engine, Engines {
     });
   }
 
+  copyLargeInto: Engine['copyLargeInto'] = () => Promise.resolve(false);
+
   copyFrom(id: string, path: string): Promise<Uint8Array | null> {
     return this.onNode('copyFrom', id, [path], (node) => node.files.get(path) ?? null);
   }

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeEngine } from './fake-engine.ts';
@@ -42,6 +42,11 @@ export async function localNode(): Promise<LocalNode> {
     child.stderr.on('data', (bytes: Buffer) => program.printError(bytes));
     program.onInput((bytes) => child.stdin.write(bytes));
     program.onInputEnd(() => child.stdin.end());
+  };
+  engine.copyLargeInto = (_id, { path, mode, content }) => {
+    writeFileSync(path, '', { mode });
+    for (const chunk of content) appendFileSync(path, chunk);
+    return Promise.resolve(true);
   };
   const node = {
     name: folder,

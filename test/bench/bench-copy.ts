@@ -1,0 +1,95 @@
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { appendFile, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { compare, limit, roundsOr, type Result } from './measure.ts';
+import { plainEnvironment } from './plain-environment.ts';
+
+const lab = 'bench-copy';
+const container = `${lab}-node-1`;
+const cli = join(import.meta.dirname, 'cli.js');
+
+const run = (program: string, ...words: string[]) =>
+  promisify(execFile)(program, words, { env: plainEnvironment, timeout: 600_000, maxBuffer: 2 ** 24 });
+const inNode = async (line: string) => (await run('docker', 'exec', container, 'sh', '-c', line)).stdout;
+
+const tellPeak = `data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))`;
+
+/** Runs the command line, and returns its highest resident memory in MiB. */
+async function quorate(...words: string[]): Promise<number> {
+  const { stderr } = await run(process.execPath, '--import', tellPeak, cli, ...words);
+  return Number(/^peak (\d+)$/m.exec(stderr)?.[1]) / 1024;
+}
+
+/** `cp`: 1 GiB in and out. `logs`: the memory for a log of 200 MiB. Both with one node of `postgres`, which has its default memory. */
+export async function benchCopy(parts: ReadonlySet<string>): Promise<Result[]> {
+  // `/tmp` can be kept in memory.
+  const folder = await mkdtemp('/var/tmp/quorate-bench-');
+  try {
+    await quorate('deploy', 'postgres', '--name', lab, '--nodes', '1');
+    return [...(parts.has('cp') ? await copies(folder) : []), ...(parts.has('logs') ? await logs() : [])];
+  } finally {
+    await rm(folder, { recursive: true });
+    await quorate('destroy', lab, '--yes');
+  }
+}
+
+async function copies(folder: string): Promise<Result[]> {
+  const [source, back] = [join(folder, 'source'), join(folder, 'back')];
+  for (let part = 0; part < 64; part++) await appendFile(source, randomBytes(2 ** 24));
+  const peaks: number[] = [];
+  const contest = (name: string, ours: [string, string], theirs: [string, string], clear: () => Promise<unknown>) => {
+    const timed = async (work: () => Promise<unknown>) => {
+      await clear();
+      // The disk would still be busy with the round before.
+      await run('sync');
+      const begun = performance.now();
+      await work();
+      return performance.now() - begun;
+    };
+    const subject = () => timed(async () => peaks.push(await quorate('cp', lab, ...ours)));
+    const reference = () => timed(() => run('docker', 'cp', ...theirs));
+    return compare({ name, unit: 'ms', rounds: roundsOr(5), bar: 1.5, subject, reference });
+  };
+  const [remote, ofDocker] = ['node-1:/root/large', `${container}:/root/large`];
+  const times = [
+    await contest('cp of 1 GiB into a node', [source, remote], [source, ofDocker], () => inNode('rm -f /root/large')),
+    await contest('cp of 1 GiB out of a node', [remote, back], [ofDocker, back], () => rm(back, { force: true })),
+  ];
+  const inside = [await peakInNode(source, remote), await peakInNode(remote, back)];
+  await run('cmp', source, back);
+  return [
+    ...times,
+    limit({ name: 'memory of cp on this computer', unit: 'MiB', judged: 'worst', bar: 150, samples: peaks }),
+    limit({ name: 'memory of cp in the node', unit: 'MiB', judged: 'worst', bar: 20, samples: inside }),
+  ];
+}
+
+/** The highest resident memory of the copy's program in MiB. Looking for it takes time, so this is a copy of its own. */
+async function peakInNode(from: string, to: string): Promise<number> {
+  const watch = `for try in $(seq 1500); do pid=$(pgrep -ox quorate-copy) && break; sleep 0.02; done
+while grep -s VmHWM /proc/$pid/status; do sleep 0.05; done`;
+  const [seen] = await Promise.all([inNode(watch), quorate('cp', lab, from, to)]);
+  const last = /(\d+) kB\n$/.exec(seen)?.[1];
+  if (last === undefined) throw new Error('The program of the copy was not seen in the node.');
+  return Number(last) / 1024;
+}
+
+async function logs(): Promise<Result[]> {
+  const line = `$(date -u '+%F %T.000') UTC [1] LOG:  statement: ${'0'.repeat(200)}`;
+  const file = '/var/log/postgresql/postgresql-17-main.log';
+  await inNode(`yes "${line}" | head -c 200M | runuser -u postgres -- tee -a ${file} >/dev/null`);
+  const results: Result[] = [];
+  for (const [state, verbs] of [
+    ['running', []],
+    ['paused', ['pause']],
+    ['killed', ['resume', 'kill']],
+  ] as const) {
+    for (const verb of verbs) await quorate(verb, lab, 'node-1');
+    const samples: number[] = [];
+    for (let round = 0; round < roundsOr(3); round++) samples.push(await quorate('logs', lab, 'node-1'));
+    results.push(limit({ name: `memory of logs, ${state} node`, unit: 'MiB', judged: 'worst', bar: 200, samples }));
+  }
+  return results;
+}
