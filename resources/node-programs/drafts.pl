@@ -14,8 +14,8 @@ my $journal_name = '.quorate-journal-';
 
 # The numbers of system calls that Perl has no function for (syscalls(2)).
 my %system_calls = (
-  x86_64  => { fadvise => 221, fallocate => 285, listxattr => 194, ppoll => 271, statfs => 137, sync_file_range => 277 },
-  aarch64 => { fadvise => 223, fallocate => 47,  listxattr => 11,  ppoll => 73,  statfs => 43,  sync_file_range => 84 },
+  x86_64  => { fadvise => 221, fallocate => 285, listxattr => 194, ppoll => 271, renameat2 => 316, statfs => 137, sync_file_range => 277 },
+  aarch64 => { fadvise => 223, fallocate => 47,  listxattr => 11,  ppoll => 73,  renameat2 => 276, statfs => 43,  sync_file_range => 84 },
 );
 my $system_calls = $system_calls{ (POSIX::uname())[4] };
 

@@ -221,6 +221,9 @@ sub add_hole {
 # Parts that the engine writes
 
 my $has_asked;
+# By draft. ext4 would write such a file to the disk before it renames it over another, which doubles the time. That is not needed: its
+# pages count for the engine, and outlast the node.
+my %is_from_engine;
 
 sub place_for_parts {
   return '' if $file->{is_stream} || $file->{is_in_memory};
@@ -236,10 +239,9 @@ sub add_part {
   -s $part == $length or fail($file->{path}, 'The engine has not written all of it');
   my $is_alike = "@{[ (stat _)[2, 4, 5] ]}" eq "@{[ (stat $file->{handle})[2, 4, 5] ]}";
   if (!$file->{at} && $is_alike && sysopen(my $handle, $part, O_WRONLY)) {
-    # ext4 writes a file to the disk before it renames it over another.
     unlink $file->{draft};
     rename($part, $file->{draft}) && sysseek($handle, $length, 0) or fail($file->{path});
-    # Its pages count for the engine.
+    $is_from_engine{ $file->{draft} } = 1;
     return @$file{qw(handle at sent)} = ($handle, $length, $length);
   }
   open(my $handle, '<', $part) or fail($file->{path});
@@ -308,6 +310,13 @@ sub imitate {
   return "@{[ (stat $draft)[2, 4, 5] ]}" eq "$mode $user $group";
 }
 
+sub rename_over {
+  my ($draft, $path) = map { "$_" } @_;
+  # AT_FDCWD, RENAME_EXCHANGE
+  return 1 if $is_from_engine{$draft} && system_call('renameat2', -100, $draft, -100, $path, 2) == 0;
+  return rename $draft, $path;
+}
+
 sub place {
   my ($draft, $path, $is_link, $is_in_place) = @{ $_[0] }{qw(draft path is_link is_in_place)};
   my $is_file = exists_now($path) && -f _;
@@ -315,7 +324,7 @@ sub place {
   if (!$is_file || $is_link) { return rename($draft, $path) || fail($path) }
   fail($path, 'It has appeared during the copy') if !-f $draft;
   # A file that is mounted by itself, like /etc/hosts, cannot be renamed over.
-  return if !$is_in_place && imitate($draft, $path) && rename $draft, $path;
+  return if !$is_in_place && imitate($draft, $path) && rename_over($draft, $path);
   need_memory($path, (stat $draft)[7] - (stat $path)[7]) if is_in_memory($path) && -s $draft > 1 << 20;
   write_in_place($draft, $path, sub { record('P', $draft, $path) });
 }

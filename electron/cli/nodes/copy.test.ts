@@ -140,6 +140,12 @@ describe.each(['in', 'out'] as const)('cp %s', (direction) => {
 describe('a large file for a node', () => {
   beforeEach(() => void sh('mkdir s; seq 5000000 >s/large; chmod 750 s/large; echo after >s/more'));
 
+  it('replaces a file, which keeps its mode', async () => {
+    sh('echo old >t; chmod 604 t');
+    await run('in', 's/large', 't');
+    expect(sh('cmp s/large t; stat -c %a t; ls -A')).toBe('604\ns\nt\n');
+  });
+
   it.each(['writes it', 'has no faster way', 'fails in the middle', 'gives it another mode'])(
     'arrives if the engine %s',
     async (how) => {
