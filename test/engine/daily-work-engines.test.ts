@@ -17,6 +17,27 @@ function cases(lab: string, ...options: readonly string[]): void {
 
   copyCases(lab, user);
 
+  it('copies a large file over another as its owner, and back', async () => {
+    const path = '/var/lib/postgresql/large';
+    const asOwner = (line: string) =>
+      must('exec', '-n', lab, 'node-1', '--', 'runuser', '-u', 'postgres', '--', 'sh', '-c', line);
+    await asOwner(`umask 077; echo old >${path}`);
+    await user.bash(`seq 4400000 >large; quorate cp ${lab} --user postgres large node-1:${path}`);
+    await user.bash(`quorate cp ${lab} --user postgres node-1:${path} large-back && cmp large large-back`);
+    expect(await asOwner(`stat -c '%U %a' ${path}; rm ${path}`)).toBe('postgres 600\n');
+  }, 400_000);
+
+  it('reads the end of a long log of a killed node', async () => {
+    const lines = `seq -f "$(date -u '+%F %T.000') UTC [1] LOG:  line %.0f" 150000`;
+    const append = `${lines} | runuser -u postgres -- tee -a /var/log/postgresql/postgresql-17-main.log >/dev/null; sync`;
+    await must('exec', '-n', lab, 'node-1', '--', 'sh', '-c', append);
+    await must('kill', lab, 'node-1');
+    const found = await user.bash(`quorate logs ${lab} node-1 | grep -Eo 'line (1|150000)$'`);
+    await must('start', lab, 'node-1');
+    await must('wait', lab);
+    expect(found).toBe('line 150000\n');
+  }, 400_000);
+
   it('forwards large queries and results', async () => {
     const query = `\\pset format unaligned\nselect repeat('${'x'.repeat(1000)}' || left('${'y'.repeat(500_000)}', 0), 500)`;
     expect(await connectTo(lab, user, 'PostgreSQL', query)).toContain(`\n${'x'.repeat(500_000)}\n`);
