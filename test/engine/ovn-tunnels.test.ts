@@ -91,12 +91,29 @@ test('a deploy fails if no packet comes back', { timeout: 180_000 }, async () =>
   try {
     const run = await lab.runs.done((await lab.runs.deploy({ recipe: 'ovn-raft', name })).runId);
     expect(run.error?.message).toBe(
-      'No packet came back through the tunnel between node-1 and node-3: vm1 cannot ping vm3.',
+      'No packet came back through the tunnel between node-1 and node-3: vm1 cannot ping vm3 with packets of full size.',
     );
   } finally {
     await lab.close();
   }
 });
+
+test('finish fits the MTU of all workloads to a smaller network, as that of an Incus cluster', async () => {
+  const name = `tunnels-small-${process.pid}`;
+  const nodes = ['node-1', 'node-2'];
+  const lab = await openLab(name, 'ovn');
+  try {
+    await lab.done(lab.runs.deploy({ recipe: 'ovn-raft', name, nodes: 2 }));
+    await lab.exec('node-1', ...'ovs-vsctl add-port br-int by-hand -- set interface by-hand type=internal'.split(' '));
+    for (const node of nodes) await lab.exec(node, 'ovs-vsctl', 'set', 'interface', 'eth1', 'mtu_request=1450');
+    await lab.done(lab.runs.finish(name));
+    const { stdout } = await lab.exec('node-1', 'cat', '/sys/class/net/vm1/mtu', '/sys/class/net/by-hand/mtu');
+    expect(stdout).toBe('1392\n1392\n');
+    await expectWorkloads(nodes, lab.exec);
+  } finally {
+    await lab.close();
+  }
+}, 180_000);
 
 test('without workloads, a deploy, a new node and the commands of a script send their own packets', async () => {
   const name = `tunnels-bare-${process.pid}`;
