@@ -252,6 +252,8 @@ const unknownFacts = {
 export interface Sync {
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`. */
   readonly from: string;
+  /** Set if it has no source at all. `from` then says so in words. */
+  readonly unset?: true;
   /** The node with this address. Null if no node of the lab has it. */
   readonly node: string | null;
   /** Whether the node's list of sockets has a connection to the source. Null while unknown. */

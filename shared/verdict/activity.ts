@@ -26,6 +26,7 @@ export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, '
   const source = replicas.find(({ node }) => node === sync.node);
   if (sync.node === replica.node) return outOfSync('it copies from itself');
   if (replica.cut === true) return outOfSync('it is disconnected');
+  if (sync.unset === true) return outOfSync('it has no source');
   const sender = source ?? (active.length === 1 ? active[0] : undefined);
   if (sender !== undefined && isCutFrom(replica, sender.node)) return outOfSync(`its link to ${sender.node} is cut`);
   // The source is a virtual IP address, which the active server has. The connection proves nothing: a

@@ -109,16 +109,18 @@ function cautionFor(lab: Lab, database: DatabaseView, node: string, way: WayBack
   const newer = successorsOf(own, database);
   if (newer.length === 0) return null;
   const { theActive, areActive } = copyWords(database);
-  const is = way === 'restore' && own.answers ? 'is still' : 'was';
   const was =
     returnsLeading(own) === null
       ? `If ${node} was ${theActive} of ${short}, it`
-      : `${node} ${is} ${theActive} of ${short}, and`;
+      : `${node} was ${theActive} of ${short}, and`;
+  const what = own.answers
+    ? `${node} is disconnected, and still acts as ${theActive} of ${short}`
+    : `${was} comes back in that role`;
   const then =
     promotedBy === undefined
-      ? 'Clients can then write to both, and only the writes of one can be kept.'
+      ? 'Once it is back, clients can write to both, and only the writes of one can be kept.'
       : `${promotedBy} then chooses whose writes are lost. To keep those of ${listed(newer)}, kill ${node} and start it instead.`;
-  return `${was} comes back in that role, although ${areActive(newer)} now. This is split brain. ${then}`;
+  return `${what}, although ${areActive(newer)} now. This is split brain. ${then}`;
 }
 
 /** The nodes that were promoted after this one, as far as the copies show it. */

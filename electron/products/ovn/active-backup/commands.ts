@@ -65,7 +65,7 @@ export function northdOptions(nb: Server, sb: Server): readonly string[] {
 /** Debian's units read the options of `ovn-ctl` from it. */
 export const optionsFile = '/etc/default/ovn-central';
 
-export const databaseFile = ({ id }: OvnDatabase) => `/var/lib/ovn/ovn${id}_db.db`;
+export const databaseFile = ({ id }: { readonly id: string }) => `/var/lib/ovn/ovn${id}_db.db`;
 
 /** Keeps the file of a stopped server, which gives up its rows if it starts as a backup. */
 export const keepFile = (node: string, database: OvnDatabase) =>

@@ -71,6 +71,7 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Addre
       : {
           sync: {
             from: source ?? 'no primary',
+            ...(source === null ? { unset: true as const } : {}),
             node: sourceNode,
             connected: report.receiver === 'streaming',
             behind: null,

@@ -11,7 +11,6 @@ import { replicaOn, responds } from '../../../../recipes/promote-by-hand.ts';
 import { nodeAction, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import type { Step } from '../../../../steps/step.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
-import { ovsdbCopies } from '../../ovsdb-copies.ts';
 import { appctl, databases, optionsFile, remoteOf, startWithSavedOptions, stopNorthd } from '../commands.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { missingBackup, statusOf } from '../health-step.ts';
@@ -19,6 +18,7 @@ import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
 import { saveRoles } from './change.ts';
 import { placeFor } from './guards.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
+import { oldActiveCopies } from './later-rows.ts';
 
 /** Brings an old active server back as a backup, from any state of its node. */
 export const rejoinAction = nodeAction({
@@ -78,7 +78,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
             .filter(({ id }) => id === database.id)
             .map((one) => ({ does: 'replace', database: one, source: node, keeper }) as const),
         ),
-        copies: ovsdbCopies,
+        copies: oldActiveCopies,
         consent: consentTo('rejoin', asked),
         instead: `${node} keeps its rows, and can only be read. Add them on ${from} first.`,
       });
