@@ -42,13 +42,15 @@ export function apart(
     ...more,
   });
   const starts = state === 'stopped' || (state === 'paused' && file !== undefined);
+  // Without the file it still takes writes, so after a failure it must not stay awake.
+  const undoneBy = (undo: NonNullable<StepOf<'node'>['undo']>) => (file === undefined ? { undo } : {});
+  const isConnected = addresses.some(({ connected }) => connected);
   return {
     wake: [
-      ...(addresses.some(({ connected }) => connected) ? [step('cut', `Keep clients away from ${node}`)] : []),
-      ...(state === 'paused'
-        ? [starts ? step('kill', `Kill ${node}, which is paused`) : step('resume', `Resume ${node}`)]
-        : []),
-      ...(starts ? [step('start', `Start ${node}`, file === undefined ? {} : { file })] : []),
+      ...(isConnected ? [step('cut', `Keep clients away from ${node}`, undoneBy('restore'))] : []),
+      ...(state === 'paused' && starts ? [step('kill', `Kill ${node}, which is paused`)] : []),
+      ...(state === 'paused' && !starts ? [step('resume', `Resume ${node}`, undoneBy('pause'))] : []),
+      ...(starts ? [step('start', `Start ${node}`, file === undefined ? undoneBy('stop') : { file })] : []),
     ],
     reconnect: step('restore', `Reconnect ${node}`, {
       addresses: addresses.map((one) => ({ ...one, connected: false })),

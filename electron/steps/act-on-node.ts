@@ -25,6 +25,16 @@ export async function runNodeStep(step: StepOf<'node'>, record: StepRecord, exec
   if (action === 'start' || action === 'resume') execution.running.add(node);
 }
 
+/** @returns whether there was anything to undo @throws LabError */
+export async function undoNodeStep({ node, undo }: StepOf<'node'>, { engine, lab }: Execution): Promise<boolean> {
+  if (undo === undefined) return false;
+  const found = await engine.list(lab);
+  // Clients would reach it in its old role.
+  if (undo === 'restore' && found.nodes.some((one) => one.node === node && one.state === 'running')) return false;
+  await actOnNode({ engine, labs: { find: () => Promise.resolve(found) } }, lab, node, undo);
+  return true;
+}
+
 /** @returns what was done, in words */
 async function writeFirst({ path, mode, edit }: StartFile, node: string, execution: Execution): Promise<string> {
   const { engine } = execution;

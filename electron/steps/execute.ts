@@ -118,7 +118,8 @@ export async function undoExecution(
   const failures: { step: string; why: string }[] = [];
   for (const step of begun.toReversed()) {
     const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
-    if (noWayBack !== undefined && step.state === 'done') break;
+    const isReconnect = step.step.kind === 'node' && step.step.action === 'restore';
+    if ((noWayBack !== undefined || isReconnect) && step.state === 'done') break;
     try {
       if (isDue(step) && (await undoStep(step, execution))) {
         step.isUndone = true;
@@ -134,7 +135,8 @@ export async function undoExecution(
   return failures;
 }
 
-const undoesAtOnce = (step: Step) => step.kind === 'commands' && step.undoAtOnce === true;
+const undoesAtOnce = (step: Step) =>
+  (step.kind === 'commands' && step.undoAtOnce === true) || (step.kind === 'node' && step.undo !== undefined);
 
 async function openExecution(
   record: ExecutionRecord,

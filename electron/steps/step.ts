@@ -182,7 +182,7 @@ export type Step =
     })
   /** Kills nodes without a clean shutdown. Undo starts them again. */
   | (StepBase & { readonly kind: 'power-cut'; readonly nodes: readonly string[] })
-  /** Does to a node what its menu does. It has no undo. */
+  /** Does to a node what its menu does. */
   | (StepBase & {
       readonly kind: 'node';
       readonly node: string;
@@ -191,6 +191,8 @@ export type Step =
       readonly addresses: readonly NodeAddress[];
       /** Written before a start. Not every engine can do that: the note then says so, and later steps must not rely on it. */
       readonly file?: StartFile;
+      /** Runs without a question if the run fails before the node is reconnected. `restore` is left out if the node still runs. */
+      readonly undo?: 'stop' | 'pause' | 'restore';
     })
   /** Runs a function of the backend instead of commands in a node, e.g. a drill's fault. `lines` are the commands a user would type for it. */
   | (StepBase & {

@@ -1,5 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { NodeSpec } from '../engines/specs.ts';
+import { undoNodeStep } from './act-on-node.ts';
 import { inputOf } from './command-input.ts';
 import type { StepRecord } from './execution-record.ts';
 import { idOf, type Execution } from './execution.ts';
@@ -19,6 +20,7 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
   if (step.kind === 'commands' && step.undo !== undefined)
     return undoCommands(step.undo, step.nothingToUndo, record, execution);
   if (step.kind === 'power-cut') return startNodes(step.nodes, execution);
+  if (step.kind === 'node') return undoNodeStep(step, execution);
   if (step.kind === 'work' && step.undo !== undefined) {
     await step.undo();
     return true;

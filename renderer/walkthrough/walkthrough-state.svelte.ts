@@ -4,10 +4,7 @@ import { SvelteSet } from 'svelte/reactivity';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
-import type { Promotes } from '../../shared/model/recipe.ts';
-import { beyondCut } from '../../shared/verdict/beyond-cut.ts';
-import { promotionForecast } from '../../shared/verdict/promotion-forecast.ts';
-import { isWayBack } from '../../shared/verdict/second-primary.ts';
+import { secondPrimaryBy } from '../../shared/verdict/second-primary.ts';
 import { Remedies } from '../lib/remedies.ts';
 import type { CommandBlock, LabAction, Target, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { isHarm } from '../lab/breaking/expect.ts';
@@ -20,6 +17,7 @@ import type { Question } from '../lib/questions.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { actionTitle } from './action-title.ts';
+import { comebackOf, promotionQuestion } from './splits.ts';
 import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
 const text = words.walkthrough;
@@ -162,13 +160,17 @@ export class WalkthroughState {
 
   /** Whether a question comes before an action, because it can break something. */
   asks(action: LabAction): boolean {
+    const { live } = this.lab;
+    const comeback = comebackOf(action, live);
+    if (live !== null && comeback !== null && secondPrimaryBy(live, comeback, []) !== null) return true;
     return action.verb === 'node' ? isHarm(action.action) : !['add-member', 'capture', 'heal'].includes(action.verb);
   }
 
   /** Runs one of Quorate's own commands. Asks first, as the menus do. */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
-    const checked = await this.#checkComeback(action);
+    const comeback = comebackOf(action, this.lab.live);
+    const checked = comeback && (await new Remedies(this.shell).check(this.lab.name, comeback, this.titleOf(action)));
     if (checked === 'no') return;
     if (checked !== 'agreed' && this.asks(action) && !(await this.shell.questions.ask(this.#question(action, id))))
       return;
@@ -176,42 +178,18 @@ export class WalkthroughState {
     await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
 
-  async #checkComeback(action: LabAction): ReturnType<Remedies['check']> {
-    if (action.verb !== 'node' || !isWayBack(action.action)) return 'harmless';
-    const nodes = action.node === null ? (this.lab.live?.nodes.map(({ name }) => name) ?? []) : [action.node];
-    return new Remedies(this.shell).check(this.lab.name, { do: action.action, nodes }, this.titleOf(action));
-  }
-
-  #promotionQuestion(action: LabAction, promotes: Promotes | undefined): Question | null {
-    const view = this.lab.live;
-    if (action.verb !== 'flow' || action.node == null || promotes === undefined || view === null) return null;
-    const { node, settings } = action;
-    const forecast = promotionForecast(view.databases, { node, promotes, settings, far: beyondCut(view, node) });
-    if (forecast === null) return null;
-    const { lead, split, effects } = forecast;
-    const title = this.titleOf(action);
-    return {
-      title: `${title}?`,
-      lead: [lead, ...(split === null ? [] : [split]), ...effects].join(' '),
-      keep: words.common.cancel,
-      ...(split === null ? { go: title } : { go: words.ask.anyway(title), risky: { instead: null } }),
-    };
-  }
-
   #question(action: LabAction, id: string): Question {
     const view = this.lab.live;
     if (action.verb === 'node' && isHarm(action.action) && action.node !== null && view !== null)
       return harmQuestion(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
     const flow = action.verb === 'flow' ? this.lab.recipe?.flows.find((one) => one.id === action.flow) : undefined;
-    const promotion = this.#promotionQuestion(action, flow?.promotes);
-    if (promotion !== null) return promotion;
+    const command = [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
+    const promotion = view && promotionQuestion(view, action, flow?.promotes, this.titleOf(action));
+    if (promotion !== null) return { ...promotion, facts: [command] };
     return {
       title: `${this.titleOf(action)}?`,
       lead: flow?.help ?? text.actionLead[action.verb],
-      facts: [
-        ...(flow?.loses === undefined ? [] : [[text.loses, flow.loses] as const]),
-        [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``],
-      ],
+      facts: [...(flow?.loses === undefined ? [] : [[text.loses, flow.loses] as const]), command],
       keep: words.common.cancel,
       go: text.act,
       danger: true,

@@ -116,11 +116,14 @@ function cautionFor(lab: Lab, database: DatabaseView, node: string, way: WayBack
   const what = own.answers
     ? `${node} is disconnected, and still acts as ${theActive} of ${short}`
     : `${was} comes back in that role`;
+  const since = quorumOf(database).leaders.some((one) => one !== node)
+    ? `${areActive(newer)} now`
+    : `${listed(newer)} has replaced it`;
   const then =
     promotedBy === undefined
       ? 'Once it is back, clients can write to both, and only the writes of one can be kept.'
       : `${promotedBy} then chooses whose writes are lost. To keep those of ${listed(newer)}, kill ${node} and start it instead.`;
-  return `${what}, although ${areActive(newer)} now. This is split brain. ${then}`;
+  return `${what}, although ${since}. This is split brain. ${then}`;
 }
 
 /** The nodes that were promoted after this one, as far as the copies show it. */
@@ -143,8 +146,10 @@ function rivalsAmong(database: DatabaseView, nodes: readonly string[]): Omit<Sec
     .map(({ node }) => node);
   if (rivals.length < 2) return null;
   const { theActive } = copyWords(database);
+  const others = database.replicas.filter((one) => nodes.includes(one.node) && one.startsLeading === false);
+  const tells = others.length === 0 ? '' : ` Once it runs, ${others[0]?.node} shows which one that is.`;
   return {
     nodes: rivals,
-    caution: `${listed(rivals)} each come back as ${theActive} of ${database.short}. Together they are split brain, so start only the one that was promoted last.`,
+    caution: `${listed(rivals)} each come back as ${theActive} of ${database.short}. Together they are split brain, so start only the one that was promoted last.${tells}`,
   };
 }

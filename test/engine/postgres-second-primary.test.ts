@@ -1,8 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { serverLog } from '../../electron/products/postgres/logs.ts';
 import { failureOf } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
 const name = `rec-postgres-second-${process.pid}`;
+/** A standby says `read-only connections`. */
+const asPrimary = 'ready to accept connections';
 let lab: PostgresLab;
 
 beforeAll(async () => {
@@ -28,4 +31,21 @@ it('a promotion compares that rewound node, and does not wait for it while its r
   await lab.flow('replay', 'node-3', { paused: false });
   await lab.write('node-2', 'resumed');
   await lab.until('node-3', "count(*) > 0 FROM notes WHERE note = 'resumed'");
+});
+
+it.for([
+  ['kill', 'node-2', 'node-1'],
+  ['pause', 'node-1', 'node-2'],
+] as const)('after %s, the old primary comes back as a standby, and never takes writes', async ([fault, old, heir]) => {
+  const starts = async () => (await lab.sql(old, `SELECT pg_read_file('${serverLog.path}')`)).split(asPrimary).length;
+  const before = await starts();
+  await lab.flow('promote', heir, { others: false });
+  await lab.write(old, fault);
+  await lab.act(old, fault);
+  expect((await lab.refused('rejoin', old)).message).toContain(`${old} has 1 committed transaction that ${heir} lacks`);
+  expect(await lab.sql(old, `SELECT pg_is_in_recovery(), count(*) FROM notes WHERE note = '${fault}'`)).toBe('t|1');
+  await lab.flow('rejoin', old, { force: true });
+  await lab.write(heir, `after ${fault}`);
+  await lab.until(old, `count(*) > 0 FROM notes WHERE note = 'after ${fault}'`);
+  expect(await starts()).toBe(before);
 });

@@ -118,7 +118,7 @@ const action = section(
     repairs: optional(
       oneOf('server', 'old primary'),
       null,
-      'Quorate offers it as the repair of a stopped `server`, or of an `old primary`, which must follow `$leader` afterwards.',
+      'Quorate offers it as the repair of a stopped `server`, or of an `old primary`, which must follow `$leader` afterwards. A node that was away is still disconnected while its steps run.',
     ),
     effect: optional(
       oneOf(...effects),

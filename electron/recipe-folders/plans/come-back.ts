@@ -1,10 +1,12 @@
+import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { apart } from '../../recipes/bring-back.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { ActionRequest } from '../../recipes/recipe.ts';
-import type { Step } from '../../steps/step.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
 import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { mainIn } from './members.ts';
 
@@ -24,14 +26,7 @@ export function withComeback(
   const isStopped = service !== null && replicaOn(mainIn(file, view), node)?.kind === 'stopped';
   const away = promote === null ? null : apart({ ...asked, node }, [mainIn(file, view)], { isDown: isStopped });
   if (away === null) return stepsFor(asked);
-  const nodes = view.nodes.map((one) => (one.name === node ? { ...one, state: 'running' as const } : one));
-  const awake = { kind: 'active', answers: true, leads: true, cut: true } as const;
-  const databases = view.databases.map((one) =>
-    one === mainIn(file, view)
-      ? { ...one, replicas: one.replicas.map((own) => (own.node === node ? { ...own, ...awake } : own)) }
-      : one,
-  );
-  const until = (id: string, title: string, isMet: (seen: LabView) => boolean): Step => ({
+  const until = (id: string, title: string, isMet: (seen: LabView) => boolean): StepOf<'wait'> => ({
     kind: 'wait',
     id,
     title,
@@ -42,11 +37,33 @@ export function withComeback(
     },
     script: [],
   });
+  // The role of a node that was never seen running only shows once it is awake. A follower of the primary has nothing of its own.
+  let isFollower = false;
+  const tells = (seen: LabView) => {
+    const main = mainIn(file, seen);
+    const own = replicaOn(main, node);
+    isFollower = main !== undefined && own?.leads === false && tallyOf(main).leaders.includes(own.sync?.node ?? '');
+    return own?.role ?? '';
+  };
+  const unlessFollower = (step: Step): Step =>
+    step.kind === 'procedure' && step.id === 'guard'
+      ? { ...step, run: async (operator) => (isFollower ? `${node} was not a primary.` : step.run(operator)) }
+      : step;
   return [
     ...away.wake,
-    ...(isStopped ? [commandsStep('service', `Start ${service}`, [[on(node, 'systemctl', 'start', service)]])] : []),
-    until('awake', `Wait until the server of ${node} responds`, (seen) => responds(mainIn(file, seen), node)),
-    ...stepsFor({ ...asked, view: { ...view, nodes, databases } }),
+    ...(isStopped
+      ? [
+          commandsStep('service', `Start ${service}`, [[on(node, 'systemctl', 'start', service)]], {
+            undo: [on(node, 'systemctl', 'stop', service)],
+            undoAtOnce: true,
+          }),
+        ]
+      : []),
+    {
+      ...until('awake', `Wait until the server of ${node} responds`, (seen) => responds(mainIn(file, seen), node)),
+      tells,
+    },
+    ...stepsFor({ ...asked, view: awake(view, node) }).map(unlessFollower),
     until(
       'demoted',
       `Wait until ${node} takes no writes`,
@@ -54,4 +71,19 @@ export function withComeback(
     ),
     away.reconnect,
   ];
+}
+
+/** The lab as it is once the node runs, for the plan of the steps after that. Its servers count as primaries, since they may be. */
+function awake(view: LabView, node: string): LabView {
+  const leading = { kind: 'active', answers: true, leads: true, cut: true } as const;
+  return {
+    ...view,
+    nodes: view.nodes.map((one) => (one.name === node ? { ...one, state: 'running', cut: true } : one)),
+    databases: view.databases.map((database) => ({
+      ...database,
+      replicas: database.replicas.map((one) =>
+        one.node === node && !hasVotes(database) ? { ...one, ...leading } : one,
+      ),
+    })),
+  };
 }

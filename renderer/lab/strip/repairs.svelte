@@ -10,8 +10,10 @@
     ground: Verdict['ground'];
     /** Several databases leave no room for two buttons side by side. */
     stacked: boolean;
+    /** In a small window, there is no room for a long title either. */
+    narrow: boolean;
   }
-  let { repairs, ground, stacked }: Props = $props();
+  let { repairs, ground, stacked, narrow }: Props = $props();
 
   let busy = $state<string | null>(null);
 
@@ -22,7 +24,7 @@
   }
 </script>
 
-<div class="repairs {ground}" class:stacked role="group" aria-label={labWords.strip.repairs}>
+<div class="repairs {ground}" class:stacked class:narrow role="group" aria-label={labWords.strip.repairs}>
   {#each repairs as repair, index (repair.id)}
     <Button
       kind={index === 0 && repair.isRisky !== true ? 'primary' : 'plain'}
@@ -64,6 +66,9 @@
       padding: 4px 8px;
     }
     .stacked span {
+      max-width: 220px;
+    }
+    .narrow span {
       max-width: 170px;
     }
   }

@@ -87,7 +87,7 @@
   {#each shown as cell (cell.id)}<Cell {cell} />{/each}
   {#if hidden.length > 0}<p class="more">{labWords.strip.more(hidden.length, hiddenBad)}</p>{/if}
   {#if verdict !== null && buttons.length > 0}
-    <Repairs repairs={buttons} ground={severityOf(verdict)} stacked={shown.length > 1} />
+    <Repairs repairs={buttons} ground={severityOf(verdict)} stacked={shown.length > 1} narrow={shown.length > 2} />
   {/if}
   <p class="unseen" aria-live="polite">{announced === null || announced.ground === 'danger' ? '' : announced.text}</p>
   <p class="unseen" aria-live="assertive">

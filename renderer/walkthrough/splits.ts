@@ -1,0 +1,36 @@
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Promotes } from '../../shared/model/recipe.ts';
+import { beyondCut } from '../../shared/verdict/beyond-cut.ts';
+import { promotionForecast } from '../../shared/verdict/promotion-forecast.ts';
+import type { Remedy } from '../../shared/verdict/remedy.ts';
+import { isWayBack } from '../../shared/verdict/second-primary.ts';
+import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
+import type { Question } from '../lib/questions.svelte.ts';
+import { words } from '../lib/words.ts';
+
+/** The nodes that an action of a walkthrough brings back, and how. Null for any other action. */
+export function comebackOf(action: LabAction, view: LabView | null): Extract<Remedy, { nodes: unknown }> | null {
+  if (action.verb !== 'node' || !isWayBack(action.action)) return null;
+  const nodes = action.node === null ? (view?.nodes.map(({ name }) => name) ?? []) : [action.node];
+  return { do: action.action, nodes };
+}
+
+/** The question before a promotion, with what it will do now. Null for any other action. */
+export function promotionQuestion(
+  view: LabView,
+  action: LabAction,
+  promotes: Promotes | undefined,
+  title: string,
+): Question | null {
+  if (action.verb !== 'flow' || action.node == null || promotes === undefined) return null;
+  const { node, settings } = action;
+  const forecast = promotionForecast(view.databases, { node, promotes, settings, far: beyondCut(view, node) });
+  if (forecast === null) return null;
+  const { lead, split, effects } = forecast;
+  return {
+    title: `${title}?`,
+    lead: [lead, ...(split === null ? [] : [split]), ...effects].join(' '),
+    keep: words.common.cancel,
+    ...(split === null ? { go: title } : { go: words.ask.anyway(title), risky: { instead: null } }),
+  };
+}
