@@ -6,7 +6,7 @@ import { commandsStep, on } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { ActionRequest } from '../../recipes/recipe.ts';
-import type { Step, StepOf } from '../../steps/step.ts';
+import type { Operator, Step, StepOf } from '../../steps/step.ts';
 import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { mainIn } from './members.ts';
 
@@ -47,7 +47,7 @@ export function withComeback(
   };
   const unlessFollower = (step: Step): Step =>
     step.kind === 'procedure' && step.id === 'guard'
-      ? { ...step, run: async (operator) => (isFollower ? `${node} was not a primary.` : step.run(operator)) }
+      ? { ...step, run: async (operator: Operator) => (isFollower ? `${node} was not a primary.` : step.run(operator)) }
       : step;
   return [
     ...away.wake,
