@@ -105,7 +105,8 @@ describe('forward', () => {
 
   it('says that nothing listens in the node, and that a local port is in use', async () => {
     const { port, child, ended } = await openForward(lab, 'node-1', '9:0');
-    const taken = await quorate('forward', lab, 'node-1', `6641:${port}`);
+    const used = await openForward(lab, 'node-1', '6641:0');
+    const taken = await quorate('forward', lab, 'node-1', `6641:${used.port}`);
     expect([taken.exitCode, taken.stderr]).toEqual([2, expect.stringContaining('is in use')]);
     await expect(text(connect(port, '127.0.0.1'))).rejects.toThrow('ECONNREFUSED');
     child.kill('SIGINT');
