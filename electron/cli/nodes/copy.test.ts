@@ -1,5 +1,5 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, truncateSync, appendFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, truncateSync, appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -201,23 +201,31 @@ describe('a node that sends something else', () => {
   const [root, bytes, end] = [entry('D', ''), copyFrame('B', 0, Buffer.from('theirs')), copyFrame('E')];
   const outside = () => entry('L', `l\0${at('outside')}`);
 
-  it.each<[string, () => Buffer[]]>([
-    ['a path that leads up', () => [root, entry('F', '../../outside/x'), bytes, end]],
-    ['the folder above', () => [root, entry('D', '..'), entry('F', '../x'), bytes, end]],
-    ['an absolute path', () => [root, entry('F', at('outside', 'x')), bytes, end]],
-    ['a file below its own link', () => [root, outside(), entry('F', 'l/x'), bytes, end]],
-    ['a folder over its own link', () => [root, outside(), entry('D', 'l'), entry('F', 'l/x'), bytes, end]],
-    ['a name of its own for the copy', () => [entry('F', 'x'), bytes, end]],
-    ['a link as the copy', () => [entry('L', `\0${at('outside')}`), end]],
-    ['no end', () => [root, entry('F', 'x'), bytes]],
-    ['no frames', () => [Buffer.from('hello\n')]],
-  ])('writes nothing: %s', async (_title, frames) => {
+  it.each<[string, () => Buffer[], RegExp]>([
+    ['a path that leads up', () => [root, entry('F', '../../outside/x'), bytes, end], /sent the path/],
+    ['the folder above', () => [root, entry('D', '..'), entry('F', '../x'), bytes, end], /sent the path/],
+    ['an absolute path', () => [root, entry('F', at('outside', 'x')), bytes, end], /sent the path/],
+    ['a file below its own link', () => [root, outside(), entry('F', 'l/x'), bytes, end], /sent the path/],
+    [
+      'a folder over its own link',
+      () => [root, outside(), entry('D', 'l'), entry('F', 'l/x'), bytes, end],
+      /already exists|has appeared/,
+    ],
+    ['a name of its own for the copy', () => [entry('F', 'x'), bytes, end], /sent the path/],
+    ['a link as the copy', () => [entry('L', `\0${at('outside')}`), end], /sent the path/],
+    ['no end', () => [root, entry('F', 'x'), bytes], /sent only a part/],
+    ['no frames', () => [Buffer.from('hello\n')], /sent "hello"/],
+  ])('writes nothing outside the target: %s', async (_title, frames, why) => {
     for (const folder of ['t', 'outside']) mkdirSync(at(folder));
-    node.engine.onAttach = (program) => {
-      program.print(Buffer.concat(frames()));
-      program.exit(0);
-    };
-    await expect(run('out', 's', 't')).rejects.toThrow(/The node has sent|already exists/);
-    expect([readdirSync(at(), { recursive: true }), existsSync(at('x'))]).toEqual([['outside', 't'], false]);
+    node.engine.onAttach = (program) =>
+      void setImmediate(() => {
+        program.print(Buffer.concat(frames()));
+        program.exit(0);
+      });
+    await expect(run('out', 's', 't')).rejects.toThrow(why);
+    expect(readdirSync(at('t'))).toEqual([]);
+    // Merged into a folder that exists.
+    await expect(run('out', 's/.', 't')).rejects.toThrow(why);
+    expect([readdirSync(at()), readdirSync(at('outside'))]).toEqual([['outside', 't'], []]);
   });
 });
