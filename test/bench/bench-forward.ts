@@ -26,9 +26,10 @@ const server = String.raw`
     select undef, undef, undef, 0.01;
   }`;
 
-/** KiB of the forwarding program, of the agent that carries its streams, and of the kernel's buffers for its sockets. */
+/** KiB of the forwarding program, of the two processes of the agent that has started it, and of the kernel's buffers for its sockets. */
 const usage = String.raw`
-  for pid in $(pgrep '^quorate-(pipe|agent)$'); do awk '$1 == "Pss:" { print $2 }' /proc/$pid/smaps_rollup; done
+  pipe=$(pgrep -x quorate-pipe); waiter=$(ps -o ppid= -p $pipe); agent=$(ps -o ppid= -p $waiter)
+  for pid in $pipe $waiter $agent; do awk '$1 == "Pss:" { print $2 }' /proc/$pid/smaps_rollup; done
   ss -HOtnm dport = :${port} | sed -E 's/.*skmem:\(r([0-9]+),.*,f([0-9]+),w([0-9]+),.*/\1 \2 \3/' |
     awk '{ print ($1 + $2 + $3) / 1024 }'`;
 
@@ -61,7 +62,7 @@ async function measure({ workbench: { engine } }: Subject): Promise<Result[]> {
     for (let round = 0; round < roundsOr(8); round++) {
       await sleep(1000);
       const parts = (await sh(usage)).trim().split('\n').map(Number);
-      if (parts.length <= connections) throw new Error(`Only ${parts.length} processes and sockets were found.`);
+      if (parts.length !== connections + 3) throw new Error(`Only ${parts.length} processes and sockets were found.`);
       samples.push(parts.reduce((sum, part) => sum + part) / 1024);
     }
     return limit({
