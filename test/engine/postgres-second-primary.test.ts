@@ -43,7 +43,7 @@ it.for([
   await lab.write(old, fault);
   await lab.act(old, fault);
   expect((await lab.refused('rejoin', old)).message).toContain(`${old} has 1 committed transaction that ${heir} lacks`);
-  expect(await lab.sql(old, `SELECT pg_is_in_recovery(), count(*) FROM notes WHERE note = '${fault}'`)).toBe('t|1');
+  await lab.until(old, `pg_is_in_recovery() AND count(*) = 1 FROM notes WHERE note = '${fault}'`);
   await lab.flow('rejoin', old, { force: true });
   await lab.write(heir, `after ${fault}`);
   await lab.until(old, `count(*) > 0 FROM notes WHERE note = 'after ${fault}'`);
