@@ -58,19 +58,21 @@ export class DrillGuard {
   /**
    * The old primary can have got writes of the user that its heir lacks, also while it was disconnected.
    * @param look returns a view in which its server responds
+   * @returns the result in words
    * @throws LabError 'input/invalid'
    */
-  async beforeRejoin(operator: Operator, look: () => Promise<LabView>): Promise<void> {
+  async beforeRejoin(operator: Operator, look: () => Promise<LabView>): Promise<string> {
     const { recipe, canary, drill, asked } = this;
     const { byHand } = canary;
     const keeper = this.#heir;
-    if (asked.force === true || keeper === null || byHand === undefined) return;
+    const unchecked = 'Not compared.';
+    if (asked.force === true || keeper === null || byHand === undefined) return unchecked;
     // Without a digest, the canary's own lost writes would always count. A killed or paused server has taken none since the fault.
-    if (byHand.digest === undefined && asked.fault !== 'cut') return;
+    if (byHand.digest === undefined && asked.fault !== 'cut') return unchecked;
     const view = await look();
     const database = view.databases.find(({ id }) => id === canary.database);
     const all = recipe.copies?.({ ...drill, view });
-    if (database === undefined || all === undefined) return;
+    if (database === undefined || all === undefined) return unchecked;
     const follow = byHand.follow(drill.target, keeper, true);
     const canForce = recipe.info.flows.some((one) => one.id === follow.flow && hasForce(one));
     const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
@@ -80,6 +82,7 @@ export class DrillGuard {
       consent: { force: false, howToForce: quoted(view.name, { do: 'flow', ...follow, settings }) },
       instead: `${drill.target} is back in its old role, so the lab is split. Save what you need from it.`,
     });
+    return 'Nothing but rows of the drill.';
   }
 }
 

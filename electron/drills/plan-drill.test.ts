@@ -211,7 +211,7 @@ async function afterFault(fault: Fault, more: Partial<Canary> = {}, failing = ''
     promote: () => step('promote').run(task, () => undefined),
     readBack,
     undo,
-    lines: step('restore').lines,
+    lines: ['wake', 'restore'].flatMap((id) => step(id).lines),
     view,
     saveDrill,
   };

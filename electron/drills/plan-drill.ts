@@ -15,6 +15,7 @@ import { watchAddress } from './address-watch.ts';
 import { planFault } from './planned-fault.ts';
 import { Canary } from './canary.ts';
 import { NodeClients } from './clients/node-clients.ts';
+import { Comeback } from './comeback.ts';
 import { DataPath } from './data-path.ts';
 import { DrillGuard } from './drill-guard.ts';
 import { Drill } from './drill.ts';
@@ -116,6 +117,16 @@ export function planDrill(
     await deps.labs.waitFor(request.name, unmet, { timeout, signal: new AbortController().signal });
     return last;
   };
+  const comeback = new Comeback({
+    wake: async () => {
+      const by = remedy?.by ?? null;
+      if (typeof by === 'string') await actOnNode(deps, request.name, target, by);
+      else if (by !== null) await type(by);
+    },
+    commands: () => rejoining(promoting),
+    check: (shown) => guard.beforeRejoin(shown, whenBack),
+    operator,
+  });
   const drill = new Drill(
     {
       lab: request.name,
@@ -147,13 +158,7 @@ export function planDrill(
         endpoints === null
           ? null
           : (onChange) => new DataPath(endpoints, sockets.of(endpoints.from.node), Date.now, onChange),
-      repair: async () => {
-        const by = remedy?.by ?? null;
-        if (typeof by === 'string') await actOnNode(deps, request.name, target, by);
-        else if (by !== null) await type(by);
-        if (rejoining(promoting).length > 0) await guard.beforeRejoin(operator, whenBack);
-        for (const command of rejoining(promoting)) await type(command);
-      },
+      repair: () => comeback.finish(),
       release: () => sockets.close(),
     },
   );
@@ -187,22 +192,35 @@ export function planDrill(
     run: (task) => endingOnFailure(drill, task, () => run(task)),
     ...more,
   });
+  const checking = (step: string, title: string, run: (shown: Operator) => Promise<string>) =>
+    procedureStep(step, title, (shown) =>
+      run(shown).catch(async (error: unknown) => {
+        await drill.undo('rows');
+        throw error;
+      }),
+    );
   const check = async (shown: Operator) => {
-    try {
-      const result = await guard.beforeFault(shown);
-      await drill.nextWrite();
-      return result;
-    } catch (error) {
-      await drill.undo('rows');
-      throw error;
-    }
+    const result = await guard.beforeFault(shown);
+    await drill.nextWrite();
+    return result;
+  };
+  /** @param commands those that make the node follow */
+  const repairSteps = (commands: readonly NodeCommand[], end: (task: Task) => Promise<void>): readonly Step[] => {
+    const title = `Bring ${target} back`;
+    if (remedy === null) return [];
+    if (commands.length === 0) return [work(repairStep, title, end, { lines: remedy.lines })];
+    return [
+      work('wake', title, () => comeback.wake(), { lines: remedy.lines }),
+      checking('guard-rejoin', `Check what only ${target} has`, (shown) => comeback.check(shown)),
+      work(repairStep, `Let ${target} follow`, end, { lines: linesOf(commands) }),
+    ];
   };
   const steps = [
     work('baseline', `Write to ${database.title} every 200 ms from ${from}`, (task) => drill.baseline(task), {
       undo: () => drill.undo('rows'),
     }),
     // The canary writes meanwhile, so a follower that only seems to be connected falls behind.
-    ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', check)] : []),
+    ...(guard.isNeeded ? [checking('guard', 'Check that your data survives the fault', check)] : []),
     work('strike', fault.title, (task) => drill.breakNode(task), {
       lines: fault.lines,
       undo: () => drill.undo('fault'),
@@ -216,14 +234,8 @@ export function planDrill(
         ]),
     work('measure', 'Wait until writes work and the cluster is stable', (task) => drill.measure(task)),
     work('read-back', 'Check each acknowledged write', readBack),
-    ...(asked.restore && remedy !== null
-      ? [
-          work(repairStep, `Bring ${target} back`, (task) => drill.repair(task), {
-            // This step only runs if the whole promotion succeeded.
-            lines: [...remedy.lines, ...linesOf(rejoining(promotion))],
-          }),
-        ]
-      : []),
+    // These only run if the whole promotion succeeded.
+    ...(asked.restore ? repairSteps(rejoining(promotion), (task) => drill.repair(task)) : []),
     work('remove', "Remove the canary's rows", async (task) => {
       await drill.remove(task);
       task.note(drill.view().left ?? '');
@@ -232,13 +244,7 @@ export function planDrill(
     }),
   ];
   const repairing = () =>
-    remedy === null
-      ? null
-      : [
-          work(repairStep, `Bring ${target} back`, (task) => drill.repairLater(task), {
-            lines: drill.view().remedy,
-          }),
-        ];
+    remedy === null ? null : repairSteps(rejoining(promoting), (task) => drill.repairLater(task));
   return {
     title: `Drill: ${fault.title.toLowerCase()}`,
     steps,
