@@ -7,6 +7,7 @@ import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import type { Copies } from '../../recipes/guard/copies.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Operator } from '../../steps/step.ts';
+import { isCanaryRow } from './client/rows.ts';
 import { difference, rowWords } from './observe/sync/behind.ts';
 import type { KnownRow, Rows } from './observe/sync/rows.ts';
 import { on } from '../../recipes/commands.ts';
@@ -24,19 +25,21 @@ export const ovsdbCopies: Copies = {
     const active = tallyOf(database).leaders.filter((node) => node === source || !isCutFrom(keeps, node));
     const isSource = keeps?.leads === false && active.join() === source;
     if (!isSource) return onlyOn(operator, database, source, keeper);
-    return notCopied(operator, database, source, keeper, inSync(database).includes(keeps) ? catchUp.limit : 0);
+    return notCopied(operator, database, source, keeper, {
+      patience: inSync(database).includes(keeps) ? catchUp.limit : 0,
+    });
   },
 };
 
 /** Milliseconds for which rows can be on their way to a backup, and between two looks at it. */
-const catchUp = { limit: 3000, pace: 500 } as const;
+export const catchUp = { limit: 5000, pace: 500 } as const;
 
 /** Prints all rows in the format of a database file. `ovsdb-server` can start from it, and `ovsdb-client restore` reads it. */
-export const backupWords = ({ id }: Database): readonly string[] => [
+export const backupWords = ({ id }: Database, socket = `/var/run/ovn/ovn${id}_db.sock`): readonly string[] => [
   'ovsdb-client',
   '--timeout=20',
   'backup',
-  `unix:/var/run/ovn/ovn${id}_db.sock`,
+  `unix:${socket}`,
 ];
 
 const transaction = v.record(v.string(), v.unknown());
@@ -67,14 +70,15 @@ export function readBackup(text: string): Rows {
 }
 
 /** All rows that the server of a node has. @throws LabError 'command/*' | 'source/unreadable' */
-export async function rowsOn(operator: Operator, node: string, database: Database): Promise<Rows> {
-  return readBackup(await operator.read(on(node, ...backupWords(database))));
+export async function rowsOn(operator: Operator, node: string, database: Database, socket?: string): Promise<Rows> {
+  return readBackup(await operator.read(on(node, ...backupWords(database, socket))));
 }
 
 /**
  * The writes of an active server that a backup lacks, as a sentence without its full stop. Null if there are none. Rows that clients change meanwhile
  * do not count, because they are on their way.
  * @param patience milliseconds in which the backup can still get the others
+ * @param socket of the active server, if that is not the usual one
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function notCopied(
@@ -82,12 +86,12 @@ export async function notCopied(
   database: Database,
   active: string,
   backup: string,
-  patience = 0,
+  { patience = 0, socket }: { readonly patience?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
-  const before = await rowsOn(operator, active, database);
+  const before = await rowsOn(operator, active, database, socket);
   const copy = await rowsOn(operator, backup, database);
   if (Object.values(difference(before, copy)).flat().length === 0) return null;
-  const after = await rowsOn(operator, active, database);
+  const after = await rowsOn(operator, active, database, socket);
   const differs = (rows: Rows, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
   let open = [...new Map([...copy, ...after])].filter(([uuid]) => !differs(before, uuid) && differs(copy, uuid));
   // A row that has come and gone between the two readings is still on the backup, so that is read again, too.
@@ -112,8 +116,8 @@ export async function onlyOn(
   other: string,
 ): Promise<string | null> {
   const { missing, changed, surplus } = difference(
-    await rowsOn(operator, node, database),
-    await rowsOn(operator, other, database),
+    withoutTestRows(await rowsOn(operator, node, database)),
+    withoutTestRows(await rowsOn(operator, other, database)),
   );
   const unclear = [...changed, ...surplus];
   const [own, theirs] =
@@ -124,6 +128,14 @@ export async function onlyOn(
   const rows = [...missing, ...(isNewer ? unclear : [])];
   return rows.length === 0 ? null : `${database.short} on ${other} lacks writes of ${node} to ${rowWords(rows)}`;
 }
+
+/** The rows of {@link readBackup} without those of drills and experiments, whose loss costs the user nothing. */
+export const withoutTestRows = (rows: Rows): Rows =>
+  new Map(
+    [...rows].filter(
+      ([, { table, digest }]) => !isCanaryRow(table, Object.fromEntries(JSON.parse(digest) as [string, unknown][])),
+    ),
+  );
 
 /** When the last transaction was written. Null if a compaction has rewritten the file since (ovsdb(5): its record has such a comment). */
 async function writtenAt(operator: Operator, { id }: Database, node: string): Promise<number | null> {

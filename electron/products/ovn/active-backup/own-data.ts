@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Operator } from '../../../steps/step.ts';
-import { isCanaryRow } from '../client/rows.ts';
 import type { Rows } from '../observe/sync/rows.ts';
-import { rowsOn } from '../ovsdb-copies.ts';
+import { rowsOn, withoutTestRows } from '../ovsdb-copies.ts';
 
 /** The columns in which northd reports the state of the Southbound (ovn-nb(5)). They change without any client. */
 const statusColumns: Readonly<Record<string, readonly string[]>> = {
@@ -13,10 +12,10 @@ const statusColumns: Readonly<Record<string, readonly string[]>> = {
 
 /** A digest of what clients have written to the Northbound, apart from the test client. @param rows of `readBackup` */
 export function digestOfRows(rows: Rows): string {
-  const lines = [...rows].flatMap(([uuid, { table, digest }]) => {
+  const lines = [...withoutTestRows(rows)].map(([uuid, { table, digest }]) => {
     const columns = JSON.parse(digest) as readonly (readonly [string, unknown])[];
     const written = columns.filter(([name]) => statusColumns[table]?.includes(name) !== true);
-    return isCanaryRow(table, Object.fromEntries(columns)) ? [] : [`${uuid} ${JSON.stringify(written)}`];
+    return `${uuid} ${JSON.stringify(written)}`;
   });
   return createHash('sha256').update(lines.toSorted().join('\n')).digest('hex');
 }

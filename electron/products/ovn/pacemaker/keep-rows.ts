@@ -1,15 +1,20 @@
+import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { Step } from '../../../steps/step.ts';
+import type { Operator, Step } from '../../../steps/step.ts';
+import { commandsStep, procedureStep } from '../../../recipes/commands.ts';
 import type { Change } from '../../../recipes/guard/changes.ts';
-import { guardSteps } from '../../../recipes/guard/guard.ts';
+import type { Copies } from '../../../recipes/guard/copies.ts';
+import { guard, guardSteps } from '../../../recipes/guard/guard.ts';
 import type { Consent } from '../../../recipes/losses.ts';
-import { ovsdbCopies } from '../ovsdb-copies.ts';
+import { catchUp, notCopied, ovsdbCopies } from '../ovsdb-copies.ts';
+import { heldSocket, holdWrites, releaseWrites } from './hold-writes.ts';
 
 /**
  * For an action that makes Pacemaker promote another node. Pacemaker only checks that a server runs, and the old active one then copies the new. So a
- * backup that lacks rows would erase them everywhere.
+ * backup that lacks rows would erase them everywhere, and so would one that misses the last writes.
  * @param move `from` a node that gives up its roles, to any other; or `to` one node
  */
 export function compareSteps(
@@ -17,12 +22,50 @@ export function compareSteps(
   move: { readonly from: string } | { readonly to: string },
   consent: Consent,
 ): readonly Step[] {
-  const changes = (view?.databases ?? []).flatMap((database): readonly Change[] => {
+  const moved = (view?.databases ?? []).flatMap((database) => {
     const { leader: active } = quorumOf(database);
-    if (hasVotes(database) || active === null || ('from' in move && move.from !== active)) return [];
-    return [{ does: 'promote', database, ...('to' in move ? { heir: move.to } : {}) }];
+    return hasVotes(database) || active === null || ('from' in move && move.from !== active)
+      ? []
+      : [{ database, active }];
   });
+  if (moved.length === 0) return [];
+  const changes = moved.map(({ database }): Change => ({
+    does: 'promote',
+    database,
+    ...('to' in move ? { heir: move.to } : {}),
+  }));
   const instead = 'Repair its replication, or put that node in standby so that it is not promoted.';
   const title = 'Check that the next active server has every write';
-  return guardSteps('compare', { changes, copies: ovsdbCopies, consent, instead }, title);
+  const guarded = { changes, copies: ovsdbCopies, consent, instead };
+  const actives = listed([...new Set(moved.map(({ active }) => active))]);
+  const hold = moved.map(({ active, database }) => holdWrites(active, database.id));
+  const release = moved.map(({ active, database }) => releaseWrites(active, database.id));
+  const compareHeld = async (operator: Operator, left = retries): Promise<string> => {
+    try {
+      return (await guard(operator, { ...guarded, copies: heldCopies })) ?? 'No write is at risk.';
+    } catch (error) {
+      if (left === 0 || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
+    }
+    for (const command of release) await operator.run(command);
+    await guard(operator, guarded);
+    for (const command of hold) await operator.run(command);
+    return compareHeld(operator, left - 1);
+  };
+  return [
+    ...guardSteps('compare', guarded, title),
+    commandsStep('hold', `Keep clients away from ${actives}`, [hold], {
+      note: 'Pacemaker takes the address from the backups while the server still acknowledges writes.',
+      undo: release,
+      undoAtOnce: true,
+    }),
+    procedureStep('compare-again', 'Check that it has the last writes', compareHeld),
+  ];
 }
+
+/** The hold also closes the connections of the backups, and can do so just before the last write is sent to them. */
+const retries = 3;
+
+const heldCopies: Copies = {
+  lacks: (operator, { database, source, keeper }) =>
+    notCopied(operator, database, source, keeper, { patience: catchUp.pace, socket: heldSocket(database.id) }),
+};
