@@ -7,13 +7,20 @@ import { label } from '../../engines/labels.ts';
 import type { TarFile } from '../../lib/tar.ts';
 import type { Carriers } from '../../recipes/catalogue.ts';
 import { checkRecipeFile } from '../format/check-recipe-file.ts';
-import { compile, compileFolder, type Compiled, type Version } from './compile.ts';
+import { readRecipeFile } from '../format/read-recipe-file.ts';
+import { compile, compileFolder, type Compiled, type ReadText, type Version } from './compile.ts';
 import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
 import type { KeptRecipes } from './kept-recipes.ts';
-import { carriedOf, hashOf, readCarried } from './version.ts';
+import { carriedOf, hashOf, readCarried, type Carried } from './version.ts';
 
 /** Uploads that wait in memory for their approval. */
 const mostUploads = 8;
+
+/** Released versions of `valkey` and `patroni` whose scripts can lose writes. */
+const mended: readonly string[] = [
+  'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
+  'd194320ff274c0f51890b85e0c5aa0a56202c099e5d5be46196bc0b58bf42fb2',
+];
 
 /** Finds the versions of recipes that are folders, wherever they are. Nothing is read before it is asked for, and nothing runs. */
 export class Versions {
@@ -88,7 +95,7 @@ export class Versions {
     let version = this.#known.get(hash);
     if (version === undefined) {
       const carried = carriers.map(({ labels }) => readCarried(labels[label.recipeFile], hash)).find(Boolean);
-      const read = carried ? this.#remember(compile(carried)) : null;
+      const read = carried ? this.#remember(compile(carried, this.#readerFor(name, carried))) : null;
       const [problem] = read?.problems ?? [];
       if (problem !== undefined) throw refuse(problemLine(problem), 'Another version of Quorate may have deployed it.');
       version = read?.version ?? this.byHash(hash) ?? this.shipped(name);
@@ -173,6 +180,12 @@ export class Versions {
     const hasFiles = this.wasRead(version) || (approval !== undefined && approval.partial !== true);
     const origin = approval?.added ? 'added' : hasFiles ? 'folder' : 'lab';
     return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
+  }
+
+  /** A lab of a mended version runs today's scripts, as long as they are for the same image. */
+  #readerFor(name: string, carried: Carried): ReadText {
+    const today = mended.includes(hashOf(carried)) ? this.shipped(name)?.carried : undefined;
+    return (text) => readRecipeFile(today?.build === carried.build ? today.text : text);
   }
 
   #take(files: FolderFiles): Compiled {
