@@ -2,6 +2,8 @@ import { LabError } from '../../shared/errors.ts';
 import type { NodeCommand, Operator } from '../steps/step.ts';
 
 interface Parts {
+  /** Its server runs during the fault, so it is compared before clients can reach it again. */
+  readonly isReadable: boolean;
   /** Ends the fault. */
   readonly wake: () => Promise<void>;
   /** The commands that make the old primary follow. None unless another was promoted by hand. */
@@ -37,10 +39,12 @@ export class Comeback {
 
   /** After a refusal, the node keeps its data and its role. @throws LabError */
   async finish(): Promise<void> {
-    const { commands, operator } = this.parts;
+    const { commands, operator, isReadable } = this.parts;
+    if (this.#verdict === 'refused') return;
+    const isOpen = this.#verdict === 'open' && commands().length > 0;
+    if (isOpen && isReadable) await this.check(operator);
     await this.wake();
-    if (commands().length === 0 || this.#verdict === 'refused') return;
-    if (this.#verdict === 'open') await this.check(operator);
+    if (isOpen && !isReadable) await this.check(operator);
     for (const command of commands()) await operator.run(command);
   }
 }

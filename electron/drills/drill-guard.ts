@@ -80,7 +80,7 @@ export class DrillGuard {
       changes: [{ does: 'replace', database, source: drill.target, keeper }],
       copies: byHand.digest === undefined ? all : besidesTestRows(all, byHand.digest, this.#before),
       consent: { force: false, howToForce: quoted(view.name, { do: 'flow', ...follow, settings }) },
-      instead: `${drill.target} is back in its old role, so the lab is split. Save what you need from it.`,
+      instead: `${drill.target} ${asked.fault === 'cut' ? 'stays disconnected' : 'is back in its old role, so the lab is split'}. Save what you need from it.`,
     });
     return 'Nothing but rows of the drill.';
   }

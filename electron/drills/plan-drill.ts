@@ -117,7 +117,9 @@ export function planDrill(
     await deps.labs.waitFor(request.name, unmet, { timeout, signal: new AbortController().signal });
     return last;
   };
+  const isReadable = asked.fault === 'cut';
   const comeback = new Comeback({
+    isReadable,
     wake: async () => {
       const by = remedy?.by ?? null;
       if (typeof by === 'string') await actOnNode(deps, request.name, target, by);
@@ -209,9 +211,10 @@ export function planDrill(
     const title = `Bring ${target} back`;
     if (remedy === null) return [];
     if (commands.length === 0) return [work(repairStep, title, end, { lines: remedy.lines })];
+    const wake = work('wake', title, () => comeback.wake(), { lines: remedy.lines });
+    const compare = checking('guard-rejoin', `Check what only ${target} has`, (shown) => comeback.check(shown));
     return [
-      work('wake', title, () => comeback.wake(), { lines: remedy.lines }),
-      checking('guard-rejoin', `Check what only ${target} has`, (shown) => comeback.check(shown)),
+      ...(isReadable ? [compare, wake] : [wake, compare]),
       work(repairStep, `Let ${target} follow`, end, { lines: linesOf(commands) }),
     ];
   };

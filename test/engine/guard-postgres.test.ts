@@ -1,7 +1,8 @@
 import { expect, it, vi } from 'vitest';
+import type { DrillView } from '../../shared/model/drill.ts';
 import { run } from '../endurance/place-suite.ts';
-import { folderLab } from './folder-lab.ts';
-import { startQuorate } from './quorate.ts';
+import { folderLab, leaderIn } from './folder-lab.ts';
+import { answer, startQuorate } from './quorate.ts';
 
 const lab = folderLab('postgres', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
@@ -29,4 +30,13 @@ it('does not rewind an old primary that got a write of the user during a drill',
     expect.stringMatching(/Data would be lost[^]*rejoin node-1 --set force=true/),
   ]);
   expect(await sql('node-1', 'TABLE mine')).toBe('1');
+});
+
+it('lets an old primary follow without force if only the rows of a drill are lost', async () => {
+  await lab.do('do', 'rejoin', 'node-1', '--set', 'force=true', '--yes');
+  const old = leaderIn(await lab.healthy());
+  const { writes } = await answer<DrillView>('drill', lab.name, '--fault', 'cut');
+  expect(writes.lost).not.toEqual([]);
+  await lab.do('do', 'rejoin', old, '--yes');
+  expect(leaderIn(await lab.healthy())).not.toBe(old);
 });

@@ -7,7 +7,7 @@ import { inSync } from '../../../shared/verdict/activity.ts';
 import { logSize } from '../../../shared/verdict/copy-words.ts';
 import { on } from '../../recipes/commands.ts';
 import type { Copies, Digest, Loss, Pair } from '../../recipes/guard/copies.ts';
-import { digestIfReadable } from '../../recipes/guard/own-data.ts';
+import { haveSameData } from '../../recipes/guard/own-data.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Lab } from '../../recipes/recipe.ts';
 import type { Operator } from '../../steps/step.ts';
@@ -120,9 +120,7 @@ export class FolderCopies implements Copies {
 
   async #areSame(operator: Operator, { database, source, keeper }: Pair): Promise<boolean> {
     const digest = database.id === this.file.canary?.database ? digestOf(this.file) : undefined;
-    if (digest === undefined) return false;
-    const own = await digestIfReadable(digest, operator, source);
-    return own !== null && own === (await digestIfReadable(digest, operator, keeper));
+    return digest !== undefined && haveSameData(digest, operator, [source, keeper]);
   }
 
   #testWrite({ id }: DatabaseView): TestWrite | undefined {

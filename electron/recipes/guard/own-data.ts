@@ -12,6 +12,16 @@ export async function digestIfReadable(digest: Digest, operator: Operator, node:
   }
 }
 
+/** Whether both copies can be read, and are the same apart from the rows of test clients. */
+export async function haveSameData(
+  digest: Digest,
+  operator: Operator,
+  [a, b]: readonly [string, string],
+): Promise<boolean> {
+  const own = await digestIfReadable(digest, operator, a);
+  return own !== null && own === (await digestIfReadable(digest, operator, b));
+}
+
 /**
  * Copies for which the rows of test clients are no loss. Nothing else is lost if the rest of the data is the same on both nodes, or is what the
  * primary had passed on before the fault.

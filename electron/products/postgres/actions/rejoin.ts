@@ -19,6 +19,8 @@ import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 import { refuseCutSource } from '../../../recipes/across-cuts.ts';
+import { haveSameData } from '../../../recipes/guard/own-data.ts';
+import { digestOf } from '../own-data.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
 export const rejoinAction = nodeAction({
@@ -68,9 +70,15 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const byCopying = quoted(asked.request.name, { do: 'flow', flow: 'rejoin', node, settings });
   const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
 
+  // Commits that leave the same data as the primary has, e.g. those of a drill's clients. Any later commit changes their number.
+  let harmless: string | null = null;
+
   async function compare(operator: Operator, copy: Copy | null, isFirst: boolean, role = kind): Promise<string> {
     const keeper = await askServer(operator, primary);
-    const loss = await lossOf(operator, node, copy, keeper);
+    const commits = await lossOf(operator, node, copy, keeper);
+    if (commits !== null && isFirst && !isStopped && (await haveSameData(digestOf, operator, [node, primary])))
+      harmless = commits;
+    const loss = commits === harmless ? null : commits;
     const unlogged = isFirst && role === 'active' ? await unloggedLoss(operator, node) : null;
     const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
     const consent = consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {});
@@ -78,7 +86,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
     const lost = acceptLosses([loss, unlogged], consent, `${now}Save them first, e.g. with \`pg_dump\` on ${node}.`);
     if (obstacle !== null)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
-    return lost ?? `${primary} has every commit of ${node}.`;
+    return lost ?? `${primary} has ${commits === null ? 'every commit' : 'all data'} of ${node}.`;
   }
 
   return [
