@@ -9,7 +9,8 @@ function run(line: string, state: string, attached: readonly object[] = [{ netwo
   const nodes = [{ node: 'node-1', state, attached, labels }];
   const call = (_method: string, { node = 'node-1' }: { node?: string }) =>
     node === 'node-1' ? Promise.resolve({ state: 'ready' }) : Promise.reject(unknownNode('a', node, nodes));
-  return commandLine({ client: { call }, engine: { list: () => Promise.resolve({ nodes }) } }, ...line.split(' '));
+  const engine = { list: () => Promise.resolve({ nodes, networks: [] }) };
+  return commandLine({ client: { call }, engine, recipes: new Map() }, ...line.split(' '));
 }
 
 it.each([

@@ -23,7 +23,7 @@ test.each([
     const failed = new LabError('source/silent', text === null ? 'the relay ended' : 'No such file or directory');
     return text === undefined || text === null
       ? new Readable({ read: (): void => void 0 }).destroy(failed)
-      : Readable.from([text]);
+      : Readable.from([Buffer.from(text)]);
   };
   const sockets = { stream, timeoutFactor: 1 } as unknown as NodeSockets;
   const link = new DaemonLink(sockets, { program: 'ovn-northd', run: '/run', service: 'northd' });
