@@ -47,6 +47,7 @@ export class DrillGuard {
       asked.fault,
       '--target',
       asked.target,
+      ...(asked.restore ? ['--restore'] : []),
       '--force',
     ];
     const consent = { force: asked.force === true, howToForce: `\`${shellLine(command)}\` in a shell` };

@@ -6,7 +6,8 @@ import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts'
  */
 export function foreignIn(database: DatabaseView): readonly Replica[] {
   if (!hasVotes(database)) return [];
-  const running = database.replicas.filter(({ answers, kind }) => answers && kind !== 'none');
+  // One that is joining takes no writes, and may not know its cluster yet.
+  const running = database.replicas.filter(({ answers, kind }) => answers && kind !== 'none' && kind !== 'joining');
   const apartFrom = (one: Replica) => running.filter((other) => other !== one && areApart(database, one, other));
   const listed = ({ servers }: Replica) => servers.filter(({ node }) => node !== null).length;
   const [anchor] = running.toSorted((a, b) => listed(b) - listed(a) || apartFrom(a).length - apartFrom(b).length);
