@@ -1,5 +1,6 @@
 import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
+import { listed } from '../../shared/text/sentences.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 
 /**
@@ -30,7 +31,9 @@ export function instability(view: LabView, database: string, ignored: string | n
   if (leader === ignored) return `${ignored} still seems to lead.`;
   const asking = found.replicas.find(({ node, role, answers }) => node !== ignored && answers && role === 'candidate');
   if (asking !== undefined) return `${asking.node} asks for votes.`;
-  const { disagreeing, disagreement } = quorumOf(found);
+  const { disagreeing, disagreement, leaders } = quorumOf(found);
+  const rivals = leaders.filter((node) => node !== ignored);
+  if (rivals.length > 1) return `${listed(rivals)} each accept writes.`;
   return disagreeing.some((node) => node !== ignored) ? disagreement : null;
 }
 

@@ -203,6 +203,15 @@ describe('a primary whose manager only needs a quorum to replace it', () => {
     expect(await verdict(new StatusLab(watched), says, 2)).toEqual(['Cannot lose another node', '']);
   });
 
+  it('is not stable while it is split, unless one side is the broken node', async () => {
+    const lab = Object.assign(new StatusLab(watched), { says: withWatchers((n) => copyLine(n, n === 1 ? 1 : 2)) });
+    const { view } = await (await lab.start()).now();
+    expect([instability(view, 'copies', null), instability(view, 'copies', 'node-1')]).toEqual([
+      'node-1 and node-2 each accept writes.',
+      null,
+    ]);
+  });
+
   it('only trusts the manager to avoid a stale replica if the recipe says so', async () => {
     const says = withWatchers((n) => ({ ...copyLine(n), ...(n === 2 ? { connected: false } : {}) }));
     expect(await verdict(new StatusLab(watched), says)).toEqual(['Can lose only node-2 or node-3', '23']);
