@@ -32,3 +32,10 @@ it('refuses to promote a stale standby, and leaves the choice to Patroni', async
   await lab.do('member remove', 'node-1', '--yes');
   expect([leaderIn(await seen(lab.name, () => true)), await lab.rows('node-3')]).toEqual(['node-3', ['a']]);
 });
+
+it('does not resume Patroni beside a second primary, which it would rewind', async () => {
+  await lab.do('do', 'pause');
+  await sql('node-2', 'SELECT pg_promote()');
+  await seen(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
+  await lab.refuses('node-2 has taken writes', 'do', 'resume');
+});

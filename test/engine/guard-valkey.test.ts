@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
+import { startQuorate } from './quorate.ts';
 
 /** Sentinel promotes by priority, so it would choose a replica without any data. The tests share one lab. */
 const lab = folderLab('valkey', 'guard');
@@ -43,6 +44,25 @@ it('keeps keys of the user that look like those of a drill', async () => {
   await lab.do('drill', '--target', 'follower', '--restore');
   expect(await onPrimary("KEYS 'quorate*' | sort")).toBe(keys.join('\n'));
   expect(await onPrimary('GET quorate-probe')).toBe('mine');
+});
+
+it('lets a hand-over end before a cancel, so that writes work afterwards', async () => {
+  const old = leaderIn(await lab.healthy());
+  const { child, ended } = startQuorate(['member', 'remove', lab.name, old, '--yes']);
+  await lab.on(old, 'until valkey-cli CONFIG GET min-replicas-to-write | grep -qx 99; do :; done');
+  child.kill('SIGINT');
+  await ended;
+  await lab.do('finish');
+  await lab.healthy();
+  await lab.write('node-1', 'a');
+  for (const node of ['node-1', 'node-2', 'node-3'])
+    expect(await lab.on(node, 'valkey-cli CONFIG GET min-replicas-to-write | tail -n 1')).toBe('0');
+});
+
+it('refuses to remove a replica that clients can write to', async () => {
+  const replica = leaderIn(await lab.healthy()) === 'node-1' ? 'node-2' : 'node-1';
+  await lab.on(replica, 'valkey-cli -e CONFIG SET replica-read-only no');
+  await lab.refuses('writable replica', 'member remove', replica, '--yes');
 });
 
 it('refuses to restart a primary whose data is only in memory', async () => {

@@ -80,7 +80,7 @@ export const database = section(
     unreplicated: optional(
       script,
       null,
-      'For `primary`: prints a line for each part of the data on this primary that no follower gets, e.g. `the unlogged table app.cache`. A change of the primary then needs `force`.',
+      'For `primary`: prints a line for each part of the data on this node that no other copy gets, e.g. `the unlogged table app.cache`. Erasing it, or a change of that primary, then needs `force`.',
     ),
     indexCounts: optional(oneOf('bytes'), null, 'The unit of `index`, for saying how much a copy lacks.'),
   },

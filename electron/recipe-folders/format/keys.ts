@@ -123,7 +123,7 @@ const action = section(
     effect: optional(
       oneOf(...effects),
       null,
-      'What it does to the copies: makes its node the primary, lets the product choose a new one, or erases the copy on its node. Quorate first checks that no write is lost. Without this key, it assumes that the action may promote any follower.',
+      'What it does to the copies: makes its node the primary, lets the product choose a new one, erases the copy on its node, or lets a manager end a split. Quorate first checks that no write is lost. Without this key, it assumes that the action may promote any follower.',
     ),
     onlyReads: optional(truth, false, 'It changes nothing, so it can also run while links are cut.'),
   },

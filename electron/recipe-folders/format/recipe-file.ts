@@ -98,7 +98,7 @@ export interface FileDatabase {
     readonly needs: string | null;
     readonly choosesNewest: boolean;
   } | null;
-  /** Only for `primary`: prints a line for each part of the data on a primary that its followers do not get. */
+  /** Only for `primary`: prints a line for each part of the data on a node that no other copy gets. */
   readonly unreplicated: Script | null;
   /** What the `index` of its status counts. */
   readonly indexCounts: 'bytes' | null;
@@ -141,7 +141,7 @@ export interface FileStep {
 }
 
 /** What an action does to the copies of the data. */
-export const effects = ['none', 'promotes node', 'promotes any', 'replaces node'] as const;
+export const effects = ['none', 'promotes node', 'promotes any', 'replaces node', 'ends split'] as const;
 export type Effect = (typeof effects)[number];
 
 export interface FileAction {

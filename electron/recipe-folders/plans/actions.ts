@@ -97,7 +97,8 @@ export function actionSteps(
     leader: leader ?? (action.repairs === 'old primary' ? rivalOf(file, view, node) : present.leader),
   };
   const { id, steps } = action;
-  return new FileSteps(asked).of({ id, steps, nodes: [node], members, settings: asked.settings, isAway });
+  const handsOver = effectOf(file, action).startsWith('promotes');
+  return new FileSteps(asked).of({ id, steps, nodes: [node], members, settings: asked.settings, isAway, handsOver });
 }
 
 /** The primary that an old one is to follow. In a split, the lab has no single leader. */

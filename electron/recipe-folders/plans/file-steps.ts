@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { hasMachines, type Setting } from '../../../shared/model/request.ts';
-import { commandsStep } from '../../recipes/commands.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
 import type { Lab } from '../../recipes/recipe.ts';
 import { isSecret } from '../../secrets/is-secret.ts';
 import type { NodeCommand, StepOf, Word } from '../../steps/step.ts';
@@ -28,6 +28,8 @@ export interface Part {
    * than the one in question runs once for all founders.
    */
   readonly once?: 'prepare' | 'bootstrap';
+  /** They change the primary. A cancel waits for their end, since they may have stopped the writes. */
+  readonly handsOver?: boolean;
   /** The leader is only known while the plan runs, under the names in {@link laterLeader}. */
   readonly isLeaderLater?: boolean;
 }
@@ -76,6 +78,8 @@ export class FileSteps {
       const title = part.label === undefined ? step.title : `${step.title} (${part.label})`;
       return commandsStep(`${part.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
+        // If the step fails, its own script has to put things back.
+        ...(part.handsOver === true ? { noWayBack: { mustFinish: true, hadNoEffect: on(first, 'true') } } : {}),
         explain: (output, { node }, timedOut) => ({
           ...explain(step, output, node, timedOut),
           ...(part.once === undefined ? {} : { fix: howToSeeLogs }),

@@ -11,6 +11,7 @@ const actions = `actions:
   fail: { title: A, on: lab, effect: promotes any, ${step} }
   copy: { title: A, on: node, effect: replaces node, ${step} }
   tune: { title: A, on: node, effect: none, ${step} }
+  wake: { title: A, on: lab, effect: ends split, ${step} }
   old: { title: A, on: lab, ${step} }
   follow: { title: A, on: node, repairs: old primary, ${step} }`;
 const canary =
@@ -195,6 +196,18 @@ describe('erasing a copy', () => {
       refused(loss),
       expect.stringMatching(/^Lost by force/),
     ]);
+  });
+
+  it('counts what only a follower has', async () => {
+    const scripts = { unlogged: (node: string) => ({ stdout: node === 'node-2' ? 'its own keys' : '' }) };
+    const { remove } = await labOf(choosing, current, { scripts });
+    expect([await remove('node-2'), await remove('node-3')]).toEqual([refused('only copy of its own keys'), safe]);
+  });
+
+  it('is assumed of a manager that is woken in a split', async () => {
+    const { act } = await labOf(choosing, split);
+    expect([await act('wake'), await act('old')]).toEqual(Array(2).fill(refused('node-2 has taken writes')));
+    expect(await (await labOf(choosing, stale)).act('wake')).toBe('unguarded');
   });
 
   it('passes for a follower that is only behind', async () => {

@@ -45,10 +45,12 @@ function changesOf(
     return promoted.length === 0 || promoted.some(({ id }) => id === database.id) ? named : [];
   }
   const { leaders } = tallyOf(database);
+  // The manager chooses which side is erased.
+  const sides = (leaders.length > 1 ? leaders : []).map((one) => ({ does: 'erase', database, node: one }) as const);
+  if (effect === 'ends split') return sides;
   // Without a primary, it is more likely the repair than a promotion, unless it admits a loss.
   if (leaders.length === 0 && action.loses === null) return [];
-  const mayErase = action.loses !== null && leaders.length > 1 && leaders.includes(node ?? '');
-  return [{ does: 'promote', database, afterFaults: true }, ...(mayErase ? erasing : [])];
+  return [{ does: 'promote', database, afterFaults: true }, ...sides];
 }
 
 /** The guard in front of removing or replacing a node, for these of its databases. */

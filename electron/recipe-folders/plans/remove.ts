@@ -143,6 +143,7 @@ class Departure {
       label: node,
       settings: leaveSettings(this.file, this.lab.force),
       isAway: this.isAway(node),
+      handsOver: this.#view.databases.some((database) => isOnlyPrimary(database, node)),
     });
   }
 

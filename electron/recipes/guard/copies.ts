@@ -23,7 +23,7 @@ export interface Copies {
    * are on their way. Null only if it is certain that it lacks nothing.
    */
   lacks(operator: Operator, pair: Pair): Promise<string | null>;
-  /** Data on a primary that no follower gets, and that is gone after a crash or a change of roles, e.g. unlogged tables. */
+  /** Data on a node that no other copy gets. That of a primary is gone after a crash or a change of roles, e.g. unlogged tables. */
   unreplicated?(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null>;
   /** Data that a server only has in memory, so that it comes back without it. */
   unsaved?(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null>;

@@ -31,15 +31,16 @@ export async function lossesOfErasing(
   }
   if (own.clusterId !== null && primary.clusterId !== null && own.clusterId !== primary.clusterId)
     return loss(ownCluster);
-  if (own.leads !== true && (isNew || !mayHaveOwnWrites(database, own, primary))) return [];
+  const isReadable = own.answers && (own.kind === 'active' || (own.kind === 'standby' && !isNew));
+  const unreplicated = [(isReadable ? await copies.unreplicated?.(operator, database, node) : null) ?? []].flat();
+  if (own.leads !== true && (isNew || !mayHaveOwnWrites(database, own, primary))) return unreplicated;
   if (!own.answers)
     return loss(
       `${node} does not respond, so it is unknown whether it has writes of ${short} that ${keeper} lacks`,
       `Bring ${node} back first.`,
     );
   const what = await copies.lacks(operator, { database, source: node, keeper });
-  const unreplicated = own.leads === true ? await copies.unreplicated?.(operator, database, node) : null;
-  return [...(what === null ? [] : loss(what)), ...[unreplicated ?? []].flat()];
+  return [...(what === null ? [] : loss(what)), ...unreplicated];
 }
 
 /** After the promotion of a copy that was behind, the others cannot follow, and have the only copies of the last writes. */

@@ -91,7 +91,12 @@
         >
       {/if}
       {#if drills.canRetry}
-        <Button small kind="primary" icon={RotateCw} onclick={() => void drills.retry()}>{words.retry}</Button>
+        <Button
+          small
+          {...drills.error?.code === 'input/invalid' ? {} : { kind: 'primary' }}
+          icon={RotateCw}
+          onclick={() => void drills.retry()}>{words.retry}</Button
+        >
       {/if}
       {#if comeback !== null}
         <Button small kind="primary" onclick={() => void comeback.run()}>{comeback.title}</Button>

@@ -323,11 +323,11 @@ actions:
           [[ $said != *Failed* ]]
   resume:
     title: Resume Patroni
-    help: Failovers are automatic again.
+    help: Failovers are automatic again. A second primary is demoted, and loses its own commits.
     group: Patroni
     on: lab
     needs: etcd
-    effect: none
+    effect: ends split
     steps:
       - title: Resume
         timeout: 120

@@ -50,6 +50,8 @@ databases:
     ports: 6379
     promotedBy: { title: Sentinel, needs: sentinel }
     indexCounts: bytes
+    unreplicated: |
+      [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
     status: |
       if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag'); then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
