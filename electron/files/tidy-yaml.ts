@@ -37,10 +37,13 @@ export function nesting(text: string): number {
     if (part.startsWith('\n')) {
       line = at + part.length;
       isFirst = true;
-    } else if ('[{'.includes(part)) brackets += 1;
+      // A text of several lines can begin with an empty one. It opens nothing.
+      continue;
+    }
+    if ('[{'.includes(part)) brackets += 1;
     else if (']}'.includes(part)) brackets = Math.max(0, brackets - 1);
     if (isFirst && brackets === 0 && part.trim() !== '' && !part.startsWith('#')) {
-      while ((open.at(-1) ?? -1) >= at - line) open.pop();
+      while ((open.at(-1) ?? -Infinity) >= at - line) open.pop();
       open.push(at - line);
       isFirst = part === '-' || part === '?';
     }

@@ -211,3 +211,8 @@ it('gives either a recipe or mistakes with remedies, however a file is damaged',
     { numRuns: 30 },
   );
 });
+
+it('reads a script that begins with an empty line', () => {
+  const { recipe } = readRecipeFile(recipeText('join:\n  - title: A\n    run: |\n\n      a'));
+  expect(recipe?.join[0]?.run.trim()).toBe('a');
+});
