@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ProofAsked, ProofPreview } from '../../../shared/model/proof.ts';
 import { unknownNode } from '../../lib/unknown.ts';
+import { plainOperator } from '../../steps/plain-operator.ts';
 import type { RunsDeps } from '../deps.ts';
 import { inspectTimeout, readLab, type LabWithRecipe } from '../read-lab.ts';
 import { refuseDuringProof } from '../snapshots/of-proofs.ts';
@@ -8,6 +9,7 @@ import { refuseUnsaveable } from '../snapshots/take.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { heldDaemons, heldWords } from './held-daemons.ts';
 import { headlineOf } from './prediction.ts';
+import { refuseUnreplicated } from './proof-guard.ts';
 import type { WritableLab } from './writer.ts';
 
 /** A lab with a fresh view. @throws LabError 'input/invalid' if its recipe has no test client */
@@ -27,7 +29,7 @@ export async function readWritable(deps: RunsDeps, name: string): Promise<Writab
 export async function previewProof(
   deps: RunsDeps,
   name: string,
-  { nodes: asked }: Pick<ProofAsked, 'nodes'>,
+  { nodes: asked, force = false }: Omit<ProofAsked, 'limit'>,
 ): Promise<ProofPreview> {
   const { nodes: all } = await deps.labs.find(name);
   const unknown = asked.find((one) => !all.some(({ node }) => node === one));
@@ -36,6 +38,7 @@ export async function previewProof(
   refuseUnsaveable(deps.engine, name, all);
   const lab = await readWritable(deps, name);
   const { view, canary, found, recipe } = lab;
+  if (!force) await refuseUnreplicated(plainOperator(deps.engine, found), lab);
   const held = await heldDaemons(deps.engine, found);
   const { nodes, skipped } = chooseNodes(view, canary.database, { asked, troubled: held.map(({ node }) => node) });
   if (nodes.length === 0)
