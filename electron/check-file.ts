@@ -1,8 +1,8 @@
 import type { CheckedFile } from '../shared/model/checked-file.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { plural } from '../shared/text/sentences.ts';
-import { checkWithoutLab } from './experiments/check-steps.ts';
-import { isExperiment, readExperiment } from './experiments/read-experiment.ts';
+import { checkWithoutLab } from './trials/experiment/file/check-steps.ts';
+import { isExperiment, readExperiment } from './trials/experiment/file/read-experiment.ts';
 import type { PlainText } from './files/decode-text.ts';
 import { problemsOf } from './files/mistakes.ts';
 import { notesOn, readWalkthrough } from './walkthroughs/parsing/read-walkthrough.ts';

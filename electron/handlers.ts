@@ -5,11 +5,11 @@ import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { TopicValue } from '../shared/rpc/rpc.ts';
 import type { Captures } from './captures/captures.ts';
 import { labDocuments } from './labs/documents.ts';
-import type { DrillHistory } from './drills/drill-history.ts';
+import type { DrillHistory } from './trials/drill/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
 import type { EnginePlaces } from './engines/routing/engine-places.ts';
 import { netImage, type Images } from './images/images.ts';
-import type { KeptExperiments } from './experiments/kept-experiments.ts';
+import type { ExperimentStore } from './trials/experiment/experiment-store.ts';
 import { watchImages } from './recipes/node-images.ts';
 import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './lib/all-errors.ts';
@@ -26,7 +26,7 @@ import type { RecipeStore } from './recipe-folders/recipe-store.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
 import type { History } from './runs/history/history.ts';
-import { KeptActions } from './runs/history/kept-actions.ts';
+import { DirectChanges } from './runs/history/direct-changes.ts';
 import type { Runs } from './runs/runs.ts';
 import type { DamagedFiles } from './state/damaged-files.ts';
 import type { Terminals } from './terminals/terminals.ts';
@@ -50,7 +50,7 @@ export interface HandlerParts {
   readonly terminals: Terminals;
   readonly captures: Captures;
   readonly kept: Pick<DrillHistory, 'watch'>;
-  readonly experiments: Pick<KeptExperiments, 'watch' | 'report'>;
+  readonly experiments: Pick<ExperimentStore, 'watch' | 'report'>;
   readonly history: Pick<History, 'keep' | 'watch'>;
   readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
@@ -59,7 +59,7 @@ export interface HandlerParts {
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
   const { health, places, images, recipes, labs, runs, terminals, captures, kept, walkthroughs } = parts;
-  const actions = new KeptActions(parts, parts.history, (lab) => runs.refuseDuringExperiment(lab));
+  const actions = new DirectChanges(parts, parts.history, (lab) => runs.refuseDuringExperiment(lab));
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
   const cards = new RecipeCards(parts);

@@ -2,14 +2,14 @@ import { join } from 'node:path';
 import { allRecipes } from './all-recipes.ts';
 import { Captures } from './captures/captures.ts';
 import { openCapture, type OpenCapture } from './captures/open-capture.ts';
-import { drillsFile, DrillHistory } from './drills/drill-history.ts';
+import { drillsFile, DrillHistory } from './trials/drill/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
 import { EnginePlaces } from './engines/routing/engine-places.ts';
 import type { EngineWatch } from './engines/routing/engine-watch.ts';
 import { thisHost } from './lib/host.ts';
 import { joinEngines } from './engines/routing/joined-engine.ts';
-import { KeptLabs } from './engines/routing/kept-labs.ts';
-import { KeptExperiments } from './experiments/kept-experiments.ts';
+import { LabStore } from './engines/routing/lab-store.ts';
+import { ExperimentStore } from './trials/experiment/experiment-store.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
@@ -65,7 +65,7 @@ export interface Workbench {
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const recipes = allRecipes(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
   // If the caller passes an engine, no others are used.
-  const kept = options.watch === undefined ? new KeptLabs(join(stateFolder(thisHost()), 'engines')) : undefined;
+  const kept = options.watch === undefined ? new LabStore(join(stateFolder(thisHost()), 'engines')) : undefined;
   const places = new EnginePlaces({ main: options.watch, kept });
   const engine = joinEngines(places);
   const images = new Images({
@@ -73,7 +73,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
     others: recipes.images,
   });
-  const experiments = new KeptExperiments(drillsFile(thisHost()));
+  const experiments = new ExperimentStore(drillsFile(thisHost()));
   const labs = new Labs({ engine, recipes, openRun: (lab) => openRunOf(engine, experiments.open, lab) });
   const terminals = new Terminals({
     engine,

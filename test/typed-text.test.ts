@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readExperiment } from '../electron/experiments/read-experiment.ts';
+import { readExperiment } from '../electron/trials/experiment/file/read-experiment.ts';
 import { decodeText } from '../electron/files/decode-text.ts';
 import { recipes } from '../electron/products/index.ts';
 import { checkLabFile, readLabFile } from '../electron/requests/lab-file.ts';

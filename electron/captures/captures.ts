@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import { captureLimits, type CaptureRequest, type CaptureState } from '../../shared/model/capture.ts';
-import { KeptCapture } from './kept-capture.ts';
+import { CaptureStore } from './capture-store.ts';
 import type { OpenCapture } from './open-capture.ts';
 
 /** Milliseconds between two states. */
@@ -10,7 +10,7 @@ const mostKept = 4;
 
 /** The captures of the app, one for each lab. They go on when a page is closed, until their limits. */
 export class Captures {
-  readonly #kept = new Map<string, KeptCapture>();
+  readonly #kept = new Map<string, CaptureStore>();
   /** What each start is waiting for. */
   readonly #starting = new Map<string, string>();
   readonly #listeners = new Set<{ readonly lab: string; readonly push: (state: CaptureState) => void }>();
@@ -44,7 +44,7 @@ export class Captures {
       const capture = await this.open(lab, request, work);
       const old = this.#kept.get(lab);
       this.#kept.delete(lab);
-      this.#kept.set(lab, new KeptCapture(capture, { request, notes }, changed));
+      this.#kept.set(lab, new CaptureStore(capture, { request, notes }, changed));
       this.#forgetOld();
       await old?.stop();
     } finally {
@@ -62,7 +62,7 @@ export class Captures {
   }
 
   /** @throws LabError 'input/unknown' if it was replaced or discarded */
-  need(id: string): KeptCapture {
+  need(id: string): CaptureStore {
     const found = [...this.#kept.values()].find((one) => one.id === id);
     if (found === undefined)
       throw new LabError('input/unknown', 'This capture was replaced or closed.', { field: 'id' });

@@ -13,7 +13,7 @@ import type { Catalogue, RecipeFolders } from '../recipes/catalogue.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { Approvals } from './storage/approvals.ts';
 import type { Compiled, Version } from './storage/compile.ts';
-import { KeptRecipes } from './storage/kept-recipes.ts';
+import { ApprovalStore } from './storage/approval-store.ts';
 import { imageName, recipeImage } from './storage/recipe-images.ts';
 import { withTest } from './storage/records.ts';
 import { reviewOf } from './storage/review.ts';
@@ -36,7 +36,7 @@ export class RecipeStore implements Catalogue {
 
   constructor({ builtIn, shipped, state }: RecipeStoreParts) {
     this.#builtIn = builtIn;
-    this.#versions = new Versions([...builtIn.keys()], shipped, new KeptRecipes(state));
+    this.#versions = new Versions([...builtIn.keys()], shipped, new ApprovalStore(state));
     this.#approvals = new Approvals(this.#versions);
   }
 

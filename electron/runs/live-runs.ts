@@ -3,7 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import type { Engine, Engines } from '../engines/engine.ts';
 import type { RunsDeps } from './deps.ts';
-import { refuseDuringExperiment } from './experiments/plan-experiment.ts';
+import { refuseDuringExperiment } from '../trials/experiment/plan-experiment.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
 import { changedElsewhere, type LockLab } from './lab-lock.ts';
 import { LiveRun } from './live-run.ts';

@@ -8,8 +8,8 @@ import { thisHost } from '../lib/host.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { LabShells } from '../terminals/lab-shells.ts';
-import { KeptFiles } from './storage/kept-files.ts';
-import { KeptProgress } from './storage/kept-progress.ts';
+import { FileStore } from './storage/file-store.ts';
+import { ProgressStore } from './storage/progress-store.ts';
 import { WalkthroughFiles } from './storage/walkthrough-files.ts';
 import { Walkthroughs } from './walkthroughs.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
@@ -32,7 +32,7 @@ export function createWalkthroughs(parts: {
     }
   };
   const folder = stateFolder(thisHost());
-  const progress = new KeptProgress(join(folder, 'walkthroughs.json'));
-  const kept = new KeptFiles(join(folder, 'walkthroughs'));
+  const progress = new ProgressStore(join(folder, 'walkthroughs.json'));
+  const kept = new FileStore(join(folder, 'walkthroughs'));
   return new Walkthroughs({ ...parts, files: new WalkthroughFiles(recipes), kept, progress, requestOf });
 }

@@ -5,7 +5,7 @@ import { labsOf, whyUnfit, type Walkthrough, type WalkthroughFile } from '../../
 import type { WalkthroughsDeps } from './deps.ts';
 import { withinRights } from './session/host-rights.ts';
 import { Session } from './session/session.ts';
-import type { Progress } from './storage/kept-progress.ts';
+import type { Progress } from './storage/progress-store.ts';
 import { currentProgress } from './storage/shipped-progress.ts';
 
 /** The open walkthroughs, at most one in each lab. Each follows its file, and ends with its lab. */

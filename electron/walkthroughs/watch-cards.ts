@@ -1,6 +1,6 @@
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Walkthrough, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
-import type { AllProgress } from './storage/kept-progress.ts';
+import type { AllProgress } from './storage/progress-store.ts';
 import { currentProgress } from './storage/shipped-progress.ts';
 import { isFile } from './storage/shipped.ts';
 import type { WalkthroughsDeps } from './deps.ts';

@@ -2,7 +2,7 @@ import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { setLinks } from '../../electron/links/change-links.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { recipeOf } from '../../electron/recipes/catalogue.ts';
-import { readWritable } from '../../electron/runs/proofs/preview.ts';
+import { readWritable } from '../../electron/trials/proof/preview.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';

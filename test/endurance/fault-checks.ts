@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { writersWithout } from '../../electron/runs/proofs/choose-nodes.ts';
-import { Trial } from '../../electron/runs/proofs/trial.ts';
-import { Writer } from '../../electron/runs/proofs/writer.ts';
+import { writersWithout } from '../../electron/trials/proof/choose-nodes.ts';
+import { Trial } from '../../electron/trials/proof/trial.ts';
+import { Writer } from '../../electron/trials/proof/writer.ts';
 import { proofLimit, type TrialResult } from '../../shared/model/proof.ts';
 import type { OpenLab } from '../engine/recipe-suite-lab.ts';
 import { writable } from './changed-lab.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { DrillHistory } from '../../electron/drills/drill-history.ts';
-import { KeptLabs } from '../../electron/engines/routing/kept-labs.ts';
+import { DrillHistory } from '../../electron/trials/drill/drill-history.ts';
+import { LabStore } from '../../electron/engines/routing/lab-store.ts';
 import { recorded, recordingPath, releases } from './recordings.ts';
 
 it.each(releases)('reads the drills of %s', async (release) => {
@@ -13,6 +13,6 @@ it.each(releases)('reads the drills of %s', async (release) => {
 it('reads which labs an engine had for 57292c8', async () => {
   const text = readFileSync(recordingPath('57292c8', 'engines/docker.json'), 'utf8');
   const { nodes, networks } = JSON.parse(text) as Record<string, unknown>;
-  const labs = await new KeptLabs(recordingPath('57292c8', 'engines')).read();
+  const labs = await new LabStore(recordingPath('57292c8', 'engines')).read();
   expect(labs.get('docker')).toMatchObject({ nodes, networks });
 });

@@ -4,7 +4,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { timeWords } from '../../../shared/experiment/report-words.ts';
 import { maxSeed, type ExperimentPreview, type ExperimentSource } from '../../../shared/model/experiment.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { shippedExperiments } from '../../experiments/sources.ts';
+import { shippedExperiments } from '../../trials/experiment/file/sources.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
 import { readInteger } from '../../requests/read-settings.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { CheckedFile } from '../../../shared/model/checked-file.ts';
 import { plural } from '../../../shared/text/sentences.ts';
-import { shippedExperiments } from '../../experiments/sources.ts';
+import { shippedExperiments } from '../../trials/experiment/file/sources.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
 import { checkFile } from '../../check-file.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';

@@ -5,7 +5,7 @@ import { thisHost } from '../../lib/host.ts';
 import { remoteHealth } from '../../engines/incus/incus.ts';
 import { Remotes, type Remote } from '../../engines/incus/remotes.ts';
 import { addRemote, fingerprintOf, removeRemote } from '../../engines/incus/trust.ts';
-import { KeptLabs } from '../../engines/routing/kept-labs.ts';
+import { LabStore } from '../../engines/routing/lab-store.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import { note, print, requireConsent, table, type Cli } from '../cli.ts';
@@ -52,7 +52,7 @@ export async function removeRemoteVerb(cli: Cli, name: string, options: { readon
   await requireConsent(cli, options, question, 'Nothing was removed.');
   const failure = await removeRemote(remotes, remote);
   // Otherwise its labs would be shown as unreachable from now on.
-  await new KeptLabs(join(stateFolder(thisHost()), 'engines')).forget(placeOf(remote));
+  await new LabStore(join(stateFolder(thisHost()), 'engines')).forget(placeOf(remote));
   print(cli, { removed: name }, () => [`removed ${name}`]);
   if (failure === null) return;
   note(cli, `The cluster still has the certificate: ${failure}`);

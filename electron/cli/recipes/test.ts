@@ -4,11 +4,11 @@ import { shortHash, type RecipeReview } from '../../../shared/model/recipe-folde
 import { plural } from '../../../shared/text/sentences.ts';
 import { readRecipeFile } from '../../recipe-folders/format/read-recipe-file.ts';
 import { recipeFileNames } from '../../recipe-folders/format/recipe-file.ts';
-import { hasMistakes, type LineOf } from '../../recipe-tests/cases/file.ts';
-import { backendOf } from '../../recipe-tests/lab/backend-of.ts';
-import { casesOf, planTest, type TestPlan } from '../../recipe-tests/plan.ts';
-import { resultToKeep, type CaseResult } from '../../recipe-tests/report.ts';
-import { runRecipeTest } from '../../recipe-tests/run-recipe-test.ts';
+import { hasMistakes, type LineOf } from '../../trials/recipe-test/cases/file.ts';
+import { backendOf } from '../../trials/recipe-test/lab/backend-of.ts';
+import { casesOf, planTest, type TestPlan } from '../../trials/recipe-test/plan.ts';
+import { resultToKeep, type CaseResult } from '../../trials/recipe-test/report.ts';
+import { runRecipeTest } from '../../trials/recipe-test/run-recipe-test.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 import { approve, lookAt, type ApprovalOptions } from './approve.ts';
 import { caseLines, reportLines } from './test-lines.ts';

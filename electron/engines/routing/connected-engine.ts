@@ -3,7 +3,7 @@ import type { Engine } from '../engine.ts';
 import type { Found } from '../found.ts';
 import type { EngineWatch } from './engine-watch.ts';
 import { accessThrough, forward } from './forward.ts';
-import type { KeptLabs } from './kept-labs.ts';
+import type { LabStore } from './lab-store.ts';
 import type { Place } from '../place.ts';
 
 const nothing: Found = { nodes: [], networks: [], missing: [] };
@@ -24,7 +24,7 @@ export class ConnectedEngine {
 
   constructor(
     readonly watch: EngineWatch,
-    private readonly kept: KeptLabs | null = null,
+    private readonly kept: LabStore | null = null,
     last = nothing,
   ) {
     this.engine = this.#lastingEngine();

@@ -11,7 +11,7 @@ import { EngineWatch } from './engine-watch.ts';
 import { knownSockets } from '../discovery/known-sockets.ts';
 import { hasDockerDaemon, looking } from '../discovery/explain-failure.ts';
 import { thisHost, type Host } from '../../lib/host.ts';
-import type { KeptLabs } from './kept-labs.ts';
+import type { LabStore } from './lab-store.ts';
 import { ConnectedEngine } from './connected-engine.ts';
 import type { Detected, Place, PlaceSource } from '../place.ts';
 import { allPlaces } from '../discovery/places.ts';
@@ -27,7 +27,7 @@ export class EnginePlaces {
   readonly #main: ConnectedEngine;
   readonly #host: Host;
   readonly #allPlaces: () => Promise<readonly Place[]>;
-  readonly #kept: KeptLabs | null;
+  readonly #kept: LabStore | null;
   #others: readonly ConnectedEngine[] = [];
   /** The engines at the last change, and whether they responded. */
   #before: ReadonlyMap<ConnectedEngine, boolean> = new Map();
@@ -42,7 +42,7 @@ export class EnginePlaces {
   constructor(
     options: {
       readonly main?: EngineWatch | undefined;
-      readonly kept?: KeptLabs | undefined;
+      readonly kept?: LabStore | undefined;
       readonly host?: Host;
       readonly places?: PlaceSource;
     } = {},

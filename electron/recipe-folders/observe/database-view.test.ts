@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DrillAsked } from '../../../shared/model/drill.ts';
-import { instability } from '../../drills/roles.ts';
-import { chooseTarget } from '../../drills/targets.ts';
+import { instability } from '../../trials/drill/roles.ts';
+import { chooseTarget } from '../../trials/drill/targets.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { addressOf, copyLine, fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
 

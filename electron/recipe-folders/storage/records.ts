@@ -1,5 +1,5 @@
 import type { RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
-import type { Approval, Records, Trust } from './kept-recipes.ts';
+import type { Approval, Records, Trust } from './approval-store.ts';
 
 /** Approved versions of one recipe that are kept, apart from the added one. An author makes many. */
 const mostVersions = 20;

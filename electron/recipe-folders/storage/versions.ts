@@ -10,7 +10,7 @@ import { checkRecipeFile } from '../format/check-recipe-file.ts';
 import { readRecipeFile } from '../format/read-recipe-file.ts';
 import { compile, compileFolder, type Compiled, type ReadText, type Version } from './compile.ts';
 import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
-import type { KeptRecipes } from './kept-recipes.ts';
+import type { ApprovalStore } from './approval-store.ts';
 import { carriedOf, hashOf, readCarried, type Carried } from './version.ts';
 
 /** Uploads that wait in memory for their approval. */
@@ -41,7 +41,7 @@ export class Versions {
   constructor(
     private readonly reserved: readonly string[],
     private readonly resources: string | null,
-    readonly kept: KeptRecipes,
+    readonly kept: ApprovalStore,
   ) {}
 
   shippedNames(): readonly string[] {

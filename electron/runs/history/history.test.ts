@@ -12,13 +12,13 @@ import type { RunPlan } from '../run-plan.ts';
 import { ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
 import { entriesOf, withEntry } from './history-file.ts';
 import { History } from './history.ts';
-import { KeptActions } from './kept-actions.ts';
+import { DirectChanges } from './direct-changes.ts';
 import { keepRun } from './run-entries.ts';
 
 let folder = '';
 let toy: ToyRuns;
 let history: History;
-let actions: KeptActions;
+let actions: DirectChanges;
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorate-history-'));
@@ -31,7 +31,7 @@ beforeEach(async () => {
     inspect: () => Promise.reject(new Error('Not observed.')),
   };
   const tag = () => Promise.resolve('quorate/net:1');
-  actions = new KeptActions({ engine: toy.engine, labs, images: { ensure: tag, tag } }, history);
+  actions = new DirectChanges({ engine: toy.engine, labs, images: { ensure: tag, tag } }, history);
 });
 afterEach(async () => {
   await written();

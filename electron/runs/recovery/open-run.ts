@@ -2,7 +2,7 @@ import type { Warning } from '../../../shared/model/lab.ts';
 import type { OpenProof } from '../../../shared/model/proof.ts';
 import { openProofWords } from '../../../shared/text/proof-words.ts';
 import type { Engines } from '../../engines/engine.ts';
-import { openWords, type OpenExperiments } from '../../experiments/open-experiments.ts';
+import { openWords, type OpenExperiments } from '../../trials/experiment/open-experiments.ts';
 import { openProofOf } from '../snapshots/of-proofs.ts';
 
 const remedies = [{ do: 'finish' }] as const;

@@ -1,7 +1,7 @@
 import { finishRestoreTitle } from '../../../shared/model/snapshot.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { RunPlan } from '../run-plan.ts';
-import { isComplete } from '../snapshots/kept.ts';
+import { isComplete } from '../snapshots/snapshot-store.ts';
 import { isOfProof } from '../snapshots/of-proofs.ts';
 import { planRestore, removeStep } from '../snapshots/restore.ts';
 

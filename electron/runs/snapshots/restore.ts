@@ -14,7 +14,7 @@ import { overlaps } from '../../engines/subnets.ts';
 import type { RunsDeps } from '../deps.ts';
 import { takeInventory, type Inventory } from '../lab-inventory.ts';
 import type { RunPlan } from '../run-plan.ts';
-import { clearInterrupted, findSnapshot } from './kept.ts';
+import { clearInterrupted, findSnapshot } from './snapshot-store.ts';
 import { isOfProof } from './of-proofs.ts';
 import { readRecord, type SavedNode, type SnapshotRecord } from './record.ts';
 import { missingAfterSnapshotRestore } from './settled.ts';

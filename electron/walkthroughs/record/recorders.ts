@@ -1,6 +1,6 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { WalkthroughDraft } from '../../../shared/walkthrough/walkthrough.ts';
-import type { KeptFiles } from '../storage/kept-files.ts';
+import type { FileStore } from '../storage/file-store.ts';
 import { Recorder, type RecorderDeps } from './recorder.ts';
 
 /** The labs that are recorded at the moment. */
@@ -10,7 +10,7 @@ export class Recorders {
 
   constructor(
     private readonly deps: RecorderDeps,
-    private readonly files: Pick<KeptFiles, 'keepDraft'>,
+    private readonly files: Pick<FileStore, 'keepDraft'>,
   ) {}
 
   /**

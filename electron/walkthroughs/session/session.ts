@@ -2,7 +2,7 @@ import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { StepProgress, WalkthroughView, WalkthroughWork } from '../../../shared/walkthrough/view.ts';
 import type { Problem, Walkthrough, WalkthroughStep } from '../../../shared/walkthrough/walkthrough.ts';
 import { Answers } from './answers.ts';
-import type { Progress } from '../storage/kept-progress.ts';
+import type { Progress } from '../storage/progress-store.ts';
 import type { LabShell } from './lab-shell.ts';
 import { SessionWork, type Act } from './session-work.ts';
 import { nextInCourse } from '../storage/shipped.ts';

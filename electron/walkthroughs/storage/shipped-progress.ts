@@ -1,4 +1,4 @@
-import type { Progress } from './kept-progress.ts';
+import type { Progress } from './progress-store.ts';
 import { assumed, renamed } from './course.ts';
 
 /** Stored progress in terms of today's steps. Answers to the question of a renamed step are dropped, since its choices can have changed, too. */

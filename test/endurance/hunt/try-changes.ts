@@ -1,7 +1,7 @@
 import { healLinks } from '../../../electron/links/change-links.ts';
-import { chooseNodes } from '../../../electron/runs/proofs/choose-nodes.ts';
-import { headlineOf, steadyView } from '../../../electron/runs/proofs/prediction.ts';
-import { Trial } from '../../../electron/runs/proofs/trial.ts';
+import { chooseNodes } from '../../../electron/trials/proof/choose-nodes.ts';
+import { headlineOf, steadyView } from '../../../electron/trials/proof/prediction.ts';
+import { Trial } from '../../../electron/trials/proof/trial.ts';
 import { proofLimit, type TrialResult } from '../../../shared/model/proof.ts';
 import type { OpenLab } from '../../engine/recipe-suite-lab.ts';
 import { whenHealthy, writable } from '../changed-lab.ts';

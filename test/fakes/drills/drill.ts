@@ -3,9 +3,9 @@ import type { Fault } from '../../../shared/model/drill.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../shared/replicas.ts';
 import type { Task } from '../../../electron/steps/step.ts';
-import { Canary } from '../../../electron/drills/canary.ts';
-import { NodeClients } from '../../../electron/drills/clients/node-clients.ts';
-import { Drill } from '../../../electron/drills/drill.ts';
+import { Canary } from '../../../electron/trials/clients/writer.ts';
+import { NodeClients } from '../../../electron/trials/clients/node-clients.ts';
+import { Drill } from '../../../electron/trials/drill/drill.ts';
 import { workloads } from '../../../electron/products/ovn/client/workloads.ts';
 import type { TestServers } from './servers.ts';
 

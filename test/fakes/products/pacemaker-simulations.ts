@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import type { Ask } from '../../../electron/products/ovn/pacemaker/failover/ask.ts';
 import { forecastOf, type Forecast } from '../../../electron/products/ovn/pacemaker/failover/forecast.ts';
-import type { Answers } from '../../../electron/products/ovn/pacemaker/failover/kept-answers.ts';
+import type { Answers } from '../../../electron/products/ovn/pacemaker/failover/answer-store.ts';
 import { readCrmMon, type CrmMon } from '../../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import { busyError, type OpenExperiment } from '../../../electron/experiments/open-experiments.ts';
+import { busyError, type OpenExperiment } from '../../../electron/trials/experiment/open-experiments.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import { procedureStep } from '../../../electron/recipes/commands.ts';
 import { acceptLosses, consentTo, forceParameter } from '../../../electron/recipes/losses.ts';

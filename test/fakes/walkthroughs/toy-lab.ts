@@ -19,8 +19,8 @@ import { Runs } from '../../../electron/runs/runs.ts';
 import { toyRecipe } from '../runs/toy-recipe.ts';
 import type { OnTyped } from '../../../electron/terminals/lab-shells.ts';
 import type { CommandEnd } from '../../../electron/terminals/shell-commands.ts';
-import { KeptFiles } from '../../../electron/walkthroughs/storage/kept-files.ts';
-import { KeptProgress } from '../../../electron/walkthroughs/storage/kept-progress.ts';
+import { FileStore } from '../../../electron/walkthroughs/storage/file-store.ts';
+import { ProgressStore } from '../../../electron/walkthroughs/storage/progress-store.ts';
 import { WalkthroughFiles } from '../../../electron/walkthroughs/storage/walkthrough-files.ts';
 import { Walkthroughs } from '../../../electron/walkthroughs/walkthroughs.ts';
 
@@ -41,7 +41,7 @@ export class ToyLab {
   walkthroughs: Walkthroughs;
   /** Ends the walkthroughs and opens them again from what is stored, as a restart of Quorate does. */
   readonly restart: () => Promise<void>;
-  readonly progress: KeptProgress;
+  readonly progress: ProgressStore;
   readonly recipes: ReadonlyMap<string, Recipe>;
   #onTyped: OnTyped = () => null;
 
@@ -60,7 +60,7 @@ export class ToyLab {
     const images = { tag: async () => 'quorate/ovn:1', ensure: async () => 'quorate/ovn:1' };
     const runs = new Runs({ engine, labs, images, recipes, closeTerminals: () => 0 });
     this.client = directClient(() => handlers);
-    this.progress = new KeptProgress(join(folder, 'walkthroughs.json'));
+    this.progress = new ProgressStore(join(folder, 'walkthroughs.json'));
     const open = () =>
       new Walkthroughs({
         client: this.client,
@@ -68,7 +68,7 @@ export class ToyLab {
         recipes,
         progress: this.progress,
         files: new WalkthroughFiles(recipes, folder),
-        kept: new KeptFiles(join(folder, 'kept')),
+        kept: new FileStore(join(folder, 'kept')),
         terminals: {
           watch: (_lab, onTyped) => {
             this.#onTyped = onTyped;

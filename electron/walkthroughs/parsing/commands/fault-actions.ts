@@ -1,7 +1,7 @@
 import { targetWords } from '../../../../shared/model/drill.ts';
 import { maxSeed } from '../../../../shared/model/experiment.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
-import { shippedExperiments, unknownExperiment } from '../../../experiments/sources.ts';
+import { shippedExperiments, unknownExperiment } from '../../../trials/experiment/file/sources.ts';
 import { readFault, readPartition, readSeconds } from '../../../links/link-input.ts';
 import type { LinkOptions, PartitionOptions } from '../../../links/link-input.ts';
 import { readInteger } from '../../../requests/read-settings.ts';

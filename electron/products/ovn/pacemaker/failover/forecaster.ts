@@ -5,7 +5,7 @@ import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
 import type { CrmMon } from '../observe/crm-mon.ts';
 import type { Answer, Ask } from './ask.ts';
 import { forecastOf, type Forecast } from './forecast.ts';
-import { keepAnswers, keptAnswers } from './kept-answers.ts';
+import { keepAnswers, keptAnswers } from './answer-store.ts';
 
 /** Milliseconds. A simulation costs a node 0.1 s of processor time, and a healthy lab of three needs four. */
 export const forecastTimes = {

@@ -1,0 +1,78 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { addNode, found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
+import { EnginePlaces } from './engine-places.ts';
+import { EngineWatch } from './engine-watch.ts';
+import { joinEngines } from './joined-engine.ts';
+import { LabStore } from './lab-store.ts';
+
+let folder = '';
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorate-engines-'));
+});
+afterEach(() => rm(folder, { recursive: true }));
+
+it('shows the labs of an engine that no longer responds in the next process, too', async () => {
+  const [docker, far] = [runningEngine('d'), runningEngine('f')];
+  await addNode(far, 'b');
+  const main = () => new EngineWatch(() => found(docker, 'docker'));
+  const first = new EnginePlaces({
+    main: new EngineWatch(async () => found(docker, 'docker', [await found(far, 'far')])),
+    kept: new LabStore(folder),
+  });
+  await first.look();
+  await joinEngines(first).list();
+  await first.close();
+
+  const next = new EnginePlaces({ main: main(), kept: new LabStore(folder) });
+  await next.look();
+  const engine = joinEngines(next);
+  expect((await engine.list()).nodes).toMatchObject([
+    { name: 'b-node-1', state: 'unreachable', place: { name: 'far', cli: null } },
+  ]);
+  expect((await engine.list('b')).missing).toEqual(['There is no engine named far any more.']);
+  expect(await next.forgetRemoved()).toEqual(['b']);
+  expect((await engine.list()).nodes).toEqual([]);
+  await next.close();
+  expect((await new LabStore(folder).read()).size).toBe(0);
+});
+
+it('forgets an engine without labs, and ignores files that it cannot read', async () => {
+  const kept = new LabStore(folder);
+  const engine = runningEngine('d');
+  await addNode(engine, 'a');
+  kept.write('docker', await engine.list(), Date.now());
+  await kept.written();
+  await writeFile(join(folder, 'odd.json'), '{"version": 2}');
+  expect([...(await kept.read()).keys()]).toEqual(['docker']);
+  kept.write('docker', { nodes: [], networks: [], missing: [] }, Date.now());
+  await kept.written();
+  expect([...(await kept.read()).keys()]).toEqual([]);
+});
+
+it('keeps what another process has written since the engine was asked', async () => {
+  const engine = runningEngine('d');
+  await addNode(engine, 'a');
+  const found = await engine.list();
+  const askedAt = Date.now() - 1000;
+  const [one, other] = [new LabStore(folder), new LabStore(folder)];
+  other.write('docker', found, Date.now());
+  await other.written();
+  one.write('docker', { ...found, nodes: [], networks: [] }, askedAt);
+  await one.written();
+  expect((await one.read()).get('docker')?.nodes).toHaveLength(1);
+});
+
+it('records an engine before its first lab, in case this process is killed', async () => {
+  const places = new EnginePlaces({
+    main: new EngineWatch(() => found(runningEngine('f'), 'far')),
+    kept: new LabStore(folder),
+  });
+  await places.look();
+  const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
+  await places.main.networks.create(network, new AbortController().signal);
+  expect([...(await new LabStore(folder).read()).keys()]).toEqual(['far']);
+  await places.close();
+});

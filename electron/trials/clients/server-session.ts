@@ -1,0 +1,95 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
+import type { Connection, Remote, ServerRole, TestClient } from '../../recipes/test-client.ts';
+
+/** The result of a request, and when it arrived in the node that it was sent from. */
+export interface Answer<T> {
+  readonly value: T;
+  readonly at: Millis;
+}
+
+/** A connection of the canary, with what is known about its server. */
+export class Link {
+  readonly #connection: Connection;
+  readonly #waiting: Millis[] = [];
+  #arrivedAt: Millis | null = null;
+  #roleSince: Millis = 0;
+  #isClosed = false;
+  /** Null until the server has responded. */
+  role: ServerRole | null = null;
+  /** When the connection broke. */
+  endedAt: Millis | null = null;
+  /** When the server last refused a write. */
+  refusedAt: Millis | null = null;
+  /** The result of the last request is unknown, and there was no response since. */
+  silent = false;
+  /** Whether a read is running. */
+  reading = false;
+  /** When the last read began. */
+  readAt: Millis = 0;
+
+  /** @param onChange called when the connection's state or the server's role changes */
+  constructor(
+    client: TestClient,
+    readonly remote: Remote,
+    private readonly now: () => Millis,
+    onChange: () => void,
+  ) {
+    this.#connection = client.connect(remote, {
+      arrived: (at) => (this.#arrivedAt = at ?? now()),
+      serves: (role) => {
+        if (role !== this.role) this.#roleSince = this.#arrivedAt ?? now();
+        this.role = role;
+        onChange();
+      },
+      ended: () => {
+        this.endedAt ??= now();
+        onChange();
+      },
+    });
+  }
+
+  /** Whether the server has responded and is still connected. */
+  get open(): boolean {
+    return this.role !== null && !this.ended;
+  }
+
+  get ended(): boolean {
+    return this.#isClosed || this.endedAt !== null;
+  }
+
+  get isClustered(): boolean {
+    return this.role !== null && this.role !== 'standalone';
+  }
+
+  /** Since when writes can be sent to this server. It can still refuse them. */
+  get writableSince(): Millis | null {
+    return this.open && this.role !== 'follower' && this.role !== 'copy' ? this.#roleSince : null;
+  }
+
+  /** When the oldest request without a response was sent. */
+  get waitsSince(): Millis | null {
+    return this.#waiting[0] ?? null;
+  }
+
+  /** @throws LabError of the connection */
+  async ask<T>(request: (connection: Connection) => Promise<T>): Promise<Answer<T>> {
+    const startedAt = this.now();
+    this.#waiting.push(startedAt);
+    try {
+      const value = await request(this.#connection);
+      this.silent = false;
+      return { value, at: this.#arrivedAt ?? this.now() };
+    } catch (error) {
+      if (error instanceof LabError && error.code === 'source/silent') this.silent = true;
+      throw error;
+    } finally {
+      this.#waiting.splice(this.#waiting.indexOf(startedAt), 1);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#connection.close();
+  }
+}

@@ -1,0 +1,105 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { Canary } from './writer.ts';
+import { pass } from '../../../test/fakes/drills/drill.ts';
+import { TestServers } from '../../../test/fakes/drills/servers.ts';
+import type { TestClient } from '../../recipes/test-client.ts';
+
+let servers: TestServers;
+let canary: Canary;
+const dialled: string[] = [];
+
+function openCanary(): Canary {
+  const { remotes, connect } = servers.client();
+  const opened = new Canary({
+    drill: 'd1',
+    client: {
+      remotes,
+      connect: (remote, events) => {
+        dialled.push(remote.address);
+        return connect(remote, events);
+      },
+    },
+    now: Date.now,
+    onChange: () => {},
+    onServer: () => {},
+  });
+  opened.open();
+  return opened;
+}
+
+/** Writes to a cluster of three nodes for a second. node-1 leads. */
+beforeEach(async () => {
+  vi.useFakeTimers();
+  servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
+  canary = openCanary();
+  await pass(200);
+  await canary.mark();
+  canary.write();
+  await pass(1000);
+  dialled.length = 0;
+});
+
+afterEach(() => {
+  canary.close();
+  vi.useRealTimers();
+});
+
+test('opens few new connections during a long election, because they would slow down the nodes', async () => {
+  servers.of('node-1').die();
+  const others = [servers.of('node-2'), servers.of('node-3')];
+  for (const server of others) server.hold();
+  await pass(16_000);
+  expect(dialled.filter((name) => name === 'node-2').length).toBeLessThanOrEqual(16);
+
+  for (const server of others) server.release();
+  servers.lead('node-2');
+  const elected = Date.now();
+  await pass(400);
+  const first = canary.attempts.find(({ ok, sentAt }) => ok === true && sentAt >= elected);
+  expect((first?.endedAt ?? Infinity) - elected).toBeLessThanOrEqual(200);
+});
+
+test('keeps its one connection to a forwarder that waits for a leader', async () => {
+  canary.close();
+  const never = () => new Promise<never>(() => {});
+  const connect = vi.fn<TestClient['connect']>((_remote, events) => {
+    queueMicrotask(() => events.serves('forwarder'));
+    return { mark: never, write: never, read: never, list: never, cleanUp: never, close: () => {} };
+  });
+  const client = { remotes: [{ address: 'unix:/a', node: 'node-2' }], connect };
+  canary = new Canary({ drill: 'd1', client, now: Date.now, onChange: () => {}, onServer: () => {} });
+  canary.open();
+  canary.write();
+  await pass(5000);
+  expect(connect).toHaveBeenCalledOnce();
+});
+
+test('does not give up the writes of a slow leader for a newer connection', async () => {
+  servers.of('node-1').hold();
+  await pass(1000);
+  servers.of('node-1').release();
+  await pass(200);
+  expect(canary.attempts.filter(({ ok }) => ok === false)).toEqual([]);
+  expect(canary.attempts.length).toBeGreaterThan(10);
+});
+
+test('after a promotion, a server that is slow for a moment keeps its writes, and none goes to the frozen one', async () => {
+  canary.close();
+  servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
+  const [frozen, promoted] = [servers.of('node-1'), servers.of('node-2')];
+  promoted.readOnly = true;
+  canary = openCanary();
+  await pass(200);
+  await canary.mark();
+  canary.write();
+  await pass(1000);
+  frozen.silent = true;
+  promoted.readOnly = false;
+  await pass(3000);
+  const since = Date.now();
+  promoted.hold();
+  await pass(1200);
+  promoted.release();
+  await pass(3000);
+  expect(canary.attempts.filter(({ ok, sentAt }) => sentAt >= since && ok === false)).toEqual([]);
+});

@@ -1,0 +1,42 @@
+import { lapOf, type DrillView, type Lap, type Outcome } from '../../../shared/model/drill.ts';
+import type { Millis } from '../../../shared/model/lab.ts';
+import { longestGap, wasInterrupted, type Attempt } from './measure.ts';
+
+/** Adds the last and the first good write to the events, if writes were interrupted. */
+export function lapsWithWrites(seen: readonly Lap[], attempts: readonly Attempt[], at: Millis): DrillView['laps'] {
+  if (!wasInterrupted(attempts, at)) {
+    const moved = lapOf({ laps: seen }, 'leader') !== undefined;
+    return seen.filter(({ id }) => moved || id !== 'settled');
+  }
+  const { last, first } = longestGap(attempts, at);
+  const written = [
+    ...(last === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: last - at }]),
+    ...(first === null ? [] : [{ id: 'first-write', title: 'First good write', ms: first - at }]),
+  ];
+  return [...seen, ...written].toSorted((a, b) => a.ms - b.ms);
+}
+
+/**
+ * The current state during the measurement.
+ * @param ms since the fault
+ * @param roles why the roles are not stable, or null
+ */
+export function progressNote(ms: number, working: boolean, roles: string | null): string {
+  const state = working ? 'writes work' : 'writes fail';
+  return `${(ms / 1000).toFixed(1)} s: ${state}${roles === null ? '' : `. ${roles}`}`;
+}
+
+/** The result of the measurement. @param limit seconds */
+export function outcomeNote(
+  outcome: Outcome | null,
+  attempts: readonly Attempt[],
+  at: Millis,
+  limit: number,
+  roles: string | null,
+): string {
+  const { length } = longestGap(attempts, at);
+  const gap = length === null ? '' : `${(length / 1000).toFixed(2)} s without an acknowledged write`;
+  if (outcome === 'uninterrupted') return `No write failed; longest time between two writes: ${(length ?? 0) / 1000} s`;
+  if (outcome === 'recovered') return gap;
+  return `Not stable within ${limit} s: ${roles ?? 'writes fail'}`;
+}

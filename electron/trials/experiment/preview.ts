@@ -1,0 +1,83 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { ExperimentCard, ExperimentPreview, ExperimentSource } from '../../../shared/model/experiment.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { lackOf } from '../../engines/lacks.ts';
+import { checkWithLab, usableNodes, type StepsLab } from './file/check-steps.ts';
+import { drawSteps } from './file/draw-steps.ts';
+import { stepWords, waitsOf, type ScheduleStep } from './file/schedule.ts';
+import { cardOf, readShipped, readSource, type NamedExperiment } from './file/sources.ts';
+import { problemsOf, type Mistake } from '../../files/mistakes.ts';
+import { hasForce } from '../../recipes/losses.ts';
+import type { Canary, Recipe } from '../../recipes/recipe.ts';
+import type { RunsDeps } from '../../runs/deps.ts';
+import { readLab, type LabWithRecipe } from '../../runs/read-lab.ts';
+
+/** A lab whose recipe has a test client. */
+export interface ExperimentLab extends LabWithRecipe {
+  readonly view: LabView;
+  readonly canary: Canary;
+}
+
+/** An experiment with its steps for one lab. */
+export interface FittedExperiment extends NamedExperiment {
+  readonly steps: readonly ScheduleStep[];
+  readonly mistakes: readonly Mistake[];
+}
+
+/** @throws LabError 'input/*' if no experiment can run in this lab */
+export async function readExperimentLab(deps: RunsDeps, name: string): Promise<ExperimentLab> {
+  const lab = await readLab(deps, name);
+  const { view, recipe } = lab;
+  if (recipe.canary === undefined)
+    throw new LabError('input/invalid', `Experiments are not available for ${recipe.info.title}.`, { field: 'lab' });
+  if (view === null) throw new LabError('input/invalid', `No node of ${name} is running.`, { field: 'lab' });
+  return { ...lab, view, canary: recipe.canary };
+}
+
+/** Draws the steps if they come from a seed, and adds the mistakes that depend on the lab. */
+export function fit(deps: RunsDeps, lab: ExperimentLab, named: NamedExperiment, force: boolean): FittedExperiment {
+  const { engine } = deps;
+  const lacks: StepsLab['lacks'] = {
+    links: engine.traits.whyNoLinks ?? null,
+    pause: lackOf(engine, ['pause'])?.message ?? null,
+  };
+  const nodes = usableNodes({ nodes: lab.view.nodes.filter(({ aside }) => aside === undefined) });
+  const { schedule } = named.experiment;
+  const drawnFor = { nodes, hasLinks: lacks.links === null, canPause: lacks.pause === null };
+  const steps = 'steps' in schedule ? schedule.steps : drawSteps(schedule.seed, schedule.faults, drawnFor);
+  return { ...named, steps, mistakes: [...named.mistakes, ...checkWithLab(steps, { ...lab, lacks, force })] };
+}
+
+/** Whether the steps can make the data of one node replace that of another. */
+export function mayErase({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
+  const erases = (id: string) => info.flows.some((one) => one.id === id && (hasForce(one) || one.loses !== undefined));
+  return steps.some((step) =>
+    step.kind === 'action' ? erases(step.action) : step.kind === 'failover' && canary?.byHand !== undefined,
+  );
+}
+
+/** What needs the user's consent is no mistake here, because they can still give it. @throws LabError 'input/*' */
+export async function previewExperiment(
+  deps: RunsDeps,
+  name: string,
+  source: ExperimentSource,
+): Promise<ExperimentPreview> {
+  const named = await readSource(source);
+  const lab = await readExperimentLab(deps, name);
+  const { steps, mistakes } = fit(deps, lab, named, true);
+  return {
+    ...cardOf(named),
+    steps: steps.map(
+      (step) => `${stepWords(step, lab.recipe.info.flows)}${step.as === undefined ? '' : ` (${step.as})`}`,
+    ),
+    waits: waitsOf(steps),
+    mayErase: mayErase(lab.recipe, steps),
+    problems: problemsOf(mistakes),
+  };
+}
+
+/** The experiments of Quorate that can run in a lab. */
+export async function fittingExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
+  const lab = await readExperimentLab(deps, name);
+  return (await readShipped()).filter((named) => fit(deps, lab, named, false).mistakes.length === 0).map(cardOf);
+}

@@ -1,0 +1,123 @@
+import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import { checkOf, type Case, type Trying } from '../case.ts';
+import { shapeOf, type Shape } from '../lab/shape.ts';
+import type { CanaryClient } from '../trial/canary-client.ts';
+import { writtenLab } from '../trial/faults.ts';
+import { lackWords, lostWords } from '../trial/judge.ts';
+import { tryRounds } from '../trial/rounds.ts';
+import { writeDuring } from '../trial/writes.ts';
+
+/** The default lab, or a smaller one if that cannot grow. */
+const shapeFor = (file: RecipeFile): Shape => shapeOf(file, Math.min(file.nodes.default, file.nodes.max - 1));
+
+/** Each removal begins with one node more than the lab was deployed with. They share a lab, so that what they leave behind adds up. */
+export function memberCases(file: RecipeFile): readonly Case[] {
+  if (file.join.length === 0 || file.nodes.max === file.nodes.min) return [];
+  const { words } = mainDatabase(file);
+  const role = firstRemoved(file);
+  // A single node cannot outvote the dead one.
+  const dead =
+    shapeFor(file).nodes === 1 ? [] : [{ id: 'members/remove-dead', title: 'Remove a dead node', run: removeDead }];
+  const twice = { id: 'members/leave-twice', title: 'Remove a node that has left already', run: leaveTwice };
+  return [
+    { id: 'members/add', title: 'Add a node', run: async (trying) => void (await grown(trying)) },
+    {
+      id: `members/remove-${role}`,
+      title: `Remove ${role === 'leader' ? 'the' : 'one'} ${words[role]}`,
+      run: removeRunning,
+    },
+    ...dead,
+    ...(file.leave.length === 0 ? [] : [twice]),
+    { id: 'members/verdict', title: 'Healthy, after nodes were added and removed', run: tryAfterwards },
+  ];
+}
+
+/** The leader, if there is one. Quorate refuses to remove a primary that cannot hand over by itself. */
+function firstRemoved(file: RecipeFile): 'leader' | 'follower' {
+  const { kind, leaderless, promotedBy } = mainDatabase(file);
+  const handsOver = kind === 'majority' ? !leaderless : promotedBy !== null && file.leave.length > 0;
+  return handsOver ? 'leader' : 'follower';
+}
+
+/** Reports whether the lab works after a change, with all its earlier writes on all copies. @param meanwhile the writes that were acknowledged during the change */
+async function checkChange(
+  { bench, report }: Trying,
+  client: CanaryClient,
+  what: string,
+  meanwhile: readonly number[] = [],
+): Promise<void> {
+  const wrong = (await bench.whyNotBack()) ?? (await whyNotWritten(client)) ?? (await client.whyNotListed(meanwhile));
+  report(checkOf(what, 'the lab is healthy, and has all writes', wrong, client.lastFailure));
+}
+
+async function whyNotWritten(client: CanaryClient): Promise<string | null> {
+  client.lastFailure = [];
+  const n = await client.write();
+  if (n === null) return 'no write works';
+  const lost = await client.lostRows();
+  if (lost !== 0) return lost === null ? 'no node can list the writes' : lostWords(lost);
+  for (const row of [...client.rows, n]) {
+    const lacking = await client.lacking(row);
+    if (lacking.length > 0) return lackWords(lacking);
+  }
+  return null;
+}
+
+/** A lab to which a node was added, now or by the case before. */
+async function grown(trying: Trying): Promise<CanaryClient> {
+  const shape = shapeFor(trying.file);
+  const client = await writtenLab(trying, shape);
+  const { lab } = client;
+  if (lab.view.nodes.length > shape.nodes) return client;
+  trying.note('adding a node');
+  const { node } = await lab.perform((backend) => backend.call('member.add', { lab: lab.name }));
+  await checkChange(trying, client, `add ${node}`);
+  return client;
+}
+
+async function remove(trying: Trying, client: CanaryClient, node: string, what: string, force = false): Promise<void> {
+  const { lab } = client;
+  trying.note(what);
+  const meanwhile = await writeDuring(client, node, async () => {
+    await lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force }));
+  });
+  await checkChange(trying, client, what, meanwhile);
+}
+
+async function removeRunning(trying: Trying): Promise<void> {
+  const client = await grown(trying);
+  const node = client.roles.pick(firstRemoved(trying.file));
+  await remove(trying, client, node, `remove ${client.roles.named(node)}`);
+}
+
+async function removeDead(trying: Trying): Promise<void> {
+  const client = await grown(trying);
+  const { lab } = client;
+  const node = client.roles.pick('follower');
+  await lab.act('kill', [node]);
+  lab.forgetFaults();
+  await lab.until(client.patience, () => lab.isSteady);
+  await remove(trying, client, node, `kill ${node}, and remove it`, true);
+}
+
+/** `finish` runs `leave` again after a run was interrupted. */
+async function leaveTwice(trying: Trying): Promise<void> {
+  const client = await grown(trying);
+  const { lab } = client;
+  const node = client.roles.pick('follower');
+  for (const time of ['first', 'second']) {
+    trying.note(`leave for ${node}, the ${time} time`);
+    await lab.leave(node);
+    await lab.until(client.patience, () => lab.isSteady);
+  }
+  await remove(trying, client, node, `run leave twice for ${node}, and remove it`, true);
+}
+
+/** Members that were never forgotten still count for a majority, which only a failover shows. */
+async function tryAfterwards(trying: Trying): Promise<void> {
+  const shape = shapeFor(trying.file);
+  const { view } = await trying.bench.healthy(shape);
+  const isAsDeployed = view.nodes.every(({ name }, at) => name === `node-${at + 1}`);
+  if (isAsDeployed || view.nodes.length > shape.nodes) await removeRunning(trying);
+  await tryRounds(trying, { shape, fault: 'members' });
+}

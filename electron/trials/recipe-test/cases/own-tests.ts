@@ -1,0 +1,114 @@
+import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { canWrite } from '../../../../shared/verdict/can-write.ts';
+import { allEnded } from '../../../lib/all-ended.ts';
+import type { FileTest, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import { checkOf, type Case, type Trying } from '../case.ts';
+import { shapeOf } from '../lab/shape.ts';
+import { mustRun } from '../lab/services.ts';
+import type { CanaryClient } from '../trial/canary-client.ts';
+import { headlineWords, tryState, writtenLab } from '../trial/faults.ts';
+import { tryRounds } from '../trial/rounds.ts';
+
+/** Milliseconds, beyond `failover`, in which the verdict has to show what a test expects. */
+const grace = 10_000;
+
+/** A case for each entry of the recipe's `tests`. */
+export const ownCases = (file: RecipeFile): readonly Case[] =>
+  file.tests.map((test, at) => ({
+    id: `verdict/test-${at + 1}`,
+    title: test.title,
+    quick: true,
+    run: (trying) => tryTest(trying, test, `test ${at + 1}`),
+  }));
+
+async function tryTest(given: Trying, test: FileTest, name: string): Promise<void> {
+  const shape = shapeOf(given.file, test.nodes, test.set);
+  const hasFault = test.do !== null || test.run !== null;
+  let hasFailed = false;
+  const trying: Trying = {
+    ...given,
+    report: (check) => {
+      hasFailed ||= check.result === 'failed';
+      given.report(check);
+    },
+  };
+  const reach = async (reaching: Trying, client: CanaryClient) => {
+    await strike(reaching, client, test);
+    await awaitExpected(reaching, client, test);
+    if (hasFault) await tryState(reaching, client, 'write');
+  };
+  // A node that is killed and started again may lose the fault, or keep it.
+  await tryRounds(trying, { shape, reach, ...(hasFault ? { fault: name, lasts: true } : { fault: '' }) });
+  if (test.repair !== null && !hasFailed) await tryRepair(trying, test, test.repair);
+}
+
+function nodesOf({ roles, lab }: CanaryClient, { on }: FileTest): readonly string[] {
+  if (on === 'all') return lab.usable;
+  return on === 'followers' ? roles.followers : [roles.pick(on)];
+}
+
+async function runAction(client: CanaryClient, flow: string, nodes: readonly string[], settings: FileTest['with']) {
+  const { lab, file } = client;
+  const isOnNode = file.actions.some(({ id, on }) => id === flow && on === 'node');
+  for (const on of isOnNode ? nodes.map((node) => ({ node })) : [{}])
+    await lab.perform((backend) => backend.call('lab.flow', { lab: lab.name, flow, settings, ...on }));
+}
+
+/** @returns the nodes that the test is `on` */
+async function strike({ note }: Trying, client: CanaryClient, test: FileTest): Promise<readonly string[]> {
+  const { lab } = client;
+  const nodes = nodesOf(client, test);
+  const { run: text } = test;
+  if (test.do !== null) {
+    note(`do ${test.do}`);
+    await runAction(client, test.do, nodes, test.with);
+  } else if (text !== null) {
+    note(`run on ${listed(nodes)}`);
+    const runOn = async (node: string) => {
+      await mustRun(lab, node, 'The script of the test', { text, user: null, kind: 'step' });
+    };
+    await lab.change(() => allEnded(nodes.map(runOn)));
+  }
+  return nodes;
+}
+
+/** Whether the verdict is what a test expects. */
+function isExpected({ lab, roles }: CanaryClient, expected: FileTest['expect']): boolean {
+  const now = canWrite(lab.view, []);
+  const { margin, expendable } = lab.verdict;
+  if (expected === 'split') return !now.can && now.cause === 'split';
+  if (expected === 'no-writes') return !now.can && !['split', 'unknown', 'electing'].includes(now.cause);
+  if (!now.can) return false;
+  if (expected !== 'followers') return margin === expected;
+  return roles.followers.some((node) => expendable.includes(node)) && !expendable.includes(roles.leader ?? '');
+}
+
+const expectedWords = (expected: FileTest['expect']): string =>
+  expected === 0
+    ? 'there is a node that it cannot lose'
+    : typeof expected === 'number'
+      ? `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`
+      : { followers: 'it can lose only followers', 'no-writes': 'no writes', split: 'split' }[expected];
+
+async function awaitExpected({ report, note }: Trying, client: CanaryClient, test: FileTest): Promise<void> {
+  const { lab } = client;
+  const claimed = expectedWords(test.expect);
+  note(`waiting for the verdict: ${claimed}`);
+  const limit = client.failover + grace * lab.factor;
+  const isShown = await lab.until(limit, () => lab.isSteady && isExpected(client, test.expect));
+  const check = { what: 'read the verdict', claimed, happened: `"${lab.verdict.text}"` };
+  report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${headlineWords(lab)}.`] });
+}
+
+async function tryRepair(trying: Trying, test: FileTest, repair: string): Promise<void> {
+  const { bench, report, note, file } = trying;
+  const client = await writtenLab(trying, shapeOf(file, test.nodes, test.set));
+  const nodes = await strike(trying, client, test);
+  const { lab } = client;
+  await lab.until(client.failover + grace * lab.factor, () => lab.isSteady && isExpected(client, test.expect));
+  note(`do ${repair}`);
+  await runAction(client, repair, nodes, {});
+  const wrong = (await bench.whyNotBack()) ?? ((await client.write()) === null ? 'no write works' : null);
+  report(checkOf(`do ${repair}`, 'the lab is healthy, and writes work', wrong, client.lastFailure));
+  if (wrong === null) await bench.discard();
+}

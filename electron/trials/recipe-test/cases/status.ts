@@ -1,0 +1,102 @@
+import type { FileDatabase, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import type { Case, Trying } from '../case.ts';
+import { shapeOf } from '../lab/shape.ts';
+import { Roles } from '../lab/roles.ts';
+import { stopServices } from '../lab/services.ts';
+import type { TestedLab } from '../lab/tested-lab.ts';
+import type { Check } from '../report.ts';
+import { runStatus, statusDetails, type StatusRun } from '../trial/status-run.ts';
+import { unformed } from './file.ts';
+
+/** Milliseconds of processor time above which a status script is too dear: it runs every second or two on every node. */
+const dearScript = 50;
+
+/** The first run fills caches, so the cheapest of three counts. */
+const timed = `TIMEFORMAT='%3U %3S'
+for _ in 1 2 3; do time bash -eu -o pipefail -c "$script" >/dev/null 2>&1 || true; done`;
+
+/** Milliseconds for these three. */
+const timedTimeout = 30_000;
+
+/** The case that needs the lab of `file/scripts`. */
+export const unformedCase: Case = {
+  id: 'status/unformed',
+  title: 'Before bootstrap, every status is none',
+  quick: true,
+  run: async ({ file, bench, report }) => {
+    if (bench.lab === null) await bench.deploy(unformed);
+    const lab = await bench.open();
+    for (const database of file.databases) {
+      const run = await runStatus(lab, database, lab.view.nodes[0]?.name ?? '');
+      report(checkOfRun(`status of ${database.id}`, 'role none', run, run.role === 'none' ? 'passed' : 'failed'));
+    }
+  },
+};
+
+/** The cases for status scripts in a lab that has formed. */
+export const statusCases = (file: RecipeFile): readonly Case[] => [
+  { id: 'status/healthy', title: 'Every node prints a valid status, and cheaply', quick: true, run: tryHealthy },
+  ...(file.services.length === 0
+    ? []
+    : [
+        {
+          id: 'status/stopped',
+          title: 'A stopped server is not shown as working',
+          quick: true,
+          run: tryStopped,
+        } as const,
+      ]),
+];
+
+const checkOfRun = (what: string, claimed: string, run: StatusRun, result: Check['result']): Check => ({
+  what,
+  claimed,
+  happened: run.words,
+  result,
+  details: statusDetails(run),
+});
+
+async function tryHealthy({ file, bench, report }: Trying): Promise<void> {
+  const lab = await bench.healthy(shapeOf(file));
+  for (const database of file.databases) {
+    const costs = [];
+    for (const node of lab.usable) {
+      const run = await runStatus(lab, database, node);
+      const check = checkOfRun(`status of ${database.id} on ${node}`, 'a valid line', run, 'passed');
+      if (run.role === null) report({ ...check, result: 'failed' });
+      else if (run.stderr.length === 0) report(check);
+      else report({ ...check, happened: `${run.words}, and errors on stderr`, result: 'warning' });
+      costs.push(await processorTime(lab, database, node));
+    }
+    const cost = Math.max(...costs);
+    report({
+      what: `processor time of the status of ${database.id}`,
+      claimed: `at most ${dearScript} ms`,
+      happened: Number.isFinite(cost) ? `${cost} ms` : 'not measured',
+      result: cost > dearScript ? 'warning' : 'passed',
+    });
+  }
+}
+
+/** In ms, without what the server spends on its response. Infinite if the script does not end. */
+async function processorTime(lab: TestedLab, { status, user }: FileDatabase, node: string): Promise<number> {
+  const { stderr } = await lab.run(node, { text: timed, user, kind: 'node', values: { script: status } }, timedTimeout);
+  const runs = [...stderr.matchAll(/^(\d+)[.,](\d{3}) (\d+)[.,](\d{3})$/gm)];
+  return Math.min(...runs.map(([, a, b, c, d]) => Number(`${a}${b}`) + Number(`${c}${d}`)));
+}
+
+async function tryStopped({ file, bench, report }: Trying): Promise<void> {
+  const lab = await bench.healthy(shapeOf(file));
+  const roles = new Roles(file, lab.view);
+  const node = roles.followers[0] ?? roles.pick('leader');
+  const services = file.services.map(({ name }) => name);
+  await stopServices(lab, [node], services);
+  for (const database of file.databases) {
+    const run = await runStatus(lab, database, node);
+    const works = run.role === 'leader' || run.role === 'follower';
+    const result = works ? 'failed' : run.role === 'stopped' ? 'passed' : 'warning';
+    report(checkOfRun(`status of ${database.id}, services of ${node} stopped`, 'role stopped', run, result));
+    if (works) return;
+  }
+  await lab.repair();
+}

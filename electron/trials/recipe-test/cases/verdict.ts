@@ -1,0 +1,90 @@
+import { listed } from '../../../../shared/text/sentences.ts';
+import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import type { Case, Trying } from '../case.ts';
+import { shapeOf } from '../lab/shape.ts';
+import { stopServices } from '../lab/services.ts';
+import type { CanaryClient } from '../trial/canary-client.ts';
+import { tryLoss, tryState } from '../trial/faults.ts';
+import { keyOfKill, tryRounds, type State } from '../trial/rounds.ts';
+
+const losses = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
+
+/** The size at which a margin of 2 is first possible with a majority. */
+const largerLab = 5;
+
+const caseOf = (name: string, title: string, state: State): Case => ({
+  id: `verdict/${name}`,
+  title,
+  run: (trying) => tryRounds(trying, state),
+});
+
+/** The states that every recipe is tested in, with its default lab. */
+export function stateCases(file: RecipeFile): readonly Case[] {
+  const shape = shapeOf(file);
+  const healthy: Case = { ...caseOf('healthy', 'Healthy', { shape, fault: '' }), quick: true };
+  // The client needs a node that is left.
+  if (shape.nodes === 1) return [healthy];
+  const { leaderless, words } = mainDatabase(file);
+  const roles = leaderless ? (['follower'] as const) : (['follower', 'leader'] as const);
+  const who = (role: 'leader' | 'follower') => (role === 'leader' ? `the ${words.leader}` : `one ${words.follower}`);
+  const lost = roles.flatMap((role) =>
+    (['kill', 'pause', 'cut'] as const).map((action) =>
+      caseOf(`${role}-${losses[action]}`, `With ${who(role)} ${action === 'cut' ? 'disconnected' : losses[action]}`, {
+        shape,
+        fault: action,
+        reach: (trying, client) => tryLoss(trying, client, action, [client.roles.pick(role)], true),
+      }),
+    ),
+  );
+  const stopped = file.services.flatMap(({ name }) =>
+    roles.map((role) =>
+      caseOf(`${role}-without-${name}`, `With the service ${name} stopped on ${who(role)}`, {
+        shape,
+        fault: `stop ${name}`,
+        reach: async (trying, client) => {
+          const node = client.roles.pick(role);
+          const what = `stop ${name} on ${client.roles.named(node)}`;
+          await stopServices(client.lab, [node], [name]);
+          await tryState(trying, client, what);
+        },
+      }),
+    ),
+  );
+  return [healthy, ...quorumCases(file), ...lost, ...stopped];
+}
+
+/** So many followers that no majority is left. That is counted here, because the status may be wrong about its quorum. */
+const majorityOf = ({ lab, roles }: CanaryClient) => roles.followers.slice(0, Math.ceil(lab.usable.length / 2));
+
+function quorumCases(file: RecipeFile): readonly Case[] {
+  if (!file.databases.some(({ kind }) => kind === 'majority')) return [];
+  const shape = shapeOf(file);
+  const lose = (trying: Trying, client: CanaryClient) => {
+    trying.tried.set(keyOfKill({ shape, fault: '' }, client, majorityOf(client)), trying.id);
+    return tryLoss(trying, client, 'kill', majorityOf(client));
+  };
+  const restart = async (trying: Trying, client: CanaryClient) => {
+    const { lab, roles } = client;
+    const killed = majorityOf(client);
+    const left = lab.usable.filter((node) => !killed.includes(node));
+    await lab.act('kill', killed);
+    await lab.act('restart', left);
+    await tryState(trying, client, `kill ${listed(killed)}, restart ${listed(left.map((node) => roles.named(node)))}`);
+  };
+  return [
+    caseOf('no-quorum', 'With a majority killed', { shape, fault: 'no quorum', reach: lose }),
+    caseOf('restart-without-quorum', 'After a restart without a quorum', { shape, fault: 'restart', reach: restart }),
+  ];
+}
+
+/** The healthy case in other labs: with the other value of each boolean setting, and with five nodes. */
+export function variantCases(file: RecipeFile): readonly Case[] {
+  const flipped = file.settings.flatMap(({ key, type, default: usual }) => {
+    if (type !== 'boolean') return [];
+    const shape = shapeOf(file, null, { [key]: !usual });
+    return [caseOf(`${key}-${!usual}`, `Healthy, with ${key}=${!usual}`, { shape, fault: '' })];
+  });
+  const { min, max, default: usual } = file.nodes;
+  if (min > largerLab || max < largerLab || usual === largerLab) return flipped;
+  return [...flipped, caseOf('five-nodes', 'Healthy, with five nodes', { shape: shapeOf(file, largerLab), fault: '' })];
+}

@@ -1,0 +1,59 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Engines } from '../../../engines/engine.ts';
+import { subnetsOf } from '../../../engines/subnets.ts';
+import type { RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import { membersIn } from '../../../recipe-folders/plans/members.ts';
+import { leaveSteps } from '../../../recipe-folders/plans/remove.ts';
+import { memberValues, network, scriptWords } from '../../../recipe-folders/run-script.ts';
+import { execute } from '../../../steps/execute.ts';
+import { ExecutionRecord } from '../../../steps/execution-record.ts';
+import { withStep, type Backend, type ScriptCall } from './backend.ts';
+
+/** The backend for a test of this recipe on real engines. */
+export function backendOf(
+  file: RecipeFile,
+  client: Backend['client'],
+  engine: Pick<Engines, 'list' | 'exec' | 'of'>,
+): Backend {
+  return {
+    client,
+    engine,
+    runScript: (view, node, script, limits) => {
+      const id = view.nodes.find(({ name }) => name === node)?.id;
+      if (id === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
+      const environment = { ...valuesOf(file, view, script), ...script.values };
+      return engine.exec(id, scriptWords(script.text, script.user, limits.timeout), { ...limits, environment });
+    },
+    leave: async (view, node, signal) => leave(file, await engine.of(view.name), { view, node }, signal),
+  };
+}
+
+function valuesOf(file: RecipeFile, view: LabView, { kind }: ScriptCall): Record<string, string> {
+  if (kind === 'node') return {};
+  const addressOf = (node: string | null) => view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
+  const { all, leader } = membersIn(file, view);
+  const values = memberValues(all.map((node) => [node, addressOf(node)]));
+  return kind === 'client' ? values : { ...values, leader: leader ?? '', leaderAddress: addressOf(leader) };
+}
+
+/** No call runs only a part of a removal, so its steps are executed here. They are all commands. */
+async function leave(
+  file: RecipeFile,
+  engine: Awaited<ReturnType<Engines['of']>>,
+  { view, node }: { readonly view: LabView; readonly node: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const found = await engine.list(view.name);
+  const subnets = subnetsOf(found, [network.role]);
+  if (subnets === null) throw new LabError('engine/not-found', `The network of ${view.name} is missing.`);
+  const steps = leaveSteps(file, { request: view.request, subnets, found, view, image: '', node, force: false });
+  const record = new ExecutionRecord(steps, engine.traits.lines, view.name);
+  const unused = () => Promise.reject(new LabError('internal', 'The steps of leave need no image and no wait.'));
+  const deps = { engine, images: { ensure: unused }, labs: { waitFor: unused } };
+  try {
+    await execute(record, deps, { signal, found, changed: () => undefined });
+  } catch (error) {
+    throw withStep(error, record.views());
+  }
+}

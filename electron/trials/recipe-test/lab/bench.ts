@@ -1,0 +1,110 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { RequestInput } from '../../../../shared/model/request.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { whyUnhealthy } from '../../../../shared/verdict/health.ts';
+import type { RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import type { Shape } from './shape.ts';
+import { finished, removeLab, type Backend } from './backend.ts';
+import { TestedLab } from './tested-lab.ts';
+
+export interface BenchOptions {
+  readonly backend: Backend;
+  readonly file: RecipeFile;
+  /** Which version of the recipe, and where its labs run. */
+  readonly request: Pick<RequestInput, 'recipe' | 'recipeVersion' | 'on' | 'vm'>;
+  readonly nextName: () => string;
+  readonly signal: AbortSignal;
+}
+
+/** What a lab was like after its deploy. */
+interface Baseline {
+  readonly margin: number;
+  readonly warnings: number;
+}
+
+/** The one lab that a series of cases uses. It is kept for the next case of the same shape, and replaced otherwise. */
+export class Bench {
+  #name: string | null = null;
+  #lab: TestedLab | null = null;
+  #shape = '';
+  #baseline: Baseline | null = null;
+  /** Says what is being done. */
+  note: (words: string) => void = () => undefined;
+
+  constructor(private readonly options: BenchOptions) {}
+
+  /** The lab as it is. Null if there is none. */
+  get lab(): TestedLab | null {
+    return this.#lab;
+  }
+
+  /** A lab in which everything works. @throws LabError of its deploy, 'step/timeout' if its verdict does not become steady */
+  async healthy(shape: Shape): Promise<TestedLab> {
+    const isSame = this.#shape === JSON.stringify(shape);
+    if (isSame && this.#lab?.isBroken === false && (await this.whyNotBack()) === null) return this.#lab;
+    await this.deploy(shape);
+    const lab = await this.open();
+    const why = await this.whyNotBack();
+    if (why !== null) throw new LabError('step/timeout', `The new lab does not work: ${why}.`);
+    this.#shape = JSON.stringify(shape);
+    this.#baseline = { margin: lab.verdict.margin, warnings: lab.view.warnings.length };
+    return lab;
+  }
+
+  /** Replaces the lab. One whose deploy fails is left as it is. @throws LabError of the deploy */
+  async deploy({ nodes, settings }: Shape): Promise<void> {
+    const { backend, request, nextName, signal } = this.options;
+    await this.discard();
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    const name = (this.#name = nextName());
+    this.note(`deploying ${name}`);
+    const { runId } = await backend.client.call('lab.deploy', { ...request, name, nodes, settings });
+    await finished(backend, runId, signal);
+  }
+
+  /** Begins to watch the lab of {@link deploy}. */
+  async open(): Promise<TestedLab> {
+    if (this.#name === null) throw new LabError('internal', 'No lab was deployed.');
+    return (this.#lab ??= await TestedLab.open(this.options.backend, this.#name, this.options.signal));
+  }
+
+  /** Waits until the lab works as it did after its deploy. @returns what is still missing at the limit, without a full stop; else null */
+  async whyNotBack(): Promise<string | null> {
+    const lab = await this.open();
+    const seconds = Math.max(90, 3 * (this.options.file.canary?.failover ?? 0));
+    if (await lab.until(seconds * 1000 * lab.factor, () => lab.isSteady && this.#missing(lab) === null)) return null;
+    return this.#missing(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
+  }
+
+  /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if something of it is left */
+  async discard(): Promise<void> {
+    const name = this.#name;
+    this.#lab?.close();
+    if (name === null) return;
+    this.note(`removing ${name}`);
+    const left = await removeLab(this.options.backend, name);
+    this.abandon();
+    if (left.length > 0)
+      throw new LabError('engine/refused', `The engine still has ${listed(left)}.`, {
+        fix: `\`quorate destroy ${name}\``,
+      });
+  }
+
+  /** Leaves the lab as it is. @returns its name; null if there is none */
+  abandon(): string | null {
+    const name = this.#name;
+    this.#lab?.close();
+    this.#name = this.#lab = this.#baseline = null;
+    this.#shape = '';
+    return name;
+  }
+
+  #missing({ view, verdict }: TestedLab): string | null {
+    // A setting can cause a warning on purpose, so only more of them than after the deploy count.
+    const { margin, warnings } = this.#baseline ?? { margin: 0, warnings: Number.POSITIVE_INFINITY };
+    return (
+      whyUnhealthy(view.warnings.length > warnings ? view : { ...view, warnings: [] }) ??
+      (verdict.margin < margin ? `the verdict is "${verdict.text}", but it could lose any ${margin} before` : null)
+    );
+  }
+}

@@ -1,0 +1,61 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { followers, inSync } from '../../../../shared/verdict/activity.ts';
+import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+
+/** The nodes whose server of a database the verdict counts on. */
+export function workingIn(database: DatabaseView): readonly string[] {
+  const { voting, leaders } = tallyOf(database);
+  return hasVotes(database) ? voting : [...leaders, ...inSync(database).map(({ node }) => node)];
+}
+
+/** Who does what in a lab at one moment, according to its status lines. */
+export class Roles {
+  /** The database that the canary writes to. */
+  readonly database: DatabaseView;
+  /** Null also if the database is leaderless. */
+  readonly leader: string | null;
+  /** The other nodes on which anything works. Those that can succeed the leader come first. */
+  readonly followers: readonly string[];
+  readonly #successors: readonly string[];
+  readonly #working: readonly (readonly string[])[];
+
+  constructor(file: RecipeFile, view: LabView) {
+    const { id, leaderless } = mainDatabase(file);
+    const database = view.databases.find((one) => one.id === id);
+    if (database === undefined) throw new LabError('internal', `${view.name} has no database ${id}.`);
+    this.database = database;
+    this.leader = leaderless ? null : tallyOf(database).leader;
+    this.#successors = hasVotes(database) ? workingIn(database) : followers(database);
+    this.#working = view.databases.map(workingIn);
+    const rank = (node: string) =>
+      this.#working.filter((nodes) => nodes.includes(node)).length + (this.#successors.includes(node) ? 100 : 0);
+    this.followers = view.nodes
+      .filter(({ name, state, cut }) => state === 'running' && !cut && name !== this.leader && rank(name) > 0)
+      .map(({ name }) => name)
+      .toSorted((a, b) => rank(b) - rank(a));
+  }
+
+  /** The same text for lists of nodes that only differ in their names. */
+  keyOf(nodes: readonly string[]): string {
+    const roleOf = (node: string) =>
+      [node === this.leader, this.#successors.includes(node), ...this.#working.map((some) => some.includes(node))]
+        .map(Number)
+        .join('');
+    return nodes.map(roleOf).toSorted().join();
+  }
+
+  /** E.g. `node-1 (primary)`. */
+  named(node: string): string {
+    return node === this.leader ? `${node} (${this.database.traits.words.leader})` : node;
+  }
+
+  /** The leader, or a follower. Without a leader, any node does. @throws LabError 'step/timeout' if there is none */
+  pick(role: 'leader' | 'follower'): string {
+    const node = (role === 'leader' ? this.leader : null) ?? this.followers[0];
+    if (node === undefined) throw new LabError('step/timeout', `${this.database.title} has no ${role}.`);
+    return node;
+  }
+}
