@@ -34,9 +34,7 @@ import { requestOf } from '../labs/request-of.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
 import { refuseAnyCut, removalWithinCuts } from './refuse-cuts.ts';
 import { recipeOf } from '../recipes/catalogue.ts';
-import { foreignIn } from '../../shared/verdict/foreign.ts';
-import { guardSteps } from '../recipes/guard/guard.ts';
-import { consentToRemove } from '../recipes/losses.ts';
+import { foreignVoterGuard } from '../recipes/guard/foreign-voter.ts';
 
 /** Plans each kind of run, from what the engine has now and, if needed, from a fresh view of the lab. */
 export class Plans {
@@ -153,12 +151,7 @@ export class Plans {
   async #removeSteps(lab: string, node: string, force: boolean): Promise<readonly Step[]> {
     const { recipe, ...present } = await readLab(this.deps, lab);
     const steps = removalWithinCuts(present.view, recipe.removeMember({ ...present, node, force }), { node, force });
-    // Only a server of another cluster has writes that a majority lacks. Recipes guard their other databases, whose copies they can compare.
-    const changes = (present.view?.databases ?? [])
-      .filter((database) => foreignIn(database).some((one) => one.node === node))
-      .map((database) => ({ does: 'erase', database, node }) as const);
-    const consent = consentToRemove(lab, node, force);
-    return [...guardSteps('guard', { changes, copies: recipe.copies?.(present), consent }), ...steps];
+    return [...foreignVoterGuard(present, node, force), ...steps];
   }
 
   /** New containers lack what the nodes store about their lab. @returns a function that writes it to them */

@@ -35,7 +35,7 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
   });
   const isMarked = forms(request) && viewOf(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
   return [
-    // Those with votes are guarded alike in every recipe (`runs/plans.ts`).
+    // Those with votes are guarded alike in every recipe (`recipes/guard/foreign-voter.ts`).
     ...removalGuard(
       file,
       lab,

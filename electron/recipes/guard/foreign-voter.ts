@@ -1,0 +1,20 @@
+import { foreignIn } from '../../../shared/verdict/foreign.ts';
+import type { Step } from '../../steps/step.ts';
+import { consentToRemove } from '../losses.ts';
+import type { Lab } from '../recipe.ts';
+import { guardSteps } from './guard.ts';
+
+/**
+ * The guard in front of removing a node, for the databases with votes of any recipe. Only a server of another cluster has writes that a majority
+ * lacks. Recipes guard their other databases, whose copies they can compare.
+ */
+export function foreignVoterGuard(
+  { request, view }: Pick<Lab, 'request' | 'view'>,
+  node: string,
+  force: boolean,
+): readonly Step[] {
+  const changes = (view?.databases ?? [])
+    .filter((database) => foreignIn(database).some((one) => one.node === node))
+    .map((database) => ({ does: 'erase', database, node }) as const);
+  return guardSteps('guard', { changes, copies: undefined, consent: consentToRemove(request.name, node, force) });
+}
