@@ -48,7 +48,7 @@ export interface Recipe {
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
   readonly actions: readonly RecipeAction[];
   /** What a drill writes to. Without it the recipe has no drills. */
-  readonly canary?: Canary;
+  readonly canary?: ClientSpec;
   /** How the guard compares the copies of a database without votes. Without it, every change of a primary needs `force`. */
   copies?(lab: Lab): Copies;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
@@ -180,8 +180,8 @@ export interface ActionRequest extends Lab {
   readonly again?: true;
 }
 
-/** Where a drill writes, and how it breaks the database server there. */
-export interface Canary {
+/** Where trials write, and how they break the database server there. The key `canary` of a recipe. */
+export interface ClientSpec {
   /** Id in `info.databases` of the database that is written to. Its leader is the drill's target `leader`. */
   readonly database: string;
   /** The test client on a node. */

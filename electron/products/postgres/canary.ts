@@ -1,7 +1,7 @@
 import { followers } from '../../../shared/verdict/activity.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../steps/step.ts';
-import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
+import type { ClientSpec, DrillRequest } from '../../recipes/recipe.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { digestOf } from './own-data.ts';
 import { sqlClient } from './test-client.ts';
@@ -27,7 +27,7 @@ import { databaseOf, hostOf } from './server-state.ts';
 export const canaryOf = (
   client: string,
   moved: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
-): Canary => ({
+): ClientSpec => ({
   database: 'postgres',
   client: (from) => sqlClient(from, client),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),

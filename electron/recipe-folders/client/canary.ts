@@ -1,6 +1,6 @@
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { on } from '../../recipes/commands.ts';
-import type { Canary, DrillRequest } from '../../recipes/recipe.ts';
+import type { ClientSpec, DrillRequest } from '../../recipes/recipe.ts';
 import type { NodeCommand } from '../../steps/step.ts';
 import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { actionSteps } from '../plans/actions.ts';
@@ -10,7 +10,7 @@ import { scriptOn } from '../run-script.ts';
 import { scriptClient } from './script-client.ts';
 
 /** What drills, proofs and experiments need. Null if the recipe has no canary. */
-export function canaryOf(file: RecipeFile): Canary | null {
+export function canaryOf(file: RecipeFile): ClientSpec | null {
   const { canary } = file;
   if (canary === null) return null;
   const database = mainDatabase(file);
@@ -29,7 +29,7 @@ function killCommand({ kill, user, service }: FileDatabase, node: string): NodeC
 }
 
 /** Where a person promotes, drills and experiments use the recipe's actions for it. */
-function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
+function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
   const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
   const commandsOf = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = {
@@ -38,7 +38,7 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<Canary, 'heir' | 'p
     };
     return actionSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) => chains.flat());
   };
-  const drills: Pick<Canary, 'heir' | 'promote' | 'rejoin'> = {
+  const drills: Pick<ClientSpec, 'heir' | 'promote' | 'rejoin'> = {
     heir: (drill) => heirOf(file, drill),
     promote: (drill) => {
       const heir = heirOf(file, drill);

@@ -8,7 +8,7 @@ import type { Change } from '../../recipes/guard/changes.ts';
 import { guard } from '../../recipes/guard/guard.ts';
 import { besidesTestRows, digestIfReadable } from '../../recipes/guard/own-data.ts';
 import { hasForce } from '../../recipes/losses.ts';
-import type { Canary, DrillRequest, Recipe } from '../../recipes/recipe.ts';
+import type { ClientSpec, DrillRequest, Recipe } from '../../recipes/recipe.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Operator } from '../../steps/step.ts';
 
@@ -21,7 +21,7 @@ export class DrillGuard {
 
   constructor(
     private readonly recipe: Recipe,
-    private readonly canary: Canary,
+    private readonly canary: ClientSpec,
     private readonly drill: DrillRequest,
     private readonly asked: DrillAsked,
   ) {
@@ -87,7 +87,7 @@ export class DrillGuard {
   }
 }
 
-function changesOf(canary: Canary, { view, target, fault }: DrillRequest, heir: string | null): readonly Change[] {
+function changesOf(canary: ClientSpec, { view, target, fault }: DrillRequest, heir: string | null): readonly Change[] {
   const isReplaced = heir !== null || canWrite(view, [target]).can;
   return view.databases
     .filter((database) => !hasVotes(database) && tallyOf(database).leader === target)

@@ -7,7 +7,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import { recipes } from '../../products/index.ts';
-import type { Canary, Recipe } from '../../recipes/recipe.ts';
+import type { ClientSpec, Recipe } from '../../recipes/recipe.ts';
 import { finish } from '../../../test/fakes/drills/drill.ts';
 import { planDrill, type DrillPlanDeps } from './plan-drill.ts';
 
@@ -40,7 +40,7 @@ const nodes = names.map(
 );
 const whole = viewOf([cluster(['up', 'up', 'up'])]);
 
-function plan(asked: Partial<DrillAsked> = {}, view: LabView | null = whole, canary?: Canary | null, given = deps) {
+function plan(asked: Partial<DrillAsked> = {}, view: LabView | null = whole, canary?: ClientSpec | null, given = deps) {
   const known = recipes.get('ovn-raft');
   if (known === undefined) throw new Error('no recipe');
   const { canary: own, ...rest } = known;
@@ -99,7 +99,7 @@ test('promotes another server by hand after the fault if the product does not', 
     [1, 2, 3].map((n) => replica(n, { votes: false, leads: n === 1, role: n === 1 ? 'active' : 'backup' })),
     { protocol: 'ovsdb-sync' },
   );
-  const canary: Canary = {
+  const canary: ClientSpec = {
     ...own,
     promote: ({ target }) => [{ node: 'node-2', words: ['promote', 'instead-of', target] }],
   };
@@ -152,14 +152,14 @@ test('refuses a lab that is only partly deployed, and a node without a database 
  * Runs a drill up to its fault, in a lab whose servers are promoted by hand. `typed` lists the later commands.
  * @param failing a command that fails
  */
-async function afterFault(fault: Fault, more: Partial<Canary> = {}, failing = '') {
+async function afterFault(fault: Fault, more: Partial<ClientSpec> = {}, failing = '') {
   const own = recipes.get('ovn-raft')?.canary ?? expect.fail('no canary');
   const copies = database(
     [1, 2, 3].map((n) => replica(n, { votes: false, leads: n === 1, role: n === 1 ? 'active' : 'backup' })),
     { protocol: 'ovsdb-sync' },
   );
   const labView = viewOf([copies]);
-  const canary: Canary = {
+  const canary: ClientSpec = {
     ...own,
     promote: () => ['promote_nb', 'promote_sb'].map((word) => ({ node: 'node-2', words: [word] })),
     rejoin: ({ target }, done) =>

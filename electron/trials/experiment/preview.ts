@@ -8,14 +8,14 @@ import { stepWords, waitsOf, type ScheduleStep } from './file/schedule.ts';
 import { cardOf, readShipped, readSource, type NamedExperiment } from './file/sources.ts';
 import { problemsOf, type Mistake } from '../../files/mistakes.ts';
 import { hasForce } from '../../recipes/losses.ts';
-import type { Canary, Recipe } from '../../recipes/recipe.ts';
+import type { ClientSpec, Recipe } from '../../recipes/recipe.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
 import { readLab, type LabWithRecipe } from '../../runs/read-lab.ts';
 
 /** A lab whose recipe has a test client. */
 export interface ExperimentLab extends LabWithRecipe {
   readonly view: LabView;
-  readonly canary: Canary;
+  readonly canary: ClientSpec;
 }
 
 /** An experiment with its steps for one lab. */

@@ -7,7 +7,7 @@ import type { Attempt } from '../drill/measure.ts';
 import { openSockets } from '../drill/reach.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { linksOf, patienceOf } from '../../labs/found-links.ts';
-import type { Canary as RecipeCanary, Lab } from '../../recipes/recipe.ts';
+import type { ClientSpec, Lab } from '../../recipes/recipe.ts';
 import type { Connection, Remote, TestClient } from '../../recipes/test-client.ts';
 import { hasVotes } from '../../../shared/model/database.ts';
 import { worksSteadily } from './writes.ts';
@@ -16,7 +16,7 @@ import { newSeries } from '../../recipes/series.ts';
 /** A lab with a test client. */
 export interface WritableLab extends Lab {
   readonly view: LabView;
-  readonly canary: RecipeCanary;
+  readonly canary: ClientSpec;
 }
 
 interface Wait {

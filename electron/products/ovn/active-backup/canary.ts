@@ -1,7 +1,7 @@
 import { followers } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand } from '../../../steps/step.ts';
-import type { Canary, DrillRequest } from '../../../recipes/recipe.ts';
+import type { ClientSpec, DrillRequest } from '../../../recipes/recipe.ts';
 import { on } from '../../../recipes/commands.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
@@ -21,7 +21,7 @@ import { digestOf } from './own-data.ts';
 import { activeNodes, reaches } from './server-state.ts';
 
 /** Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an operator. */
-export const canary: Canary = {
+export const canary: ClientSpec = {
   database: 'nb',
   client: (from) => northboundClient(from, null),
   workloads,

@@ -8,7 +8,7 @@ import { untilEnded } from '../../../recipes/commands.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
-import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
+import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
 import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
@@ -135,7 +135,7 @@ const sources: OvnSources = {
 };
 
 /** A client has the addresses of all servers, and writes to the leader, with the certificate of its own node. */
-const canary: Canary = {
+const canary: ClientSpec = {
   database: northbound.id,
   settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
   client: (from) => northboundClient(from, clientFiles, { socket: northboundServer.socket }),

@@ -7,7 +7,7 @@ import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { untilEnded } from '../../../recipes/commands.ts';
 import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
-import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
+import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
 import { on } from '../../../recipes/commands.ts';
 import { backends, balancer, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
 import { masterIp, remotes, resource } from './commands.ts';
@@ -79,7 +79,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
 };
 
 /** Clients only know one address, which moves. */
-const canary: Canary = {
+const canary: ClientSpec = {
   database: northbound.id,
   client: (from) => {
     const settings = settingsOf(from.request);

@@ -15,7 +15,7 @@ import {
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
-import { defineRecipe, type Canary } from '../../../recipes/recipe.ts';
+import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { hasServers } from './servers.ts';
@@ -86,7 +86,7 @@ const clientsOf = (request: LabRequest): OvsdbClients => ({
 });
 
 /** A client of OVN has the addresses of all servers, and writes to the leader. */
-const canary: Canary = {
+const canary: ClientSpec = {
   database: northbound.id,
   settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
   client: (from) => northboundClient(from, clientsOf(from.request).tlsOf(from.node)),
