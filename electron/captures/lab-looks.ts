@@ -23,7 +23,7 @@ interface Listeners {
  * Looks until the end of a tap is explained: a destroy removes sidecars before their nodes. And looks after the last tap was lost: a node stops
  * before it is removed, and is removed before its lab.
  */
-const patience = { unexplained: 8, last: 2 };
+const extraLooks = { unexplained: 8, last: 2 };
 
 /**
  * Asks the engine about a lab during a capture, for its cuts and for nodes that are gone. It does not start the observers, whose own connections
@@ -84,14 +84,14 @@ export class LabLooks {
           losses.set(place, loss);
           await tap.stop();
         } else if (tap.hasEnded) unexplained.set(tap, (unexplained.get(tap) ?? 0) + 1);
-        if (loss === null && unexplained.get(tap) === patience.unexplained)
+        if (loss === null && unexplained.get(tap) === extraLooks.unexplained)
           return onEnd('failed', `The capture on ${place.node} has ended early. ${tap.complaint}`.trim());
       }
       if (losses.size < places.length)
         for (const loss of new Set(losses.values()))
           if (!before.has(loss)) onNote(`${loss}. The capture goes on elsewhere.`);
     }
-    for (let count = 0; count < patience.last; count++) await this.#look(taps);
+    for (let count = 0; count < extraLooks.last; count++) await this.#look(taps);
     if (this.#found.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
     const last = [...losses].map(([place, loss]) => lossOf(place, this.#found) ?? loss);
     onEnd('gone', [...new Set(last)].map((loss) => `${loss}.`).join(' '));

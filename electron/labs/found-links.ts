@@ -23,11 +23,11 @@ const perFactor = 500;
 const largestFactor = 10;
 
 /** How many times as long as usual a response can take with these links. */
-export const patienceOf = ({ slowest }: KnownLinks): number =>
+export const timeoutFactorOf = ({ slowest }: KnownLinks): number =>
   Math.min(largestFactor, 1 + Math.round(slowest / perFactor));
 
 /** Gives the nodes more time while links are slow, so that a late response is not taken for none. */
-export function withPatience(nodes: readonly FoundNode[], links: KnownLinks): readonly FoundNode[] {
-  const factor = patienceOf(links);
+export function withTimeoutFactor(nodes: readonly FoundNode[], links: KnownLinks): readonly FoundNode[] {
+  const factor = timeoutFactorOf(links);
   return factor === 1 ? nodes : nodes.map((node) => ({ ...node, timeoutFactor: (node.timeoutFactor ?? 1) * factor }));
 }

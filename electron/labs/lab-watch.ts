@@ -7,7 +7,7 @@ import type { Endings } from './endings.ts';
 import type { Found, FoundNode } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import { FirstWrites } from './first-writes.ts';
-import { linksOf, withPatience } from './found-links.ts';
+import { linksOf, withTimeoutFactor } from './found-links.ts';
 import { HealedLinks } from './healed-links.ts';
 import { labelledRequest, labView } from './lab-view.ts';
 import { withLostContainers } from './lost-containers.ts';
@@ -230,7 +230,7 @@ export class LabWatch {
     if (this.#usage === null && [...this.#watchers].some(({ usage }) => usage))
       this.#usage = new UsagePoll({ engine, now, onChange });
     this.#usage?.nodes(this.#found.nodes);
-    this.#observer.nodes(withPatience(this.#all(), this.#links));
+    this.#observer.nodes(withTimeoutFactor(this.#all(), this.#links));
   }
 
   #followOpenRuns(assumed?: null): void {

@@ -8,7 +8,7 @@ import { Endings } from './endings.ts';
 import type { LabListing } from '../engines/engine.ts';
 import type { Found } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
-import { linksOf, withPatience } from './found-links.ts';
+import { linksOf, withTimeoutFactor } from './found-links.ts';
 import { Inventory } from './inventory.ts';
 import { labSummary } from './lab-list.ts';
 import { LabWatch, type Watcher } from './lab-watch.ts';
@@ -128,7 +128,7 @@ export class Labs {
    */
   async inspect(lab: string, options: SettleOptions): Promise<LabView> {
     const found = await this.find(lab);
-    const nodes = withPatience(found.nodes, linksOf(found));
+    const nodes = withTimeoutFactor(found.nodes, linksOf(found));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     await this.#inventory.refresh(lab);
     return settledView(lab, this.#watch(lab), { ...options, timeout: options.timeout * timeoutFactor });

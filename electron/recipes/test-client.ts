@@ -10,9 +10,9 @@ export const clientTimeouts = { greeting: 3000, request: 2000 } as const;
 export type ClientTimeouts = Readonly<Record<keyof typeof clientTimeouts, number>>;
 
 /** The same for a client that was given more time, because links are slow. */
-export const timeoutsOf = ({ patience = 1 }: Pick<ClientNode, 'patience'>): ClientTimeouts => ({
-  greeting: clientTimeouts.greeting * patience,
-  request: clientTimeouts.request * patience,
+export const timeoutsOf = ({ timeoutFactor = 1 }: Pick<ClientNode, 'timeoutFactor'>): ClientTimeouts => ({
+  greeting: clientTimeouts.greeting * timeoutFactor,
+  request: clientTimeouts.request * timeoutFactor,
 });
 
 /** The node that a test client runs on. Any number of nodes can have one. */
@@ -27,7 +27,7 @@ export interface ClientNode {
   /** Runs a command in any node of the lab. Slow nodes get more time. @throws LabError 'node/not-running' | 'engine/*' */
   readonly exec: (node: string, words: readonly string[], options: ExecOptions) => Promise<ExecResult>;
   /** How many times as long as usual it waits for a response. */
-  readonly patience?: number;
+  readonly timeoutFactor?: number;
 }
 
 /** An address that clients write to. `node` is null if the address moves between nodes. */

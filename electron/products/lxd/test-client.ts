@@ -31,8 +31,10 @@ type Ask = (question: Omit<Question, 'timeout'>, limit: number) => Promise<unkno
  * @param socket path of the daemon's unix socket
  */
 export function apiClient(from: ClientNode, socket: string): TestClient {
-  const { node, sockets, patience = 1 } = from;
-  const ask = oneAtATime((question) => askDaemon(sockets, socket, { ...question, timeout: daemonGivesUp * patience }));
+  const { node, sockets, timeoutFactor = 1 } = from;
+  const ask = oneAtATime((question) =>
+    askDaemon(sockets, socket, { ...question, timeout: daemonGivesUp * timeoutFactor }),
+  );
   return {
     remotes: [{ address: `unix:${socket}`, node }],
     connect: (_remote, events) => {
@@ -41,7 +43,7 @@ export function apiClient(from: ClientNode, socket: string): TestClient {
         () => events.serves('forwarder'),
         events.ended,
       );
-      return connectionOf((question, limit) => ask(question, limit * patience));
+      return connectionOf((question, limit) => ask(question, limit * timeoutFactor));
     },
   };
 }

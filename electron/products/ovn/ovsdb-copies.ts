@@ -26,7 +26,7 @@ export const ovsdbCopies: Copies = {
     const isSource = keeps?.leads === false && active.join() === source;
     if (!isSource) return onlyOn(operator, database, source, keeper);
     return notCopied(operator, database, source, keeper, {
-      patience: inSync(database).includes(keeps) ? catchUp.limit : 0,
+      timeout: inSync(database).includes(keeps) ? catchUp.limit : 0,
     });
   },
 };
@@ -77,7 +77,7 @@ export async function rowsOn(operator: Operator, node: string, database: Databas
 /**
  * The writes of an active server that a backup lacks, as a sentence without its full stop. Null if there are none. Rows that clients change meanwhile
  * do not count, because they are on their way.
- * @param patience milliseconds in which the backup can still get the others
+ * @param timeout milliseconds in which the backup can still get the others
  * @param socket of the active server, if that is not the usual one
  * @throws LabError 'command/*' | 'source/unreadable'
  */
@@ -86,7 +86,7 @@ export async function notCopied(
   database: Database,
   active: string,
   backup: string,
-  { patience = 0, socket }: { readonly patience?: number; readonly socket?: string } = {},
+  { timeout = 0, socket }: { readonly timeout?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
   const before = await rowsOn(operator, active, database, socket);
   const copy = await rowsOn(operator, backup, database);
@@ -95,7 +95,7 @@ export async function notCopied(
   const differs = (rows: Rows, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
   let open = [...new Map([...copy, ...after])].filter(([uuid]) => !differs(before, uuid) && differs(copy, uuid));
   // A row that has come and gone between the two readings is still on the backup, so that is read again, too.
-  for (let waited = 0; open.length > 0 && waited <= patience; waited += catchUp.pace) {
+  for (let waited = 0; open.length > 0 && waited <= timeout; waited += catchUp.pace) {
     if (waited > 0) await sleep(catchUp.pace);
     const now = await rowsOn(operator, backup, database);
     open = open.filter(([uuid]) => differs(now, uuid));

@@ -4,7 +4,7 @@ import { followingOf } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 
 /** Milliseconds in which a follower has to reach an index of its primary. */
-const patience = 5000;
+const lagLimit = 5000;
 
 /** An index of the primary that a follower has not reached yet. */
 interface Goal {
@@ -42,10 +42,10 @@ export class Lag {
       // A primary that restarts without its data counts from the beginning.
       const goal =
         old !== undefined && index < old.index && old.index <= newest ? old : { index: newest, since: observedAt };
-      const isLate = index < goal.index && (replica.observedAt ?? 0) - goal.since >= patience;
+      const isLate = index < goal.index && (replica.observedAt ?? 0) - goal.since >= lagLimit;
       if (index < goal.index) goals.set(node, goal);
       if (isLate || index >= (old ?? goal).index) this.#judged.add(node);
-      const message = `${node} is more than ${patience / 1000} s behind ${leader}`;
+      const message = `${node} is more than ${lagLimit / 1000} s behind ${leader}`;
       return isLate ? { ...replica, impaired: { cause: 'behind', message } } : replica;
     });
     [this.#leader, this.#goals] = [leader, goals];

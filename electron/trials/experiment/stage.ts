@@ -7,7 +7,7 @@ import { Changes } from '../drill/changes.ts';
 import { NodeClients } from '../clients/node-clients.ts';
 import { openSockets } from '../drill/reach.ts';
 import type { OpenExperiment } from './open-experiments.ts';
-import { linksOf, patienceOf } from '../../labs/found-links.ts';
+import { linksOf, timeoutFactorOf } from '../../labs/found-links.ts';
 import type { TestClient } from '../../recipes/test-client.ts';
 import type { Step, StepOf, Task } from '../../steps/step.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
@@ -42,7 +42,7 @@ export class Stage {
 
   clientOn(node: string): TestClient {
     const { request, subnets, canary, found } = this.lab;
-    const patience = patienceOf(linksOf(found));
+    const timeoutFactor = timeoutFactorOf(linksOf(found));
     return canary.client({
       request,
       subnets,
@@ -50,7 +50,7 @@ export class Stage {
       node,
       sockets: this.#sockets.of(node),
       exec: this.#sockets.exec,
-      patience,
+      timeoutFactor,
     });
   }
 

@@ -5,7 +5,7 @@ import type { Happened, TrialResult } from '../../../shared/model/proof.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { passOnViews, foundNode } from '../drill/reach.ts';
-import { linksOf, patienceOf } from '../../labs/found-links.ts';
+import { linksOf, timeoutFactorOf } from '../../labs/found-links.ts';
 import type { Task } from '../../steps/step.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
 import { writersWithout } from './choose-nodes.ts';
@@ -48,7 +48,7 @@ export class Trial {
     private readonly lab: WritableLab,
     readonly node: string,
   ) {
-    this.#factor = (deps.engine.traits.timeoutFactor ?? 1) * patienceOf(linksOf(lab.found));
+    this.#factor = (deps.engine.traits.timeoutFactor ?? 1) * timeoutFactorOf(linksOf(lab.found));
     this.#before = this.#latest = lab.view;
     const see = (view: LabView) => {
       this.#latest = view;

@@ -6,7 +6,7 @@ import { Changes } from '../drill/changes.ts';
 import type { Attempt } from '../drill/measure.ts';
 import { openSockets } from '../drill/reach.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
-import { linksOf, patienceOf } from '../../labs/found-links.ts';
+import { linksOf, timeoutFactorOf } from '../../labs/found-links.ts';
 import type { ClientSpec, Lab } from '../../recipes/recipe.ts';
 import type { Connection, Remote, TestClient } from '../../recipes/test-client.ts';
 import { hasVotes } from '../../../shared/model/database.ts';
@@ -34,7 +34,7 @@ export class Writer {
   /** The servers that may have got a row. */
   readonly #touched = new Set<Remote>();
   readonly #hasVotes: boolean;
-  readonly #patience: number;
+  readonly #timeoutFactor: number;
   #refusal: string | null = null;
 
   constructor(
@@ -47,7 +47,7 @@ export class Writer {
     const nodes = (database?.replicas ?? []).filter(({ kind }) => kind !== 'none').map((replica) => replica.node);
     this.#hasVotes = database !== undefined && hasVotes(database);
     this.#sockets = openSockets(engine, lab);
-    const patience = (this.#patience = patienceOf(linksOf(lab.found)));
+    const timeoutFactor = (this.#timeoutFactor = timeoutFactorOf(linksOf(lab.found)));
     const client = canary.client({
       request,
       subnets,
@@ -55,13 +55,13 @@ export class Writer {
       node,
       sockets: this.#sockets.of(node),
       exec: this.#sockets.exec,
-      patience,
+      timeoutFactor,
     });
     this.#canary = new Canary({
       drill: this.#series,
       client: this.#noting(client),
       // Writes that follow each other faster than a round trip would queue up.
-      pace: canaryPace + (patience - 1) * 3 * canaryPace,
+      pace: canaryPace + (timeoutFactor - 1) * 3 * canaryPace,
       now: Date.now,
       onChange: () => this.#changes.notify(),
       onServer: () => undefined,
@@ -102,7 +102,7 @@ export class Writer {
 
   /** Whether writes that were sent after this time are acknowledged steadily. */
   works(since: Millis): boolean {
-    return worksSteadily(this.attempts, since, Date.now(), this.#patience);
+    return worksSteadily(this.attempts, since, Date.now(), this.#timeoutFactor);
   }
 
   /** Checks a condition after each response. @returns false at the limit @throws LabError 'cancelled' */

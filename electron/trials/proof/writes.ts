@@ -8,12 +8,13 @@ const limits = { steady: 2000, gap: 3000, fresh: 1000 } as const;
 const acknowledged = (attempts: readonly Attempt[]): readonly Millis[] =>
   attempts.flatMap(({ ok, endedAt }) => (ok === true && endedAt !== null ? [endedAt] : [])).toSorted((a, b) => a - b);
 
-/** Whether writes that were sent after `since` work. Single ones may fail, as they do on a slow link. @param patience see `patienceOf` */
-export function worksSteadily(attempts: readonly Attempt[], since: Millis, now: Millis, patience = 1): boolean {
+/** Whether writes that were sent after `since` work. Single ones may fail, as they do on a slow link. @param timeoutFactor see `timeoutFactorOf` */
+export function worksSteadily(attempts: readonly Attempt[], since: Millis, now: Millis, timeoutFactor = 1): boolean {
   const times = acknowledged(attempts.filter(({ sentAt }) => sentAt >= since));
   const last = times.at(-1);
-  if (last === undefined || now - last > limits.fresh * patience) return false;
-  const first = times.findLast((time, index) => time - (times[index - 1] ?? -Infinity) > limits.gap * patience) ?? last;
+  if (last === undefined || now - last > limits.fresh * timeoutFactor) return false;
+  const first =
+    times.findLast((time, index) => time - (times[index - 1] ?? -Infinity) > limits.gap * timeoutFactor) ?? last;
   return last - first >= limits.steady;
 }
 

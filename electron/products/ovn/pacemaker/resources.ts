@@ -9,8 +9,8 @@ import { agentCertificates } from './tls.ts';
 const [before, prepared] = ['/root/cluster-before.xml', '/root/cluster.xml'];
 
 /** The 20 to 30 s of the agents are too short for a busy machine. */
-const patience = 'op start timeout=90s op stop timeout=60s';
-const patienceNote =
+const operations = 'op start timeout=90s op stop timeout=60s';
+const operationsNote =
   'The longer timeouts are for busy machines, because Pacemaker does not repeat a start or stop that took too long.';
 
 /**
@@ -41,8 +41,8 @@ export function prepareSteps(
       there(virtualIp),
       'address',
       'Create the resource for the address',
-      `resource create ${virtualIp} ocf:heartbeat:IPaddr2 ip=${ip} ${patience} op monitor interval=${monitor.address}s`,
-      `In the documentation: op monitor interval=30s. ${patienceNote}`,
+      `resource create ${virtualIp} ocf:heartbeat:IPaddr2 ip=${ip} ${operations} op monitor interval=${monitor.address}s`,
+      `In the documentation: op monitor interval=30s. ${operationsNote}`,
     ),
     ...step(
       says(virtualIp, 'Constraints', `promote ${clone}`),
@@ -75,12 +75,12 @@ export function prepareSteps(
           [
             `resource create ${resource} ocf:ovn:ovndb-servers`,
             ...agentParameters(ip, settings),
-            patience,
+            operations,
             `op monitor interval=${monitor.unpromoted}s`,
             `op monitor role=Promoted interval=${monitor.promoted}s`,
             `promotable ${clone} notify=true`,
           ].join(' '),
-          `In the documentation: pcs resource create ${resource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.balanced ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${clone} ${resource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${patienceNote}`,
+          `In the documentation: pcs resource create ${resource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.balanced ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${clone} ${resource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${operationsNote}`,
         )),
     ...(settings.balanced ? [] : addressSteps()),
   ];

@@ -34,8 +34,8 @@ export const reportQuery = `SELECT json_build_object(
   'synchronous', current_setting('synchronous_standby_names'),
   'commit', current_setting('synchronous_commit'),
   'applyDelay', extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000,
-  'isDeaf', EXISTS (SELECT FROM pg_stat_wal_receiver, CAST(current_setting('wal_receiver_timeout') AS interval) AS patience
-    WHERE status = 'streaming' AND patience > '0' AND now() - last_msg_receipt_time > patience / 2 + '10s'),
+  'isDeaf', EXISTS (SELECT FROM pg_stat_wal_receiver, CAST(current_setting('wal_receiver_timeout') AS interval) AS silence_limit
+    WHERE status = 'streaming' AND silence_limit > '0' AND now() - last_msg_receipt_time > silence_limit / 2 + '10s'),
   'readOnly', current_setting('default_transaction_read_only')::bool,
   'listen', current_setting('listen_addresses'),
   'port', current_setting('port')::int,
